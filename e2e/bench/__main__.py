@@ -26,6 +26,7 @@ from e2e.bench import cluster, processes
 from e2e.controllers import Controller
 from e2e.test_controller import FLAGS, VALUES
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster import decoding
 from ingressctl.cluster.client import APPLY, MERGE, Client
 from ingressctl.core import managed
 from ingressctl.plan.kinds import BY_IDENTITY
@@ -255,7 +256,9 @@ async def renamed(client: Client, wanted: int, domain: str) -> None:
     end = time.monotonic() + LIMIT
     while time.monotonic() < end:
         number = 0
-        async for items, _ in client.pages(cluster.root(BY_IDENTITY[cluster.HTTP_ROUTE])):
+        async for items, _ in client.pages(
+            cluster.root(BY_IDENTITY[cluster.HTTP_ROUTE]), decoding.body
+        ):
             number += sum(
                 any(host.endswith(domain) for host in item["spec"]["hostnames"]) for item in items
             )
@@ -278,7 +281,7 @@ async def delete_routes(client: Client) -> list[dict[str, Any]]:
     """All HTTPRoutes go; what they were."""
     resource = BY_IDENTITY[cluster.HTTP_ROUTE]
     found: list[dict[str, Any]] = []
-    async for items, _ in client.pages(cluster.root(resource)):
+    async for items, _ in client.pages(cluster.root(resource), decoding.body):
         found += items
     for number in range(cluster.NAMESPACES):
         await client.send("DELETE", cluster.root(resource, cluster.namespace(number)))

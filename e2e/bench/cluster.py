@@ -18,6 +18,7 @@ from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import APPLY, MERGE, Client, Lost
 from ingressctl.cluster.connection import Choice
 from ingressctl.cluster.informers import Informer, State, Timing
+from ingressctl.core import packing
 from ingressctl.plan.kinds import BY_IDENTITY, Resource
 from tests.apiserver import made
 
@@ -168,8 +169,9 @@ class Marker:
             for _ in range(WORDS_AT_ONCE):
                 group.create_task(self._work())
 
-    def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+    def put(self, item: packing.Item, *, whatever_was: bool = False) -> None:
         """As informers.Listener."""
+        obj = packing.unpacked(item)
         status = obj.get("status") or {}
         is_deployment = ref_of(obj)[:2] == DEPLOYMENT
         ready = status.get("conditions") if is_deployment else _read(obj)

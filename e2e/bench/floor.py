@@ -35,7 +35,7 @@ async def read(kubeconfig: Path) -> float:
     async with cluster.connected(kubeconfig) as client:
         began = time.monotonic()
         for kind in KINDS:
-            async for _items, _ in client.pages(cluster.root(BY_IDENTITY[kind])):
+            async for _items, _ in client.pages(cluster.root(BY_IDENTITY[kind]), len):
                 pass
         return time.monotonic() - began
 

@@ -15,7 +15,7 @@ from collections.abc import AsyncIterator, Collection, Iterable, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
-from ingressctl.cluster import answers
+from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import MERGE, Client
 from ingressctl.core.world import World
@@ -165,7 +165,9 @@ class Cluster:
     async def all_events(self) -> list[Raw]:
         """Every event of the cluster."""
         path = "/apis/events.k8s.io/v1/events"
-        return [item async for items, _ in self._client.pages(path) for item in items]
+        return [
+            item async for items, _ in self._client.pages(path, decoding.body) for item in items
+        ]
 
     async def _list(self, kind: Kind) -> list[Raw]:
         resource = kinds.BY_IDENTITY[kind]
@@ -175,7 +177,7 @@ class Cluster:
         try:
             return [
                 without_allocated({**head, **item})
-                async for items, _ in self._client.pages(path)
+                async for items, _ in self._client.pages(path, decoding.body)
                 for item in items
             ]
         except Answered as answered:

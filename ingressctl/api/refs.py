@@ -14,6 +14,9 @@ from typing import Any, NamedTuple
 Raw = Mapping[str, Any]
 """A Kubernetes object as JSON would spell it. Never changed in place."""
 
+MAPPINGS = (dict, Mapping)
+"""For isinstance, dict first: whether something is a Mapping takes ten times as long to ask."""
+
 Kind = tuple[str, str]
 """(group, kind)"""
 
@@ -89,6 +92,11 @@ def uid_of(obj: Raw) -> str:
     return str((obj.get("metadata") or {}).get("uid") or "")
 
 
+def version_of(obj: Raw) -> str:
+    """The resourceVersion of a raw object, "" for one that exists only in files."""
+    return str((obj.get("metadata") or {}).get("resourceVersion") or "")
+
+
 def controller_of(obj: Raw) -> Raw | None:
     """The owner reference with ``controller: true``, or None."""
     owners: Iterable[Raw] = (obj.get("metadata") or {}).get("ownerReferences") or ()
@@ -96,6 +104,15 @@ def controller_of(obj: Raw) -> Raw | None:
         if owner.get("controller"):
             return owner
     return None
+
+
+def controller_ref(obj: Raw) -> Ref | None:
+    """The identity of the object's controller, which lies in the same namespace; or None."""
+    owner = controller_of(obj)
+    if owner is None:
+        return None
+    group, namespace = group_of(owner.get("apiVersion") or ""), ref_of(obj).namespace
+    return Ref(group, owner.get("kind") or "", namespace, owner.get("name") or "")
 
 
 def is_alias(obj: Raw) -> bool:

@@ -796,11 +796,16 @@ SHAPES: Mapping[tuple[str, str], type[_Object]] = {
 }
 
 
+def of(kind: tuple[str, str]) -> type[msgspec.Struct]:
+    """The shape of a (group, kind); of an unknown one that of its metadata."""
+    return SHAPES.get(kind, _Object)
+
+
 def fault(obj: Raw) -> ViewFault | None:
     """Why the object cannot join a world: the first field of a wrong type, or None."""
     kind = (group_of(str(obj.get("apiVersion") or "")), str(obj.get("kind") or ""))
     try:
-        msgspec.convert(obj, SHAPES.get(kind, _Object))
+        msgspec.convert(obj, of(kind))
     except msgspec.ValidationError as error:
         text, _, path = str(error).partition(" - at `$.")
         where = path.rstrip("`") or "metadata"

@@ -12,7 +12,9 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import urlsplit
 
-from ingressctl.api.refs import Raw, group_of
+import msgspec
+
+from ingressctl.api.refs import MAPPINGS, Raw, group_of
 
 GROUPS = frozenset({"serving.kserve.io", "serving.knative.dev"})
 """Whose statuses tell URLs, and are checked by schemas less than those of Kubernetes itself."""
@@ -25,12 +27,28 @@ def readable(obj: Raw) -> Raw:
     status = obj.get("status")
     if status is None:
         return obj
-    if not isinstance(status, Mapping):
+    if not isinstance(status, MAPPINGS):
         return {key: value for key, value in obj.items() if key != "status"}
     if group_of(str(obj.get("apiVersion"))) not in GROUPS:
         return obj
     kept = _kept(status)
     return obj if kept == status else {**obj, "status": kept}
+
+
+class _WithStatus(msgspec.Struct, gc=False):
+    status: dict[str, Any] | None = None
+
+
+_WITH_STATUS = msgspec.json.Decoder(_WithStatus)
+
+
+def is_readable(text: bytes) -> bool:
+    """Whether `readable` would leave the object of this JSON, of one of GROUPS, as it is."""
+    try:
+        status = _WITH_STATUS.decode(text).status
+    except ValueError:
+        return False
+    return not status or _kept(status) == status
 
 
 def _kept(status: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -42,9 +60,9 @@ def _kept(status: Mapping[str, Any]) -> Mapping[str, Any]:
         ]
     if "components" in status:
         given = status["components"]
-        parts = given if isinstance(given, Mapping) else {}
+        parts = given if isinstance(given, MAPPINGS) else {}
         found["components"] = {
-            name: _part(part) for name, part in parts.items() if isinstance(part, Mapping)
+            name: _part(part) for name, part in parts.items() if isinstance(part, MAPPINGS)
         }
     return found
 
@@ -54,7 +72,7 @@ def _part(part: Mapping[str, Any]) -> Mapping[str, Any]:
     bad = {key for key in _URLS if key in part and not _is_url(part[key])}
     address = part.get("address")
     if address is not None and not (
-        isinstance(address, Mapping) and _is_url(address.get("url") or "")
+        isinstance(address, MAPPINGS) and _is_url(address.get("url") or "")
     ):
         bad.add("address")
     return {key: value for key, value in part.items() if key not in bad} if bad else part
@@ -63,7 +81,7 @@ def _part(part: Mapping[str, Any]) -> Mapping[str, Any]:
 def _is_url(value: Any) -> bool:
     if not isinstance(value, str):
         return False
-    if value.isascii() and not {"[", "]"} & set(value):
+    if value.isascii() and "[" not in value and "]" not in value:
         return True  # whatever it is, it can be taken apart: only these make that fail
     try:
         urlsplit(value)
@@ -73,8 +91,10 @@ def _is_url(value: Any) -> bool:
 
 
 def _is_one(condition: Any) -> bool:
-    return isinstance(condition, Mapping) and all(
-        isinstance(condition.get(key), str) for key in ("type", "status")
+    return (
+        isinstance(condition, MAPPINGS)
+        and isinstance(condition.get("type"), str)
+        and isinstance(condition.get("status"), str)
     )
 
 

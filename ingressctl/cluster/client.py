@@ -15,7 +15,7 @@ from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from functools import lru_cache
 from types import TracebackType
-from typing import Any
+from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 import aiohttp
@@ -37,6 +37,8 @@ RELOAD_EVERY = 10.0
 
 CLOCK_EVERY = 30.0
 """Seconds between two looks at the server's clock."""
+
+T = TypeVar("T")
 
 Observer = Callable[[str, str, int], None]
 """Told of every request: verb, path, and status (0: no answer)."""
@@ -102,17 +104,17 @@ class Client:
         return await self.send("GET", path, query)
 
     async def pages(
-        self, path: str, query: Mapping[str, str] | None = None
-    ) -> AsyncIterator[tuple[list[dict[str, Any]], str]]:
-        """The items of each page of a list, and the resourceVersion of the list."""
-        asked = {"limit": str(PAGE), **(query or {})}
+        self, path: str, read: Callable[[bytes], T]
+    ) -> AsyncIterator[tuple[list[T], str]]:
+        """What `read` makes of the items of each page of a list, and the list's resourceVersion."""
+        asked = {"limit": str(PAGE)}
         while True:
-            body = await self.send("GET", path, asked)
-            meta = body.get("metadata") or {}
-            yield body.get("items") or [], str(meta.get("resourceVersion") or "")
-            if not meta.get("continue"):
+            page = decoded(await self.exchange("GET", path, asked), decoding.page)
+            items = [decoded(bytes(text), read) for text in page.items or ()]
+            yield items, page.metadata.resourceVersion or ""
+            if not page.metadata.more:
                 return
-            asked["continue"] = str(meta["continue"])
+            asked["continue"] = page.metadata.more
 
     async def send(
         self,
@@ -123,6 +125,17 @@ class Client:
         content_type: str = JSON,
     ) -> dict[str, Any]:
         """One request and its object. Raises Answered, Lost."""
+        return decoded(await self.exchange(method, path, query, body, content_type), decoding.body)
+
+    async def exchange(
+        self,
+        method: str,
+        path: str,
+        query: Mapping[str, str] | None = None,
+        body: Any = None,
+        content_type: str = JSON,
+    ) -> bytes:
+        """One request and its answer, undecoded. Raises Answered, Lost."""
         data = None if body is None else orjson.dumps(body)
         for attempt in (1, 2):
             asked = time.monotonic()
@@ -169,7 +182,7 @@ class Client:
         query: Mapping[str, str] | None,
         data: bytes | None,
         content_type: str,
-    ) -> dict[str, Any]:
+    ) -> bytes:
         url = self._url(path, query)
         headers = await self._headers(method, path, content_type if data is not None else "")
         try:
@@ -181,7 +194,7 @@ class Client:
                 self._set_clock(answer.headers.get("Date"))
                 if answer.status >= 300:
                     raise answers.of(answer.status, answer.headers, raw, answer.reason or "")
-                return _decoded(raw)
+                return raw
         except _LOST as fault:
             self.observe(method, path, 0)
             raise Lost(answers.told(fault)) from None
@@ -249,11 +262,9 @@ def _nobody(verb: str, path: str, status: int) -> None:
     """Nobody listens."""
 
 
-def _decoded(raw: bytes) -> dict[str, Any]:
+def decoded(raw: bytes, read: Callable[[bytes], T]) -> T:
+    """What a function of cluster/decoding.py makes of an answer. Raises Lost."""
     try:
-        value = decoding.body(raw)
+        return read(raw)
     except ValueError:
-        raise Lost("half an answer came, or no JSON") from None
-    if not isinstance(value, dict):
-        raise Lost("what came is no object, so this is no API server")
-    return value
+        raise Lost("half an answer came, or none that an API server gives") from None

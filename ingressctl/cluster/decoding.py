@@ -12,8 +12,11 @@ import re
 from collections.abc import AsyncIterator, Iterator
 from typing import Any
 
+import msgspec
 import orjson
 from aiohttp import StreamReader
+
+from ingressctl.core.packing import Item, Packer
 
 HOLLOW = "nested too deeply to be read"
 HEAD = ("apiVersion", "kind", "metadata")
@@ -21,24 +24,62 @@ HEAD = ("apiVersion", "kind", "metadata")
 _TOKEN = re.compile(rb'"(?:[^"\\]|\\.)*"|[{}\[\],:]')
 
 
-def body(raw: bytes) -> Any:
-    """A whole answer. Raises ValueError for what is no JSON."""
-    try:
-        return orjson.loads(raw)
-    except orjson.JSONDecodeError:
-        parts = dict(_members(raw))
-        items = [_object(item) for item in _parts(parts.get("items", b""))]
-        return {"metadata": orjson.loads(parts.get("metadata", b"")), "items": items}
+class _Place(msgspec.Struct, gc=False):
+    resourceVersion: str | None = None
+    more: str | None = msgspec.field(default=None, name="continue")
 
 
-def event(raw: bytes) -> dict[str, Any]:
-    """One event of a watch. Raises ValueError for what is no JSON."""
+class Page(msgspec.Struct, gc=False):
+    """A part of a list, its items undecoded. `metadata.more` leads to the next one."""
+
+    metadata: _Place
+    items: list[msgspec.Raw] | None = None
+
+
+class _Event(msgspec.Struct, gc=False):
+    type: str
+    object: msgspec.Raw
+
+
+_PAGE = msgspec.json.Decoder(Page)
+_EVENT = msgspec.json.Decoder(_Event)
+
+
+def page(raw: bytes) -> Page:
+    """The answer to a list. Raises ValueError for what is none."""
     try:
-        found: dict[str, Any] = orjson.loads(raw)
+        return _PAGE.decode(raw)
+    except RecursionError:
+        parts = dict(_members(raw))
+        place = msgspec.json.decode(parts.get("metadata", b""), type=_Place)
+        return Page(place, [msgspec.Raw(text) for text in _parts(parts.get("items", b""))])
+
+
+def event(raw: bytes) -> tuple[str, bytes]:
+    """Type and undecoded object of an event of a watch. Raises ValueError for what is none."""
+    try:
+        found = _EVENT.decode(raw)
+    except RecursionError:
+        parts = dict(_members(raw))
+        return orjson.loads(parts.get("type", b"")), parts.get("object", b"")
+    return found.type, bytes(found.object)
+
+
+def item(raw: bytes, packer: Packer) -> Item:
+    """One object of the packer's kind. Raises ValueError for what is none."""
+    return packer.pack(raw) or {"apiVersion": packer.api_version, "kind": packer.kind, **body(raw)}
+
+
+def body(raw: bytes) -> dict[str, Any]:
+    """One object, decoded. Raises ValueError for what is none."""
+    try:
+        found = orjson.loads(raw)
     except orjson.JSONDecodeError:
         parts = dict(_members(raw))
-        kind = orjson.loads(parts.get("type", b""))
-        return {"type": kind, "object": _object(parts.get("object", b""))}
+        head = {key: orjson.loads(parts[key]) for key in HEAD if key in parts}
+        found = {**head, "spec": HOLLOW} if "metadata" in head else None
+    if not isinstance(found, dict):
+        raise ValueError("no object")  # noqa: TRY004 - of the text, as a decoder's
     return found
 
 
@@ -50,15 +91,6 @@ async def lines(content: StreamReader) -> AsyncIterator[bytes]:
         for line in whole:
             if line.strip():
                 yield line
-
-
-def _object(raw: bytes) -> Any:
-    try:
-        return orjson.loads(raw)
-    except orjson.JSONDecodeError:
-        parts = dict(_members(raw))
-        head = {key: orjson.loads(parts[key]) for key in HEAD if key in parts}
-        return {**head, "spec": HOLLOW}
 
 
 def _members(raw: bytes) -> Iterator[tuple[str, bytes]]:

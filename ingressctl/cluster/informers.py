@@ -10,15 +10,16 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import random
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Literal, Protocol
+from typing import Literal, Protocol
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Ref
 from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.backoff import Backoff
-from ingressctl.cluster.client import Client, Lost, wait
+from ingressctl.cluster.client import Client, Lost, decoded, wait
+from ingressctl.core import packing
+from ingressctl.core.packing import Item, Packer
 from ingressctl.plan.kinds import Resource
 
 State = Literal["starting", "live", "absent", "forbidden", "failing"]
@@ -37,7 +38,7 @@ ABSENT_AGAIN = 10.0
 class Listener(Protocol):
     """What an informer tells."""
 
-    def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+    def put(self, item: Item, *, whatever_was: bool = False) -> None:
         """An object came or changed; `whatever_was`: the server is at an earlier state, as after
         the restore of a backup, so that a lower version is no old news."""
         ...
@@ -87,7 +88,7 @@ class Informer:
         """The versions that the server has of the group."""
         self._version = self._last = ""
         self._path = ""
-        self._head: Mapping[str, str] = {}
+        self._packer = Packer(resource.api_version(resource.versions[0]), resource.kind)
 
     @property
     def reached(self) -> int:
@@ -114,13 +115,13 @@ class Informer:
         before, self._version = self._version or self._last, ""
         found: set[Ref] = set()
         served = await self._served()
-        self._head = {"apiVersion": self.resource.api_version(served), "kind": self.resource.kind}
+        self._packer = Packer(self.resource.api_version(served), self.resource.kind)
         self._path = self.resource.path(served, self.namespace)
-        async for items, version in self._client.pages(self._path):
+        async for items, version in self._client.pages(self._path, self._item):
+            restored = _went_back(before, version)
             for item in items:
-                obj = {**self._head, **item}
-                found.add(ref_of(obj))
-                self._listener.put(obj, whatever_was=_went_back(before, version))
+                found.add(packing.identity(item)[0])
+                self._listener.put(item, whatever_was=restored)
             self._version = self._last = version
             await asyncio.sleep(0)
         as_of = before if _went_back(before, self._version) else self._version
@@ -167,22 +168,24 @@ class Informer:
                 return
 
     def _line(self, line: bytes) -> None:
-        """One event. Raises Answered for one that ends the watch."""
-        try:
-            event: dict[str, Any] = decoding.event(line)
-            kind, obj = event["type"], event["object"]
-        except (ValueError, KeyError, TypeError):
-            raise Lost("half an event came") from None
+        """One event. Raises Answered for one that ends the watch, Lost for half of one."""
+        kind, text = decoded(line, decoding.event)
         if kind == "ERROR":
-            code = int(obj.get("code") or 0) or answers.GONE
-            raise Answered(code, str(obj.get("message") or "the watch failed"))
+            status = decoded(text, decoding.body)
+            code = int(status.get("code") or 0) or answers.GONE
+            raise Answered(code, str(status.get("message") or "the watch failed"))
+        item = decoded(text, self._item)
         # A list alone is no progress: where watches are refused it would be the next hot loop.
         self._backoff.reset()
-        self._version = str((obj.get("metadata") or {}).get("resourceVersion") or self._version)
+        ref, version, _ = packing.identity(item)
+        self._version = version or self._version
         if kind == "DELETED":
-            self._listener.remove(ref_of({**self._head, **obj}), self._version)
+            self._listener.remove(ref, self._version)
         elif kind in ("ADDED", "MODIFIED"):
-            self._listener.put({**self._head, **obj})
+            self._listener.put(item)
+
+    def _item(self, text: bytes) -> Item:
+        return decoding.item(text, self._packer)
 
     def _answered(self, answered: Answered) -> float:
         """What an answer means for the kind; seconds until another try."""

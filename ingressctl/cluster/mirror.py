@@ -11,10 +11,12 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Protocol
 
-from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.informers import Informer, State
 from ingressctl.cluster.queue import Urgency
+from ingressctl.core import packing
 from ingressctl.core.outcome import Finding
+from ingressctl.core.packing import Item, Packed
 from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Claimant
@@ -136,33 +138,38 @@ class Mirror:
         known = intake.versions(kind)
         return next((version for version in known if version in offered), rendered)
 
-    def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+    def put(self, item: Item, *, whatever_was: bool = False) -> None:
         """As informers.Listener. An object that nothing can be made of harms no other."""
-        ref = ref_of(obj)
-        stored = self.picture.get(ref)
-        if stored is not None and not (whatever_was or _newer(obj, stored)):
+        ref, version, uid = packing.identity(item)
+        stored = self.picture.packed(ref)
+        if stored is not None and not (whatever_was or _is_news(version, uid, stored)):
             return
         try:
-            self._take(ref, obj, stored)
+            if isinstance(item, Packed) and ref != self._config and ref not in self._unreadable:
+                self._change(ref, stored, item)
+            else:
+                self._take(ref, packing.unpacked(item), stored)
         except Exception as fault:
             self._unreadable.add(ref)
             self._heard.unreadable(ref, f"{type(fault).__name__}: {fault}")
             self._change(ref, stored, None)
 
-    def _take(self, ref: Ref, obj: Raw, stored: Raw | None) -> None:
-        good = None if self.misconfigured else stored
+    def _take(self, ref: Ref, obj: Raw, stored: Packed | None) -> None:
+        """An object of which there may be something to tell."""
+        good = self.picture.get(ref) if ref == self._config and not self.misconfigured else None
         taken = intake.take(obj, good, self.settings)
         self._tell(ref, obj, taken, good)
-        if taken.obj is stored and stored is not None:
-            return
-        self._change(ref, stored, taken.obj)
+        if taken.obj is None:
+            self._change(ref, stored, None)
+        elif taken.obj is not good:
+            self._change(ref, stored, packing.packed(taken.obj))
 
     def remove(self, ref: Ref, version: str) -> None:
         """As informers.Listener. The last good configuration stays in force.
 
         What was learned of an object after that version still holds: it is there again.
         """
-        stored = self.picture.get(ref)
+        stored = self.picture.packed(ref)
         if stored is not None and _is_after(stored, version):
             return
         if ref in self._unreadable:
@@ -175,13 +182,13 @@ class Mirror:
             return
         self._change(ref, stored, None)
 
-    def learn(self, ref: Ref, obj: Raw | None) -> None:
+    def learn(self, ref: Ref, obj: Item | None) -> None:
         """What the API server answered about one object, before a watch tells it.
 
         An answer may be later than the watch: an object that is not there any more as of a
         later version has been deleted since, and nobody would tell its end a second time.
         """
-        stored, reached = self.picture.get(ref), self._reached(ref)
+        stored, reached = self.picture.packed(ref), self._reached(ref)
         if obj is None:
             self._change(ref, stored, None)
         elif stored is not None or not reached or _is_after(obj, str(reached)):
@@ -230,10 +237,10 @@ class Mirror:
             self.misconfigured = self._refused and (good is None)
             self._heard.configuration(obj, taken.refused, kept=not self.misconfigured)
 
-    def _change(self, ref: Ref, before: Raw | None, after: Raw | None) -> None:
+    def _change(self, ref: Ref, before: Packed | None, after: Packed | None) -> None:
         """Into the picture with it; who looked is woken."""
         if not self.running and after is not None:
-            self.picture.fill(ref, after)
+            self.picture.fill(before, after)
             return
         touched = self.picture.change([(ref, after)])
         if not self.running:
@@ -264,30 +271,29 @@ class Mirror:
             self._wake(asker, Urgency.BULK)
 
 
-def _newer(obj: Raw, stored: Raw) -> bool:
+def _is_news(version: str, uid: str, stored: Packed) -> bool:
     """Whether an object is a later state than the stored one, or of another making."""
-    mine, theirs = obj.get("metadata") or {}, stored.get("metadata") or {}
-    one, other = mine.get("resourceVersion"), theirs.get("resourceVersion")
-    if one == other:
-        return bool(mine.get("uid") != theirs.get("uid"))
+    if version == stored.version:
+        return uid != stored.uid
     try:
-        return int(one or 0) > int(other or 0)
+        return int(version or 0) > int(stored.version or 0)
     except ValueError:  # versions are opaque in principle: then any other one counts
         return True
 
 
-def _is_after(stored: Raw, version: str) -> bool:
+def _is_after(item: Item, version: str) -> bool:
     """Whether an object's version is later than that; opaque ones are never."""
     try:
-        return int((stored.get("metadata") or {}).get("resourceVersion") or 0) > int(version)
+        return int(packing.identity(item)[1] or 0) > int(version)
     except ValueError:
         return False
 
 
-def _urgency(before: Raw | None, after: Raw | None) -> Urgency:
+def _urgency(old: Packed | None, new: Packed | None) -> Urgency:
     """An edit by a person, or only a status."""
-    if before is None or after is None:
+    if old is None or new is None:
         return Urgency.EDIT
+    before, after = old.unpacked(), new.unpacked()
     same = (
         before.get("spec") == after.get("spec")
         and labels_of(before) == labels_of(after)

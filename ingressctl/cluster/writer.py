@@ -17,11 +17,12 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
-from ingressctl.cluster import answers
+from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
-from ingressctl.cluster.client import APPLY, MERGE, Client
-from ingressctl.core import conditions, findings, managed
+from ingressctl.cluster.client import APPLY, MERGE, Client, decoded
+from ingressctl.core import conditions, findings, managed, packing
 from ingressctl.core.outcome import Finding
+from ingressctl.core.packing import Item, Packer
 from ingressctl.plan import kinds
 from ingressctl.plan.contests import Contests, leftover, merge_patch
 from ingressctl.plan.contests import Step as How
@@ -52,7 +53,7 @@ class Done:
     writes: int = 0
 
 
-Learn = Callable[[Ref, Raw | None], None]
+Learn = Callable[[Ref, Item | None], None]
 """Puts into the picture what the server said of an object (None: there is none)."""
 
 Version = Callable[[Kind, str], str]
@@ -140,7 +141,7 @@ class Writer:
         done.writes += 1
         self._wrote(apply.ref, stored, how)
 
-    async def _applied(self, apply: Apply, manager: str) -> Raw:
+    async def _applied(self, apply: Apply, manager: str) -> Item:
         """Server-side apply. An object that we create is not forced: somebody else's of that
         name, made meanwhile, is a conflict. One that we own is pinned by its uid."""
         api_version, path = self._place(apply.ref, str(apply.body.get("apiVersion")))
@@ -150,17 +151,18 @@ class Writer:
             meta["uid"] = apply.uid
             query["force"] = "true"
         body = {**apply.body, "apiVersion": api_version, "metadata": meta}
-        return await self._send("PATCH", path, query, body, APPLY)
+        return _item(await self._send("PATCH", path, query, body, APPLY), api_version, apply.ref)
 
-    async def _trimmed(self, apply: Apply, stored: Raw, manager: str) -> Raw:
+    async def _trimmed(self, apply: Apply, stored: Item, manager: str) -> Item:
         """What other managers left over goes: the object is ours."""
         patch = leftover(apply)
         if not patch:
             return stored
         meta = {**patch.get("metadata", {}), "uid": apply.uid}
-        _, path = self._place(apply.ref, str(apply.body.get("apiVersion")))
+        api_version, path = self._place(apply.ref, str(apply.body.get("apiVersion")))
         query = {"fieldManager": manager}
-        return await self._send("PATCH", path, query, {**patch, "metadata": meta}, MERGE)
+        answer = await self._send("PATCH", path, query, {**patch, "metadata": meta}, MERGE)
+        return _item(answer, api_version, apply.ref)
 
     async def _not_applied(self, apply: Apply, answered: Answered, done: Done) -> None:
         """A conflict means that the picture is behind; anything else is the server's no."""
@@ -194,14 +196,15 @@ class Writer:
         if not self._statuses.may_write(obj, status, time.monotonic()):
             done.findings += self._statuses.findings(ref)
             return
-        _, path = self._place(ref, str(obj.get("apiVersion")))
+        api_version, path = self._place(ref, str(obj.get("apiVersion")))
         body = {
             "metadata": {"resourceVersion": meta.get("resourceVersion"), "uid": meta.get("uid")},
             "status": merge_patch(status, stored),
         }
         query = {"fieldManager": manager}
         try:
-            new = await self._send("PATCH", f"{path}/status", query, body, MERGE)
+            answer = await self._send("PATCH", f"{path}/status", query, body, MERGE)
+            new = _item(answer, api_version, ref)
         except Answered as answered:
             self._statuses.forget(ref)
             if answered.passes or answered.status in (answers.CONFLICT, answers.NOT_FOUND):
@@ -215,7 +218,7 @@ class Writer:
             self._statuses.forget(ref)
             raise
         done.writes += 1
-        self._statuses.wrote(new)
+        self._statuses.wrote(packing.unpacked(new))
         self._learn(ref, new)
 
     async def _delete(self, delete: Delete, done: Done) -> None:
@@ -248,7 +251,7 @@ class Writer:
         self._deleted[delete.ref] = delete.uid
         self._contests.forget(delete.ref)
 
-    def _wrote(self, ref: Ref, stored: Raw, how: How) -> None:
+    def _wrote(self, ref: Ref, stored: Item, how: How) -> None:
         self._contests.wrote(ref, stored, how)
         self._learn(ref, stored)
 
@@ -266,18 +269,23 @@ class Writer:
         query: Mapping[str, str],
         body: Any,
         content_type: str = "application/json",
-    ) -> Raw:
+    ) -> bytes:
         async with self._seats:
             if self._closed or not self._may_write():
                 raise NotLeading
             try:
                 async with asyncio.timeout(None) as limit:
                     self._under_way.add(limit)
-                    return await self._client.send(method, path, query, body, content_type)
+                    return await self._client.exchange(method, path, query, body, content_type)
             except TimeoutError:
                 raise NotLeading from None
             finally:
                 self._under_way.discard(limit)
+
+
+def _item(answer: bytes, api_version: str, ref: Ref) -> Item:
+    """The object that a write is answered with. Raises Lost."""
+    return decoded(answer, partial(decoding.item, packer=Packer(api_version, ref.kind)))
 
 
 async def _all(

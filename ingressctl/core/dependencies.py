@@ -8,27 +8,31 @@ keeps a list of "if this changes, look at those" (design.md section 1).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
-from typing import Any, NamedTuple
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator
+from typing import Any
 
-from ingressctl.api.refs import Raw, Ref, controller_of, group_of, labels_of
+from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.packing import Packed
+from ingressctl.core.values import Value
 from ingressctl.core.world import Lookup
 
 Asker = Hashable
 """Whoever looked: the Ref of a reconciled object, or the key of something derived."""
 
+Key = tuple[Any, ...]
 Labels = tuple[tuple[str, str], ...]
 Space = tuple[str, str, str | None]
 """(group, kind, namespace); None stands for every namespace."""
 
 
-class Change(NamedTuple):
+class Change(Value, frozen=True):
     """An object before and after: None where there is none. `flipped` are the spaces that
     have got their first object by it, or lost their last."""
 
     ref: Ref
-    old: Raw | None
-    new: Raw | None
+    old: Packed | None
+    new: Packed | None
     flipped: tuple[Space, ...] = ()
 
 
@@ -37,115 +41,89 @@ class Dependencies:
 
     def __init__(self) -> None:
         self._asked: dict[Asker, tuple[Lookup, ...]] = {}
-        self._gets: dict[Ref, dict[Asker, None]] = {}
-        self._exist: dict[Ref, dict[Asker, None]] = {}
-        self._owned: dict[Ref, dict[Asker, None]] = {}
-        self._holds: dict[Space, dict[Asker, None]] = {}
-        self._lists: dict[Space, dict[Labels, dict[Asker, None]]] = {}
-        self._keys: dict[tuple[str, str], dict[str, dict[Asker, None]]] = {}
-        self._claims: dict[str, dict[Asker, None]] = {}
+        self._askers: dict[str, dict[Key, dict[Asker, None]]] = defaultdict(dict)
+        """By `what` and `key` of a lookup. What nobody asks any more is not in it."""
+        self._selections: dict[Space, set[Labels]] = {}
+        """The labels that somebody lists by."""
+
+    def __len__(self) -> int:
+        """How many different things are asked for."""
+        return sum(map(len, self._askers.values()))
 
     def learn(self, asker: Asker, lookups: Iterable[Lookup]) -> None:
         """From now on `asker` has looked at these, and at nothing else."""
         new = tuple(lookups)
-        old = self._asked.get(asker, ())
-        if new == old:
+        if new == self._asked.get(asker):
             return
-        kept = set(new)
-        for lookup in old:
-            if lookup not in kept:
-                self._drop(asker, lookup)
-        for lookup in new:
-            self._place(lookup)[asker] = None
+        self.forget(asker)
         self._asked[asker] = new
+        for lookup in new:
+            self._askers[lookup.what].setdefault(lookup.key, {})[asker] = None
+            if lookup.what == "list":
+                self._selections.setdefault(lookup.key[:3], set()).add(lookup.key[3])
 
     def forget(self, asker: Asker) -> None:
         """`asker` is gone."""
         for lookup in self._asked.pop(asker, ()):
-            self._drop(asker, lookup)
+            askers = self._askers[lookup.what].get(lookup.key)
+            if askers is not None:
+                askers.pop(asker, None)
+                if not askers:
+                    self._unasked(lookup)
 
     def touched(self, change: Change) -> set[Asker]:
         """Everybody whose lookups may be answered differently after a change."""
-        found: set[Asker] = set(self._gets.get(change.ref, ()))
-        for askers in self._places(change):
-            found.update(askers)
+        found: set[Asker] = set()
+        for what, key in self._questions(change):
+            found.update(self._askers[what].get(key, ()))
         return found
 
     def claimed(self, hosts: Iterable[str]) -> set[Asker]:
         """Everybody who asked who holds one of these hosts."""
-        return {asker for host in hosts for asker in self._claims.get(host, ())}
+        askers = self._askers["claims"]
+        return {asker for host in hosts for asker in askers.get((host,), ())}
 
-    def _places(self, change: Change) -> Iterator[Iterable[Asker]]:
+    def _questions(self, change: Change) -> Iterator[tuple[str, Key]]:
+        """`what` and `key` of the lookups that a change answers."""
         ref = change.ref
+        yield "get", ref
         if (change.old is None) != (change.new is None):
-            yield self._exist.get(ref, ())
+            yield "exists", ref
         for space in change.flipped:
-            yield self._holds.get(space, ())
-        for owner in _owners(change):
-            yield self._owned.get(owner, ())
-        for namespace in (ref.namespace, None):
-            by_labels = self._lists.get((ref.group, ref.kind, namespace))
-            if by_labels:
-                yield from (by_labels[labels] for labels in _matching(by_labels, change))
-        if (ref.group, ref.kind) == ("", "ConfigMap"):
-            by_key = self._keys.get((ref.namespace, ref.name), {})
-            yield from (askers for key, askers in by_key.items() if _differs(change, key))
+            yield "holds", space
+        for state in (change.old, change.new):
+            if state is not None and state.controller is not None:
+                yield "owned", state.controller
+        for space in (ref[:3], (ref.group, ref.kind, None)):
+            if space in self._selections:
+                selections = _matching(self._selections[space], change)
+                yield from (("list", (*space, labels)) for labels in selections)
+        if ref[:2] == ("", "ConfigMap"):
+            yield from (("config", (ref.namespace, ref.name, key)) for key in _changed_keys(change))
 
-    def _place(self, lookup: Lookup) -> dict[Asker, None]:
-        """Where those are kept who asked the same."""
-        return _PLACES[lookup.what](self, lookup.key)
-
-    def _drop(self, asker: Asker, lookup: Lookup) -> None:
-        self._place(lookup).pop(asker, None)
-
-
-def _list(self: Dependencies, key: tuple[Any, ...]) -> dict[Asker, None]:
-    *space, labels = key
-    return self._lists.setdefault(tuple(space), {}).setdefault(labels, {})
+    def _unasked(self, lookup: Lookup) -> None:
+        del self._askers[lookup.what][lookup.key]
+        if lookup.what == "list":
+            space = lookup.key[:3]
+            self._selections[space].discard(lookup.key[3])
+            if not self._selections[space]:
+                del self._selections[space]
 
 
-def _config(self: Dependencies, key: tuple[Any, ...]) -> dict[Asker, None]:
-    namespace, name, entry = key
-    return self._keys.setdefault((namespace, name), {}).setdefault(entry, {})
-
-
-def _get(self: Dependencies, key: tuple[Any, ...]) -> dict[Asker, None]:
-    return self._gets.setdefault(Ref(*key), {})
-
-
-_PLACES: Mapping[str, Callable[[Dependencies, tuple[Any, ...]], dict[Asker, None]]] = {
-    "get": _get,
-    "exists": lambda self, key: self._exist.setdefault(Ref(*key), {}),
-    "owned": lambda self, key: self._owned.setdefault(Ref(*key), {}),
-    "holds": lambda self, key: self._holds.setdefault(key, {}),
-    "list": _list,
-    "config": _config,
-    "claims": lambda self, key: self._claims.setdefault(key[0], {}),
-}
-
-
-def _owners(change: Change) -> Iterator[Ref]:
-    """The controllers of an object, before and after."""
-    for obj in (change.old, change.new):
-        owner = controller_of(obj) if obj is not None else None
-        if owner is not None:
-            yield Ref(
-                group_of(owner.get("apiVersion") or ""),
-                owner.get("kind") or "",
-                change.ref.namespace,
-                owner.get("name") or "",
-            )
-
-
-def _matching(by_labels: Iterable[Labels], change: Change) -> Iterator[Labels]:
+def _matching(selections: Iterable[Labels], change: Change) -> Iterator[Labels]:
     """The selections that hold the object, or held it."""
-    carried = [labels_of(obj).items() for obj in (change.old, change.new) if obj is not None]
-    for labels in by_labels:
+    carried = [labels_of(state.unpacked()).items() for state in (change.old, change.new) if state]
+    for labels in selections:
         wanted = set(labels)
         if any(wanted <= items for items in carried):
             yield labels
 
 
-def _differs(change: Change, key: str) -> bool:
-    before, after = (((obj or {}).get("data") or {}).get(key) for obj in (change.old, change.new))
-    return bool(before != after)
+def _changed_keys(change: Change) -> Iterator[str]:
+    """Of the data of a ConfigMap."""
+    before, after = _data(change.old), _data(change.new)
+    return (key for key in {*before, *after} if before.get(key) != after.get(key))
+
+
+def _data(state: Packed | None) -> Raw:
+    return {} if state is None else state.unpacked().get("data") or {}

@@ -10,10 +10,11 @@ import bisect
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, controller_of, ref_of
+from ingressctl.core.packing import Packed
 
 Spaces = dict[str, list[Ref]]
 Controller = tuple[str, str, str]
-"""(namespace of the object, kind and name of its controller)"""
+"""(kind, namespace, name) of the controller of an object"""
 
 
 class Index:
@@ -58,7 +59,7 @@ class Index:
 
     def owned(self, owner: Owner) -> tuple[Ref, ...]:
         """Objects in the owner's namespace whose controller has its kind and name."""
-        return self._owned.get((owner.ref.namespace, owner.ref.kind, owner.ref.name), ())
+        return self._owned.get(owner.ref[1:], ())
 
     def after(
         self,
@@ -87,7 +88,7 @@ def _controller(ref: Ref, obj: Raw) -> Controller | None:
     owner = controller_of(obj)
     if owner is None:
         return None
-    return ref.namespace, owner.get("kind") or "", owner.get("name") or ""
+    return owner.get("kind") or "", ref.namespace, owner.get("name") or ""
 
 
 class _Change:
@@ -131,30 +132,37 @@ class LiveIndex(Index):
     def __init__(self) -> None:
         super().__init__({}, {})
 
-    def put(self, ref: Ref, old: Raw | None, new: Raw) -> None:
+    def put(self, old: Packed | None, new: Packed) -> None:
         """An object came, or took the place of `old`."""
-        before = _controller(ref, old) if old is not None else None
-        after = _controller(ref, new)
+        ref = new.ref
         if old is None:
             space = self._by_kind.setdefault(ref[:2], {}).setdefault(ref.namespace, [])
-            bisect.insort(space, ref)
-        if before != after:
-            self._disown(ref, before)
-            if after:
-                self._owned[after] = (*self._owned.get(after, ()), ref)
+            if space and ref < space[-1]:
+                bisect.insort(space, ref)
+            else:
+                space.append(ref)  # lists come in order
+        elif old.controller == new.controller:
+            return
+        else:
+            self._disown(old)
+        if new.controller is not None:
+            controller = new.controller[1:]
+            self._owned[controller] = (*self._owned.get(controller, ()), ref)
 
-    def remove(self, ref: Ref, old: Raw) -> None:
+    def remove(self, old: Packed) -> None:
         """An object is gone."""
+        ref = old.ref
         spaces = self._by_kind[ref[:2]]
         space = spaces[ref.namespace]
         del space[bisect.bisect_left(space, ref)]
         if not space:
             del spaces[ref.namespace]
-        self._disown(ref, _controller(ref, old))
+        self._disown(old)
 
-    def _disown(self, ref: Ref, controller: Controller | None) -> None:
-        if controller is None:
+    def _disown(self, old: Packed) -> None:
+        if old.controller is None:
             return
+        ref, controller = old.ref, old.controller[1:]
         rest = tuple(other for other in self._owned.get(controller, ()) if other != ref)
         if rest:
             self._owned[controller] = rest

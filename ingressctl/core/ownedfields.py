@@ -7,46 +7,72 @@ state says all that is wanted may still have to be applied: when we own more tha
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from typing import Any
 
 import orjson
 
-Fields = Mapping[str, Any]
+from ingressctl.api.refs import MAPPINGS
+from ingressctl.core.values import Value
+
+
+class Fields(Value, frozen=True):
+    """What is owned of one value: of a mapping `names`, and more `below` some of them; of a list
+    `entries` by their keys; of a set `values`."""
+
+    names: frozenset[str] = frozenset()
+    below: tuple[tuple[str, Fields], ...] = ()
+    entries: tuple[tuple[Mapping[str, Any], Fields], ...] = ()
+    values: tuple[Any, ...] = ()
+
+
+@lru_cache(maxsize=1024)
+def parse(text: bytes) -> Fields:
+    """The fields of fieldsV1 as JSON; none where it is no such thing. They name fields and no
+    values, so the thousands of objects of a cluster have a few texts between them."""
+    try:
+        return _fields(orjson.loads(text))
+    except (ValueError, AttributeError, TypeError):
+        return Fields()
+
+
+def _fields(tree: Mapping[str, Any]) -> Fields:
+    def marked(mark: str) -> list[tuple[str, Any]]:
+        return [(key[2:], inner or {}) for key, inner in tree.items() if key.startswith(mark)]
+
+    return Fields(
+        frozenset(name for name, _ in marked("f:")),
+        tuple((name, _fields(inner)) for name, inner in marked("f:") if inner),
+        tuple((dict(orjson.loads(keys)), _fields(inner)) for keys, inner in marked("k:")),
+        tuple(orjson.loads(value) for value, _ in marked("v:")),
+    )
 
 
 def exceed(owned: Fields, wanted: Any) -> bool:
     """Whether some owned field is not in the wanted value."""
-    for key, inner in owned.items():  # a loop: this is asked of every field of every object
-        if key[:2] == "f:":
-            if not isinstance(wanted, Mapping) or key[2:] not in wanted:
-                return True
-            if inner and exceed(inner, wanted[key[2:]]):
-                return True
-        elif key != "." and _exceeds(key, inner, wanted):
+    if owned.names and not (isinstance(wanted, MAPPINGS) and wanted.keys() >= owned.names):
+        return True
+    for name, inner in owned.below:
+        if exceed(inner, wanted[name]):
             return True
-    return False
+    return _exceed_list(owned, wanted) if owned.entries or owned.values else False
 
 
-def _exceeds(key: str, inner: Fields, wanted: Any) -> bool:
-    """As `exceed`, for an entry of a list."""
-    kind, _, name = key.partition(":")
-    if kind == "k":
-        entry = _entry(orjson.loads(name), wanted)
-        return entry is None or exceed(inner, entry)
-    if kind == "v":
-        return not (isinstance(wanted, list | tuple) and orjson.loads(name) in wanted)
-    return False  # i: an index, of which lists here have none
+def _exceed_list(owned: Fields, wanted: Any) -> bool:
+    if not isinstance(wanted, (list, tuple)):
+        return True
+    for keys, inner in owned.entries:
+        entry = _entry(keys, wanted)
+        if entry is None or exceed(inner, entry):
+            return True
+    return not all(map(wanted.__contains__, owned.values))
 
 
-def _entry(keys: Mapping[str, Any], wanted: Any) -> Any:
+def _entry(keys: Mapping[str, Any], wanted: Iterable[Any]) -> Any:
     """The entry of a list that has these values; defaults of keys count as absent."""
-    if not isinstance(wanted, list | tuple):
-        return None
     for entry in wanted:
-        if isinstance(entry, Mapping) and all(
-            entry.get(key, _DEFAULTS.get(key)) == value for key, value in keys.items()
-        ):
+        if isinstance(entry, MAPPINGS) and keys.items() <= {**_DEFAULTS, **entry}.items():
             return entry
     return None
 

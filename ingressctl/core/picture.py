@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-import orjson
-
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import packing
 from ingressctl.core.dependencies import Asker, Change, Dependencies, Space
 from ingressctl.core.indexes import LiveIndex
+from ingressctl.core.packing import Item, Packed
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import (
     Claim,
@@ -38,67 +38,61 @@ CLAIMING = 16
 
 
 class Stored(Mapping[Ref, Raw]):
-    """Objects kept as bytes and decoded when asked for. Equal bytes are not kept twice.
+    """Objects kept `packed`, and decoded when asked for.
 
     Decoded objects stay for one look, and on if the next one asks for them too: whatever comes
     after is decoded into memory that the processor has at hand.
     """
 
-    __slots__ = ("_before", "_bytes", "_recent")
+    __slots__ = ("_before", "_recent", "packed")
 
     def __init__(self) -> None:
-        self._bytes: dict[Ref, bytes] = {}
+        self.packed: dict[Ref, Packed] = {}
         self._recent: dict[Ref, Raw] = {}
         self._before: frozenset[Ref] = frozenset()
 
     def __getitem__(self, ref: Ref) -> Raw:
-        found = self._recent.get(ref)
+        found: Raw | None = self.get(ref)
         if found is None:
-            found = orjson.loads(self._bytes[ref])
-            self._remember(ref, found)
+            raise KeyError(ref)
         return found
 
     def get(self, ref: Ref, default: Any = None) -> Any:
         """As of any mapping."""
         found = self._recent.get(ref)
-        if found is None:
-            return self[ref] if ref in self._bytes else default
+        if found is not None:
+            return found
+        packed = self.packed.get(ref)
+        if packed is None:
+            return default
+        if len(self._recent) >= RECENT:
+            self._recent.clear()
+        found = self._recent[ref] = packed.unpacked()
         return found
 
     def rest(self) -> None:
         """A look has ended: what only it asked for is let go of."""
         before, self._before = self._before, frozenset(self._recent)
-        self._recent = {ref: self._recent[ref] for ref in before.intersection(self._recent)}
+        self._recent = {ref: self._recent[ref] for ref in before & self._before}
 
     def __contains__(self, ref: object) -> bool:
-        return ref in self._bytes
+        return ref in self.packed
 
     def __iter__(self) -> Iterator[Ref]:
-        return iter(self._bytes)
+        return iter(self.packed)
 
     def __len__(self) -> int:
-        return len(self._bytes)
+        return len(self.packed)
 
-    def put(self, ref: Ref, obj: Raw) -> None:
-        """Store an object; it is decoded already and likely to be asked for at once."""
-        self.fill(ref, obj)
-        self._remember(ref, obj)
-
-    def fill(self, ref: Ref, obj: Raw) -> None:
-        """Store an object for later."""
-        # A copy, for orjson leaves its bytes in a block of several times their size.
-        self._bytes[ref] = bytes(memoryview(orjson.dumps(obj)))
-        self._recent.pop(ref, None)
+    def put(self, new: Packed) -> None:
+        """Store an object."""
+        self.packed[new.ref] = new
+        self._recent.pop(new.ref, None)
 
     def drop(self, ref: Ref) -> None:
         """Forget an object."""
-        self._bytes.pop(ref, None)
+        self.packed.pop(ref, None)
         self._recent.pop(ref, None)
-
-    def _remember(self, ref: Ref, obj: Raw) -> None:
-        if len(self._recent) >= RECENT:
-            self._recent.clear()
-        self._recent[ref] = obj
 
 
 class _Derived(NamedTuple):
@@ -130,6 +124,7 @@ class Picture(World):
 
     __slots__ = (
         "_claimants",
+        "_claiming",
         "_held",
         "_hosts",
         "_live",
@@ -147,15 +142,19 @@ class Picture(World):
         self.derivations = _Known(self.dependencies)
         self._settings = settings
         self._claimants = claimants
+        self._claiming = frozenset(claimant.kind for claimant in claimants)
         self._held: dict[Ref, tuple[Claim, ...]] | None = None
         self._hosts: dict[str, tuple[Claim, ...]] = {}
         self._pending: dict[Ref, None] = {}
 
-    def fill(self, ref: Ref, new: Raw) -> None:
-        """Put an object in while nobody looks yet: nobody is named, nothing is derived."""
-        old = self._stored.get(ref)
-        self._stored.fill(ref, new)  # first: what cannot be stored is in no index either
-        self._live.put(ref, old, new)
+    def packed(self, ref: Ref) -> Packed | None:
+        """An object as it is kept, or None."""
+        return self._stored.packed.get(ref)
+
+    def fill(self, old: Packed | None, new: Packed) -> None:
+        """Put an object in the place of `old` while nobody looks: nobody is named."""
+        self._stored.put(new)
+        self._live.put(old, new)
 
     def rest(self) -> None:
         """A look at one object has ended. What was decoded and derived for it alone goes: of ten
@@ -163,10 +162,11 @@ class Picture(World):
         self.memo.clear()
         self._stored.rest()
 
-    def change(self, changes: Iterable[tuple[Ref, Raw | None]]) -> set[Asker]:
+    def change(self, changes: Iterable[tuple[Ref, Item | None]]) -> set[Asker]:
         """Put objects in, or take them out (None); everybody who has to look again."""
         touched: set[Asker] = set()
-        for ref, new in changes:
+        for ref, item in changes:
+            new = None if item is None else packing.packed(item)
             touched |= self.dependencies.touched(self._put(ref, new))
             self._renew(ref, new, touched)
         self.memo.clear()
@@ -232,31 +232,28 @@ class Picture(World):
                 self.renew()
         return self._hosts.get(host, ())
 
-    def _put(self, ref: Ref, new: Raw | None) -> Change:
-        old = self._stored.get(ref)
-        before = self._presence(ref) if (old is None) != (new is None) else ()
-        if new is None:
-            if old is not None:
-                self._live.remove(ref, old)
+    def _put(self, ref: Ref, new: Packed | None) -> Change:
+        old = self.packed(ref)
+        flipped: tuple[Space, ...] = ()
+        if new is not None:
+            flipped = self._empty(ref) if old is None else ()
+            self.fill(old, new)
+        elif old is not None:
             self._stored.drop(ref)
-        else:
-            self._stored.put(ref, new)  # first: what cannot be stored is in no index either
-            self._live.put(ref, old, new)
-        after = self._presence(ref) if before else ()
-        flipped = tuple(
-            space for (space, was), (_, now) in zip(before, after, strict=True) if was != now
-        )
+            self._live.remove(old)
+            flipped = self._empty(ref)
         return Change(ref, old, new, flipped)
 
-    def _presence(self, ref: Ref) -> tuple[tuple[Space, bool], ...]:
-        kind = (ref.group, ref.kind)
-        return tuple(
-            ((*kind, namespace), self.holds(kind, namespace)) for namespace in (ref.namespace, None)
-        )
+    def _empty(self, ref: Ref) -> tuple[Space, ...]:
+        """Of its namespace and the whole cluster, those that have nothing of an object's kind."""
+        kind = ref[:2]
+        if self._live.holds(kind, ref.namespace):
+            return ()
+        return (ref[:3],) if self._live.holds(kind, None) else (ref[:3], (*kind, None))
 
-    def _renew(self, ref: Ref, new: Raw | None, touched: set[Asker]) -> None:
+    def _renew(self, ref: Ref, new: Packed | None, touched: set[Asker]) -> None:
         """The claims of an object of a claiming kind follow it."""
-        if self._held is None or all(ref[:2] != claimant.kind for claimant in self._claimants):
+        if self._held is None or ref[:2] not in self._claiming:
             return
         if new is None:
             self.dependencies.forget(_Claiming(ref))
@@ -276,6 +273,8 @@ class Picture(World):
                 claiming.append(asker.ref)
             else:
                 outside.add(asker)
+        if not claiming:
+            return outside
         self._pending.update(dict.fromkeys(claiming[AT_ONCE:]))
         return outside | self._claimed(claiming[:AT_ONCE])
 
@@ -307,16 +306,18 @@ class Picture(World):
             held[ref] = claims
         if old == claims:
             return set()
-        hosts = {claim.host for claim in (*old, *claims)}
-        for host in hosts:
-            others = (claim for claim in self._hosts.get(host, ()) if claim.holder != ref)
-            mine = (claim for claim in claims if claim.host == host)
-            now = tuple(sorted({*others, *mine}, key=precedence))
-            if now:
-                self._hosts[host] = now
-            else:
-                self._hosts.pop(host, None)
-        return hosts
+        for claim in old:
+            self._withdraw(claim)
+        for claim in claims:
+            others = self._hosts.get(claim.host)
+            ranked = sorted({*others, claim}, key=precedence) if others else (claim,)
+            self._hosts[claim.host] = tuple(ranked)
+        return {claim.host for claim in (*old, *claims)}
+
+    def _withdraw(self, claim: Claim) -> None:
+        others = tuple(other for other in self._hosts.pop(claim.host, ()) if other != claim)
+        if others:
+            self._hosts[claim.host] = others
 
 
 def _asked(claimant: Claimant, obj: Raw, reads: Reads) -> tuple[Claim, ...]:

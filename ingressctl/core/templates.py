@@ -12,7 +12,7 @@ from decimal import ROUND_CEILING, Decimal
 from typing import Any
 
 from ingressctl.api import quantities
-from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, labels_of
 
 
 def metadata_differs(stored: Raw, wanted: Raw) -> bool:
@@ -30,8 +30,8 @@ def same_template(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
 
 def within(wanted: Any, stored: Any) -> bool:
     """Whether `stored` says all that `wanted` says. Defaults add keys, never entries."""
-    if isinstance(wanted, _MAPPINGS):
-        fields = stored if isinstance(stored, _MAPPINGS) else {}
+    if isinstance(wanted, MAPPINGS):
+        fields = stored if isinstance(stored, MAPPINGS) else {}
         for key, value in wanted.items():
             held = fields.get(key)
             if held != value and not within(value, held) and not _says_the_same(key, value, held):
@@ -52,8 +52,8 @@ def _says_the_same(key: str, wanted: Any, stored: Any) -> bool:
 
 def _same_amounts(wanted: Any, stored: Any) -> bool:
     """Whether quantities say the same, however they are written."""
-    if isinstance(wanted, _MAPPINGS):
-        held = stored if isinstance(stored, _MAPPINGS) else {}
+    if isinstance(wanted, MAPPINGS):
+        held = stored if isinstance(stored, MAPPINGS) else {}
         return all(_same_amounts(amount, held.get(name)) for name, amount in wanted.items())
     amount, there = quantities.quantity(wanted), quantities.quantity(stored)
     if amount is None or there is None:
@@ -86,6 +86,3 @@ _LEFT_OUT_AT_ZERO = frozenset(
     }
 )
 """The fields of a Deployment that Go leaves out where they are 0 or false."""
-
-_MAPPINGS = (dict, Mapping)
-"""dict first: whether something is a Mapping takes long to ask, and all of them are asked."""

@@ -15,8 +15,8 @@ from typing import Any, Literal
 
 import orjson
 
-from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import managed
+from ingressctl.api.refs import Raw, Ref, version_of
+from ingressctl.core import managed, packing
 from ingressctl.core.outcome import Finding
 from ingressctl.plan.writes import Apply
 
@@ -68,7 +68,7 @@ class Contests:
     def judge(self, apply: Apply, owner: Ref, now: float) -> Step:
         """What to do with an object of an owner that differs from what is wanted."""
         self._written.setdefault(owner, set()).add(apply.ref)
-        body, version = digest(apply.body), _version(apply.stored)
+        body, version = digest(apply.body), version_of(apply.stored or {})
         last = self._last.get(apply.ref)
         if last is None or last.body != body:
             self._resting.pop(apply.ref, None)
@@ -87,11 +87,11 @@ class Contests:
             return "leave"
         return "apply"
 
-    def wrote(self, ref: Ref, stored: Raw, step: Step) -> None:
+    def wrote(self, ref: Ref, stored: packing.Item, step: Step) -> None:
         """What the server answered to a write."""
         last = self._last.get(ref)
         if last is not None:
-            last.version, last.step = _version(stored), step
+            last.version, last.step = packing.identity(stored)[1], step
 
     def forget(self, ref: Ref) -> None:
         """The object is deleted, or its write failed."""
@@ -197,7 +197,3 @@ def merge_patch(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[st
 def digest(value: Mapping[str, Any]) -> bytes:
     """The same for the same value, whatever the order of its keys."""
     return blake2b(orjson.dumps(value, option=orjson.OPT_SORT_KEYS), digest_size=16).digest()
-
-
-def _version(obj: Raw | None) -> str:
-    return str(((obj or {}).get("metadata") or {}).get("resourceVersion") or "")

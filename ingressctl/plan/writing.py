@@ -13,11 +13,11 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
+from ingressctl.api.refs import MAPPINGS
+
 _PLAIN = re.compile(r"[A-Za-z/][A-Za-z0-9_./@+-]*(?: [A-Za-z0-9_./@+-]+)*\Z")
 _DURATION = re.compile(r"[0-9]+(?:ms|s|m|h)\Z")
 _WORDS = frozenset("y n yes no true false on off null nan inf".split())
-_MAPPINGS = (dict, Mapping)
-"""dict first: whether something is a Mapping takes long to ask."""
 
 _BLOCK = re.compile(r"[ -~\n]+\Z")
 """Text that may stand in a block: printable and line ends."""
@@ -93,7 +93,7 @@ class _Writer:
         for place, item in enumerate(value):
             if self.paths:
                 here = f"{path}[{place}]"
-            if item and isinstance(item, _MAPPINGS):
+            if item and isinstance(item, MAPPINGS):
                 first = len(self.texts)
                 self._mapping(item, f"{indent}  ", here)
                 self.texts[first] = f"{indent}- {self.texts[first][len(indent) + 2 :]}"
@@ -112,7 +112,7 @@ class _Writer:
         elif item and isinstance(item, list | tuple):
             self._add(start, path)
             self._list(item, list_indent, path)
-        elif item and isinstance(item, _MAPPINGS):
+        elif item and isinstance(item, MAPPINGS):
             self._add(start, path)
             self._mapping(item, f"{indent}  ", path)
         else:

@@ -19,10 +19,12 @@ import orjson
 
 from e2e.bench import cluster
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cluster import decoding
 from ingressctl.cluster.mirror import Mirror
 from ingressctl.cluster.queue import Urgency
 from ingressctl.cluster.running import THRESHOLDS
 from ingressctl.core import conditions
+from ingressctl.core.packing import Packer
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Lookup, World
 from ingressctl.plan import cascade, registry, writes
@@ -108,12 +110,13 @@ def first_pass(objects: list[bytes]) -> dict[str, float]:
     def wake(ref: Ref, urgency: Urgency) -> None:
         woken.append(ref)
 
+    packers = [Packer(obj["apiVersion"], obj["kind"]) for obj in map(orjson.loads, objects)]
     began = time.process_time()
     mirror = Mirror(
         settings, claimants=cascade.CLAIMANTS, sources=cascade.SOURCES, wake=wake, heard=Silent()
     )
-    for raw in objects:
-        mirror.put(orjson.loads(raw))
+    for raw, packer in zip(objects, packers, strict=True):
+        mirror.put(decoding.item(raw, packer))
     listed = time.process_time()
     gc.collect()
     gc.freeze()

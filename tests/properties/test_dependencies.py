@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core.dependencies import Dependencies
 from ingressctl.core.differences import BETTER, Compat
 from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
@@ -78,6 +79,18 @@ def test_a_service_more_in_a_namespace_wakes_nobody_else() -> None:
     assert picture.change([(two, _bare(two))]) == set()
     assert picture.change([(one, None)]) == set()
     assert picture.change([(two, None)]) == {"asker"}
+
+
+def test_what_nobody_asks_any_more_is_not_remembered() -> None:
+    """Services come and go for months, each with names and hosts of its own."""
+    dependencies = Dependencies()
+    listed = Lookup("list", ("", "Service", "a", ()), False)
+    for number in range(10):
+        own = Lookup("get", Ref("", "Service", "a", f"s-{number}"), False)
+        dependencies.learn("asker", [own, listed, Lookup("get", own.key, True)])
+        assert len(dependencies) == 2
+    dependencies.forget("asker")
+    assert len(dependencies) == 0
 
 
 class _Follower:

@@ -6,6 +6,9 @@ import orjson
 import pytest
 
 from ingressctl.cluster import decoding
+from ingressctl.core import packing
+
+PACKER = packing.Packer("serving.kserve.io/v1beta1", "InferenceService")
 
 
 def deep(levels: int) -> bytes:
@@ -19,16 +22,17 @@ def stored(name: str, spec: bytes) -> bytes:
 
 def test_a_list_with_an_object_that_is_too_deep() -> None:
     items = b",".join([stored("one", b"{}"), stored("odd", deep(3000)), stored("two", b"{}")])
-    body = decoding.body(b'{"metadata":{"resourceVersion":"9"},"items":[' + items + b"]}")
-    assert [item["metadata"]["name"] for item in body["items"]] == ["one", "odd", "two"]
-    assert body["items"][1]["spec"] == decoding.HOLLOW
-    assert body["metadata"] == {"resourceVersion": "9"}
+    page = decoding.page(b'{"metadata":{"resourceVersion":"9"},"items":[' + items + b"]}")
+    found = [packing.unpacked(decoding.item(bytes(text), PACKER)) for text in page.items]
+    assert [item["metadata"]["name"] for item in found] == ["one", "odd", "two"]
+    assert found[1]["spec"] == decoding.HOLLOW
+    assert page.metadata.resourceVersion == "9"
 
 
 def test_an_event_of_an_object_that_is_too_deep() -> None:
-    event = decoding.event(b'{"type":"ADDED","object":' + stored("odd", deep(3000)) + b"}")
-    assert event["type"] == "ADDED"
-    assert event["object"]["metadata"]["resourceVersion"] == "7"
+    kind, text = decoding.event(b'{"type":"ADDED","object":' + stored("odd", deep(3000)) + b"}")
+    assert kind == "ADDED"
+    assert decoding.item(text, PACKER)["metadata"]["resourceVersion"] == "7"
 
 
 @pytest.mark.parametrize("raw", [b"", b"{", b'{"type":"ADDED","obj', b"<html>"])
@@ -36,4 +40,6 @@ def test_half_an_answer_is_none(raw: bytes) -> None:
     with pytest.raises(ValueError):
         decoding.event(raw)
     with pytest.raises(ValueError):
-        decoding.body(raw)
+        decoding.page(raw)
+    with pytest.raises(ValueError):
+        decoding.item(raw, PACKER)

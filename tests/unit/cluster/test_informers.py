@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import AsyncIterator
 from typing import Any
 
+import orjson
 import pytest
 from aiohttp import web
 
@@ -15,6 +16,7 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import Client
 from ingressctl.cluster.informers import Informer, State, Timing
+from ingressctl.core import packing
 from ingressctl.plan.kinds import BY_IDENTITY, Resource
 from tests.apiserver import made, statuses
 from tests.apiserver import server as servers
@@ -41,7 +43,8 @@ class Heard:
         self.states: list[State] = []
         self.told: Counter[Ref] = Counter()
 
-    def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+    def put(self, item: packing.Item, *, whatever_was: bool = False) -> None:
+        obj = packing.unpacked(item)
         self.objects[ref_of(obj)] = obj
         self.told[ref_of(obj)] += 1
 
@@ -281,10 +284,10 @@ class Restored:
     async def get(self, path: str) -> Raw:
         return {"versions": [{"version": SERVICE.versions[0]}]}
 
-    async def pages(self, path: str) -> AsyncIterator[tuple[list[Raw], str]]:
+    async def pages(self, path: str, read: Any) -> AsyncIterator[tuple[list[Raw], str]]:
         version, names = self.lists.pop(0) if len(self.lists) > 1 else self.lists[0]
         meta = {"namespace": "team-a", "resourceVersion": str(int(version) - 1)}
-        yield [{"metadata": {**meta, "name": name}} for name in names], version
+        yield [read(orjson.dumps({"metadata": {**meta, "name": name}})) for name in names], version
 
     async def watch(self, path: str, query: Any, *, silence: float) -> AsyncIterator[bytes]:
         if len(self.lists) == 1 and query["resourceVersion"] == "50":

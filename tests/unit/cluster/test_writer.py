@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
+import orjson
+
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cluster.writer import AT_ONCE, BULK_AT_ONCE, Writer
 from ingressctl.plan.contests import Contests
@@ -24,10 +26,12 @@ class Held:
         self.asked: list[str] = []
         self.free = asyncio.Event()
 
-    async def send(self, method: str, path: str, query: Any, body: Raw, content_type: str) -> Raw:
+    async def exchange(
+        self, method: str, path: str, query: Any, body: Raw, content_type: str
+    ) -> bytes:
         self.asked.append(path.rpartition("/")[2])
         await self.free.wait()
-        return body
+        return orjson.dumps(body)
 
 
 def plan(name: str, number: int) -> Plan:

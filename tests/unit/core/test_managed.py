@@ -15,7 +15,11 @@ def entry(manager: str, *keys: str, time: str = "2026-01-01T00:00:00Z", **more: 
         "time": time,
         "apiVersion": "v1",
         "fieldsType": "FieldsV1",
-        "fieldsV1": {"f:metadata": {"f:labels": {".": {}, **labels}}, "f:spec": {"f:x": {}}},
+        "fieldsV1": {
+            "f:metadata": {"f:labels": {".": {}, **labels}},
+            "f:spec": {"f:x": {}},
+            "f:status": {"f:y": {}},
+        },
         **more,
     }
 
@@ -70,7 +74,7 @@ def test_a_digest_answers_the_same_and_is_its_own_digest() -> None:
     assert managed.own_keys(short, "labels") == managed.own_keys(stored, "labels") == {"a", "b"}
     assert managed.written_at(short) == managed.written_at(stored)
     assert managed.others(short) == managed.others(stored)
-    assert "'f:c'" not in str(short), "of somebody else no field is asked for"
+    assert "f:status" not in str(short), "nobody asks who owns which field of a status"
     assert short["spec"] == stored["spec"]
     assert managed.digest(short) == short
     bare = {"metadata": {"name": "x"}}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import orjson
 import pytest
 
 from ingressctl.core import managed, ownedfields
@@ -20,6 +21,10 @@ OWNED = {
 }
 
 
+def exceed(owned: dict, wanted: dict) -> bool:
+    return ownedfields.exceed(ownedfields.parse(orjson.dumps(owned)), wanted)
+
+
 @pytest.mark.parametrize(
     ("wanted", "more"),
     [
@@ -32,19 +37,19 @@ OWNED = {
     ],
 )
 def test_what_is_owned_and_not_wanted(wanted: dict, more: bool) -> None:
-    assert ownedfields.exceed(OWNED, wanted) is more
+    assert exceed(OWNED, wanted) is more
 
 
 def test_ports_are_found_by_their_default_protocol() -> None:
     owned = {"f:ports": {'k:{"containerPort":80,"protocol":"TCP"}': {"f:containerPort": {}}}}
-    assert not ownedfields.exceed(owned, {"ports": [{"containerPort": 80}]})
-    assert ownedfields.exceed(owned, {"ports": [{"containerPort": 81}]})
+    assert not exceed(owned, {"ports": [{"containerPort": 80}]})
+    assert exceed(owned, {"ports": [{"containerPort": 81}]})
 
 
 def test_sets_are_compared_by_value() -> None:
     owned = {"f:finalizers": {'v:"a"': {}}}
-    assert not ownedfields.exceed(owned, {"finalizers": ["a", "b"]})
-    assert ownedfields.exceed(owned, {"finalizers": ["b"]})
+    assert not exceed(owned, {"finalizers": ["a", "b"]})
+    assert exceed(owned, {"finalizers": ["b"]})
 
 
 @pytest.mark.parametrize("manager", ["ingressctl-inferenceservice", "kubectl"])

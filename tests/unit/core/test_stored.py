@@ -3,22 +3,28 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
+from ingressctl.core import packing
 from ingressctl.core.picture import Stored
 
 OWN, OTHER, SHARED = (Ref("", "ConfigMap", "ns", name) for name in ("own", "other", "shared"))
 
 
+def config_map(ref: Ref, **data: str) -> dict:
+    meta = {"namespace": ref.namespace, "name": ref.name}
+    return {"apiVersion": "v1", "kind": ref.kind, "metadata": meta, "data": data}
+
+
 def filled() -> Stored:
     stored = Stored()
     for ref in (OWN, OTHER, SHARED):
-        stored.fill(ref, {"metadata": {"name": ref.name}})
+        stored.put(packing.packed(config_map(ref)))
     return stored
 
 
 def test_an_object_is_decoded_once_in_a_look() -> None:
     stored = filled()
     assert stored[OWN] is stored[OWN]
-    assert stored[OWN] == {"metadata": {"name": "own"}}
+    assert stored[OWN] == config_map(OWN)
 
 
 def test_only_what_each_look_asks_for_stays_decoded() -> None:
@@ -36,9 +42,8 @@ def test_only_what_each_look_asks_for_stays_decoded() -> None:
     assert stored[OTHER] is not other
 
 
-def test_a_change_is_seen_however_it_is_stored() -> None:
+def test_a_change_is_seen_at_once() -> None:
     stored = filled()
-    for put in (stored.put, stored.fill):
-        assert stored[OWN] is not None
-        put(OWN, {"changed": put.__name__})
-        assert stored[OWN] == {"changed": put.__name__}
+    assert stored[OWN]["data"] == {}
+    stored.put(packing.packed(config_map(OWN, key="new")))
+    assert stored[OWN]["data"] == {"key": "new"}

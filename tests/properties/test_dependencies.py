@@ -42,6 +42,20 @@ def test_what_a_change_touches_is_enough(seed: int) -> None:
         assert follower.steps == _brute_force(picture, settings), (seed, number, change)
 
 
+@pytest.mark.parametrize("seed", range(1, WORLDS, 2))
+def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
+    """What is derived from a runtime, once for all services, is derived anew."""
+    settings = _settings(seed)
+    picture = Picture(settings, cascade.CLAIMANTS)
+    follower = _Follower(picture, settings)
+    follower.change([(ref_of(obj), obj) for obj in worlds.make(seed).objects])
+    runtime = picture.list(("serving.kserve.io", "ClusterServingRuntime"))[0]
+    upgrade = {"containers": [{"name": "kserve-container", "image": "server:next"}]}
+    for edit in (upgrade, {"disabled": True}, {}):
+        follower.change([(ref_of(runtime), {**runtime, "spec": {**runtime["spec"], **edit}})])
+        assert follower.steps == _brute_force(picture, settings), edit
+
+
 def test_one_edit_wakes_one_service() -> None:
     """Enough is not all: an edit of one of many services does not wake the others."""
     settings = _settings(0)

@@ -103,9 +103,8 @@ def choose(
 def named(name: str, service: Ref, reads: Reads) -> Runtime:
     """The runtime of that name: the namespace's hides the cluster's. Raises ModelFault."""
     for ref in (Ref(*NAMESPACED, service.namespace, name), Ref(*CLUSTER, "", name)):
-        obj = reads.get(ref)
-        if obj is not None:
-            return _parsed(ref, obj, reads)
+        if reads.get(ref) is not None:
+            return _parsed(ref, reads)
     for runtime in _assumed(service, reads):
         if runtime.ref.name == name:
             return runtime
@@ -185,16 +184,13 @@ def _listed(
 ) -> tuple[tuple[Runtime, ...], tuple[Runtime, ...]]:
     """The runtimes of the namespace, and those of the cluster."""
     own, shared = reads.list(NAMESPACED, namespace), reads.list(CLUSTER, "")
-    found = tuple(_parsed(ref_of(obj), obj, reads) for obj in shared)
-    return (
-        tuple(_parsed(ref_of(obj), obj, reads) for obj in own),
-        found or (_shipped() if assumed else ()),
-    )
+    found = tuple(map(parse, shared))
+    return tuple(map(parse, own)), found or (_shipped() if assumed else ())
 
 
-def _parsed(ref: Ref, obj: Raw, reads: Reads) -> Runtime:
-    """One value an object: runtimes are compared by identity."""
-    return reads.derived(("runtime", ref), lambda _: parse(obj))
+def _parsed(ref: Ref, reads: Reads) -> Runtime:
+    """The object is read in the making, for only so does the value go when it changes."""
+    return reads.derived(("runtime", ref), lambda inner: parse(inner.get(ref) or {}))
 
 
 def any_given(namespace: str, reads: Reads) -> bool:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import re
-from functools import lru_cache
 
 LABEL_LIMIT = 63
 SUBDOMAIN_LIMIT = 253
 
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
+_FITTING = rf"[a-z0-9][-a-z0-9]{{0,{LABEL_LIMIT - 1}}}(?<!-)"
+_FQDN = re.compile(rf"{_FITTING}(?:\.{_FITTING})+")
 _CONSISTS = (
     "must consist of lower case alphanumeric characters or '-', and must start and end "
     "with an alphanumeric character"
@@ -33,13 +34,14 @@ def subdomain_fault(name: str) -> str:
     return "" if bad is None else f"label {bad!r} {_CONSISTS}"
 
 
-@lru_cache(maxsize=65536)
 def fqdn_fault(host: str) -> str:
     """Why `host` is no fully qualified domain name; "" if it is one.
 
     At least two labels of at most 63 characters; one trailing dot is tolerated.
     """
     bare = host[:-1] if host.endswith(".") else host
+    if len(bare) <= SUBDOMAIN_LIMIT and _FQDN.fullmatch(bare):
+        return ""
     fault = subdomain_fault(bare)
     if fault:
         return fault

@@ -57,9 +57,9 @@ class Template:
         Raises TemplateError where Go's execution fails.
         """
         if self._plain:
-            return "".join(
-                str(values[part]) if place % 2 else part for place, part in enumerate(self._plain)
-            )
+            parts = list(self._plain)
+            parts[1::2] = [str(values[name]) for name in parts[1::2]]
+            return "".join(parts)
         return str(_engine().render(self._parsed, values))
 
 

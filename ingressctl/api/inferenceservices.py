@@ -13,7 +13,7 @@ from typing import Any
 import msgspec
 
 from ingressctl.api.integers import Long, Short
-from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, owner_of, ref_of
 
 GROUP = "serving.kserve.io"
 KIND = (GROUP, "InferenceService")
@@ -116,7 +116,9 @@ class InferenceService:
 
     __slots__ = (
         "annotations",
+        "canaries",
         "components",
+        "entry",
         "labels",
         "meta",
         "name",
@@ -126,6 +128,7 @@ class InferenceService:
         "ref",
         "spec",
         "status",
+        "stopped",
     )
 
     def __init__(self, raw: Raw) -> None:
@@ -145,27 +148,17 @@ class InferenceService:
         self.owner: Owner = owner_of(raw)
         self.status: Mapping[str, Any] = _readable(raw.get("status"))
         self.components: tuple[tuple[str, Component], ...] = _components(self.spec)
+        self.canaries: tuple[Canary, ...] = tuple(self.spec.canary or ())
+        self.entry = "predictor" if self.spec.transformer is None else "transformer"
+        """The component that requests reach first."""
+        self.stopped = self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+        """The stop annotation, compared without regard to case (kserve-ingress.md 16)."""
 
     def without_annotation(self, key: str) -> InferenceService:
         """The service as if it did not have that annotation of its own."""
         meta = self.raw["metadata"]
         annotations = {name: text for name, text in self.annotations.items() if name != key}
         return InferenceService({**self.raw, "metadata": {**meta, "annotations": annotations}})
-
-    @property
-    def stopped(self) -> bool:
-        """The stop annotation, compared without regard to case (kserve-ingress.md 16)."""
-        return self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
-
-    @property
-    def canaries(self) -> tuple[Canary, ...]:
-        """spec.canary in order."""
-        return tuple(self.spec.canary or ())
-
-    @property
-    def entry(self) -> str:
-        """The component that requests reach first."""
-        return "predictor" if self.spec.transformer is None else "transformer"
 
     def object_name(self, component: str) -> str:
         """Name of the component's Service, Deployment or Knative Service."""
@@ -179,7 +172,7 @@ class InferenceService:
 
 
 def _is_mapping(value: Any) -> bool:
-    return isinstance(value, Mapping)
+    return isinstance(value, MAPPINGS)
 
 
 _SHAPES: Mapping[str, Callable[[Any], bool]] = {
@@ -193,7 +186,7 @@ _SHAPES: Mapping[str, Callable[[Any], bool]] = {
 
 def _readable(status: Any) -> Mapping[str, Any]:
     """The status without what is of another shape: it is made anew from what is observed."""
-    if not isinstance(status, Mapping):
+    if not isinstance(status, MAPPINGS):
         return {}
     wrong = {key for key, fits in _SHAPES.items() if key in status and not fits(status[key])}
     return {key: value for key, value in status.items() if key not in wrong} if wrong else status

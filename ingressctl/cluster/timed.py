@@ -22,6 +22,8 @@ class _Timed:
     """A provider in all but `emit`, which is measured."""
 
     def __init__(self, provider: Provider, seconds: Histogram, name: str) -> None:
+        self.name, self.kinds = provider.name, provider.kinds
+        self.capabilities, self.readiness = provider.capabilities, provider.readiness
         self._provider = provider
         self._seconds = seconds.labels(name)
 

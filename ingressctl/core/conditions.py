@@ -40,7 +40,7 @@ class Conditions:
 
     def is_true(self, kind: str) -> bool:
         """Whether the condition is True."""
-        return self.status(kind) == "True"
+        return self.get(kind).get("status") == "True"
 
     def has(self, kind: str) -> bool:
         """Whether the condition exists."""
@@ -62,15 +62,11 @@ class Conditions:
         if kind not in self.dependents:
             new["severity"] = "Info"
         old = self.by_type.get(kind)
-        if old is not None and {**old, "lastTransitionTime": None} == {
-            **new,
-            "lastTransitionTime": None,
-        }:
-            return
         if old is not None and "lastTransitionTime" in old and old.get("status") == status:
             new["lastTransitionTime"] = old["lastTransitionTime"]
-        self.by_type[kind] = new
-        self._changed = True
+        if new != old:
+            self.by_type[kind] = new
+            self._changed = True
 
     def drop(self, kind: str) -> None:
         """Remove a condition; the summary follows."""
@@ -131,14 +127,22 @@ def noted(
 
 def stored_status(stored: Mapping[str, Any], kind: str) -> str:
     """True, False or Unknown as a stored status has it; "" where the condition is absent."""
-    found = (item for item in stored.get("conditions") or () if item.get("type") == kind)
-    return next((str(item.get("status") or "Unknown") for item in found), "")
+    found = stored_condition(stored, kind)
+    return str(found.get("status") or "Unknown") if found else ""
 
 
 def stored_reason(stored: Mapping[str, Any], kind: str) -> str:
     """The reason of a condition in a stored status, or ""."""
-    found = (item for item in stored.get("conditions") or () if item.get("type") == kind)
-    return next((str(item.get("reason") or "") for item in found), "")
+    return str(stored_condition(stored, kind).get("reason") or "")
+
+
+def stored_condition(stored: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
+    """A condition of a stored status, empty when absent."""
+    item: Mapping[str, Any]
+    for item in stored.get("conditions") or ():
+        if item.get("type") == kind:
+            return item
+    return {}
 
 
 def apart_from(status: Mapping[str, Any], kinds: Collection[str]) -> Mapping[str, Any]:

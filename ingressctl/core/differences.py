@@ -7,7 +7,7 @@ quirks of the specifications (Q, R, W, S, IG-) and the field reports (F). Source
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 
@@ -30,25 +30,26 @@ class UnknownDifference(ValueError):
     """A `--compat` text names an id that the table does not have."""
 
 
+class _Switches(dict[str, bool]):
+    """A reconcile asks fifty times, so asking is one look into a dict."""
+
+    def __missing__(self, identity: str) -> bool:
+        raise UnknownDifference(f"no difference {identity!r} in the table")
+
+
 @dataclass(frozen=True, slots=True)
 class Compat:
     """The set of differences that are on, by the first id of their row."""
 
     on: frozenset[str]
     text: str
-    _switches: Mapping[str, bool] = field(init=False, repr=False, compare=False)
+    differs: Callable[[str], bool] = field(init=False, repr=False, compare=False)
+    """Whether the switch with that id or alias is on. Unknown ids are a bug."""
 
     def __post_init__(self) -> None:
-        switches = {key: row.id in self.on for key, row in _INDEX.items()}
+        switches = _Switches({key: row.id in self.on for key, row in _INDEX.items()})
         switches.update(dict.fromkeys(_ALWAYS, True))
-        object.__setattr__(self, "_switches", switches)
-
-    def differs(self, identity: str) -> bool:
-        """Whether the switch with that id or alias is on. Unknown ids are a bug."""
-        try:
-            return self._switches[identity]
-        except KeyError:
-            raise UnknownDifference(f"no difference {identity!r} in the table") from None
+        object.__setattr__(self, "differs", switches.__getitem__)
 
     @staticmethod
     def parse(text: str) -> Compat:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from ingressctl.core import emitting
 from ingressctl.core.model import (
+    Entry,
     External,
     Filter,
     Group,
@@ -35,6 +36,23 @@ class Limits(Value, frozen=True):
         """Whether the provider has the capability."""
         return capability in self.capabilities
 
+    def enters(self, entry: Entry) -> bool:
+        """Whether the provider can take requests there."""
+        if entry.kind == "mesh" and not self.can("mesh"):
+            return False
+        return entry.reach != "local" or self.can("local-entry")
+
+    def matches(self, match: Match) -> bool:
+        """Whether the provider can say all of a match."""
+        if match.headers and not self.can("header-match"):
+            return False
+        if match.method and not self.can("method-match"):
+            return False
+        kind = "" if match.path is None else match.path.kind
+        if kind == "exact":
+            return self.can("exact-path")
+        return kind != "regex" or self.can("regex-path")
+
 
 def lower(
     routes: tuple[Route, ...], limits: Limits
@@ -44,9 +62,14 @@ def lower(
     lowered = []
     for route in routes:
         lost: dict[str, None] = {}
-        groups = tuple(_group(group, limits, lost) for group in route.groups)
-        lowered.append(route.with_groups(tuple(g for g in groups if g.rules and g.hosts)))
-        findings |= {emitting.loss(route, limits.provider, what): None for what in lost}
+        groups = [
+            kept
+            for group in route.groups
+            if (kept := _group(group, limits, lost)).rules and kept.hosts
+        ]
+        lowered.append(route.with_groups(tuple(groups)))
+        for what in lost:
+            findings[emitting.loss(route, limits.provider, what)] = None
     return tuple(lowered), tuple(findings)
 
 
@@ -55,27 +78,18 @@ def _group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:
     if not limits.can("wildcard-host"):
         hosts = tuple(host for host in hosts if host.kind != "wildcard")
         lost |= {f"host {host.name}": None for host in group.hosts if host.kind == "wildcard"}
-    entries = group.entries
-    if not limits.can("mesh"):
-        entries = tuple(entry for entry in entries if entry.kind != "mesh")
-    if not limits.can("local-entry"):
-        local = [entry for entry in entries if entry.reach == "local"]
-        entries = tuple(entry for entry in entries if entry.reach != "local")
-        if (local or group.entries) and not entries:
-            lost |= {f"in-cluster host {host.name}": None for host in hosts}
-            return replace(group, entries=(), rules=())
-    rules = (_rule(rule, limits, lost) for rule in group.rules)
-    kept = tuple(rule for rule in rules if rule is not None)
-    same_places = len(hosts) == len(group.hosts) and len(entries) == len(group.entries)
-    if same_places and kept == group.rules:
-        return group
-    return replace(group, hosts=hosts, entries=entries, rules=kept)
+    entries = tuple(filter(limits.enters, group.entries))
+    if group.entries and not entries and not limits.can("local-entry"):
+        lost |= {f"in-cluster host {host.name}": None for host in hosts}
+        return replace(group, entries=(), rules=())
+    rules = [kept for rule in group.rules if (kept := _rule(rule, limits, lost))]
+    return replace(group, hosts=hosts, entries=entries, rules=tuple(rules))
 
 
 def _rule(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule | None:
     matches = rule.matches
-    if not all(_match_fits(match, limits) for match in matches):
-        matches = tuple(match for match in matches if _match_fits(match, limits))
+    if not all(map(limits.matches, matches)):
+        matches = tuple(filter(limits.matches, matches))
         lost[f"the matches of rule {rule.name}"] = None
     if not matches:
         return None
@@ -87,35 +101,25 @@ def _rule(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule | None:
     return _weights(_filters(fitting, limits, lost), limits, lost)
 
 
-def _match_fits(match: Match, limits: Limits) -> bool:
-    if match.headers and not limits.can("header-match"):
-        return False
-    if match.method and not limits.can("method-match"):
-        return False
-    kind = "" if match.path is None else match.path.kind
-    if kind == "exact":
-        return limits.can("exact-path")
-    return kind != "regex" or limits.can("regex-path")
-
-
 def _unreachable(rule: Rule, limits: Limits) -> str:
     """What makes the whole rule useless when it is missing; "" if nothing."""
-    if rule.filter(RewriteHost) and not limits.can("host-rewrite"):
+    if not limits.can("host-rewrite") and rule.filter(RewriteHost) is not None:
         return "the Host rewrite"
     rewrite = rule.filter(RewritePath)
     if rewrite and not limits.can("path-rewrite"):
         return "the path rewrite"
     if rewrite and rewrite.kind == "regex" and not limits.can("regex-rewrite"):
         return "the path rewrite by expression"
-    external = any(isinstance(split.target, External) for split in rule.splits)
-    if external and not limits.can("external-target"):
+    if not limits.can("external-target") and any(
+        isinstance(split.target, External) for split in rule.splits
+    ):
         return "a target outside of the namespace"
     return ""
 
 
 def _filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
     kept: tuple[Filter, ...] = rule.filters
-    if rule.filter(SetHeaders) is not None and not limits.can("set-headers"):
+    if not limits.can("set-headers") and rule.filter(SetHeaders) is not None:
         kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
         lost[f"the request headers of rule {rule.name}"] = None
     timeout = rule.timeout

@@ -172,7 +172,10 @@ class Rule(Value, frozen=True):
 
     def filter(self, kind: type[F]) -> F | None:
         """The filter of that type, or None."""
-        return next((item for item in self.filters if isinstance(item, kind)), None)
+        for item in self.filters:
+            if isinstance(item, kind):
+                return item
+        return None
 
 
 class Group(Value, frozen=True):

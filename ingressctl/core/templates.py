@@ -28,6 +28,12 @@ def same_template(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
     return not metadata_differs(theirs, ours) and within(ours, theirs)
 
 
+def same_spec(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
+    """As `same_template`, and the rest of the wanted spec is there as well."""
+    ours, theirs = wanted.get("template") or {}, stored.get("template") or {}
+    return not metadata_differs(theirs, ours) and within(wanted, stored)
+
+
 def within(wanted: Any, stored: Any) -> bool:
     """Whether `stored` says all that `wanted` says. Defaults add keys, never entries."""
     if isinstance(wanted, MAPPINGS):
@@ -37,8 +43,8 @@ def within(wanted: Any, stored: Any) -> bool:
             if held != value and not within(value, held) and not _says_the_same(key, value, held):
                 return False
         return True
-    if isinstance(wanted, list | tuple):
-        entries = stored if isinstance(stored, list | tuple) else ()
+    if isinstance(wanted, (list, tuple)):
+        entries = stored if isinstance(stored, (list, tuple)) else ()
         return len(wanted) == len(entries) and all(map(within, wanted, entries))
     return bool(wanted == stored) or (wanted in (None, "") and stored in (None, ""))
 

@@ -7,20 +7,20 @@ Reconcile functions see objects through `Reads` only, so that what they looked a
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from types import MappingProxyType
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - where a world is, its kinds are too
 from ingressctl.api.refs import Owner, Raw, Ref, labels_of, ref_of
 from ingressctl.core.indexes import Index
 from ingressctl.core.settings import Settings
+from ingressctl.core.values import Value
 
 if TYPE_CHECKING:
     from ingressctl.core.ports import Provider
 
 
-class Claim(NamedTuple):
+class Claim(Value, frozen=True):
     """Somebody asks for a host. The order of claims is the order of precedence."""
 
     holder: Ref
@@ -45,8 +45,6 @@ class Claimant(NamedTuple):
 
 T = TypeVar("T")
 
-_NOTHING: Mapping[Ref, Raw] = MappingProxyType({})
-
 
 class World:
     """Objects by identity, with an index by kind and namespace. Never changes.
@@ -55,11 +53,13 @@ class World:
     `derivations` the same together with what was read for it (Reads.derived).
     """
 
-    __slots__ = ("_claims", "_index", "_objects", "derivations", "memo")
+    __slots__ = ("_claims", "_index", "_objects", "derivations", "get", "memo")
 
     def __init__(self, objects: Mapping[Ref, Raw], index: Index | None = None) -> None:
         self._objects = objects
         self._index = index
+        self.get: Callable[[Ref], Raw | None] = objects.get
+        """The object, or None."""
         self.memo: dict[Any, Any] = {}
         self.derivations: Derivations = {}
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
@@ -74,10 +74,6 @@ class World:
 
     def __len__(self) -> int:
         return len(self._objects)
-
-    def get(self, ref: Ref) -> Raw | None:
-        """The object, or None."""
-        return self._objects.get(ref)
 
     def list(
         self,
@@ -95,10 +91,10 @@ class World:
         """Whether there is any object of a kind; None means in any namespace."""
         return self.index.holds(kind, namespace)
 
-    def owned(self, owner: Owner) -> tuple[Raw, ...]:
-        """All objects in the owner's namespace that it controls."""
-        found = (self._objects[ref] for ref in self.index.owned(owner))
-        return tuple(obj for obj in found if owner.controls(obj))
+    def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
+        """All objects in the owner's namespace that it controls, `but` some."""
+        found = [self._objects[ref] for ref in self.index.owned(owner) if ref not in but]
+        return tuple(filter(owner.controls, found))
 
     @property
     def index(self) -> Index:
@@ -159,7 +155,7 @@ def precedence(claim: Claim) -> tuple[bool, bool, str, str, str]:
     )
 
 
-class Lookup(NamedTuple):
+class Lookup(Value, frozen=True, cache_hash=True):
     """One thing a reconcile looked at, and the answer's kind.
 
     By `what`, the `key` is: get and exists a Ref; list (group, kind, namespace or
@@ -186,8 +182,8 @@ class Reads:
     __slots__ = (
         "_derivations",
         "_front",
-        "_owned",
         "claimants",
+        "differs",
         "lookups",
         "providers",
         "settings",
@@ -206,20 +202,21 @@ class Reads:
         self.settings = settings
         self.providers = providers
         self.claimants = claimants
+        self.differs = settings.compat.differs
+        """Whether the deliberate difference of that id is on (core.differences)."""
         self.lookups: dict[Lookup, None] = {}
-        self._front: Mapping[Ref, Raw] = _NOTHING
+        self._front: Mapping[Ref, Raw] = {}
         self._derivations = world.derivations
-        self._owned: tuple[Owner, tuple[Raw, ...]] | None = None
 
     def get(self, ref: Ref) -> Raw | None:
         """The object, or None; both are recorded."""
-        obj = self._seen(ref)
+        obj = self._front.get(ref) or self.world.get(ref)
         self.lookups[Lookup("get", ref, obj is not None)] = None
         return obj
 
     def exists(self, ref: Ref) -> bool:
         """Whether there is such an object, recorded: what it says does not matter."""
-        found = self._seen(ref) is not None
+        found = ref in self._front or self.world.get(ref) is not None
         self.lookups[Lookup("exists", ref, found)] = None
         return found
 
@@ -245,11 +242,9 @@ class Reads:
         self.lookups[Lookup("holds", (*kind, namespace), found)] = None
         return found
 
-    def owned(self, owner: Owner) -> tuple[Raw, ...]:
+    def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
         """As World.owned, recorded."""
-        if self._owned is None or self._owned[0] != owner:
-            self._owned = (owner, self.world.owned(owner))
-        found = self._owned[1]
+        found = self.world.owned(owner, but=but)
         self.lookups[Lookup("owned", owner.ref, bool(found))] = None
         return found
 
@@ -269,12 +264,10 @@ class Reads:
         self.lookups.update(lookups)
         return value
 
-    def _seen(self, ref: Ref) -> Raw | None:
-        return self._front.get(ref) or self.world.get(ref)
-
     def config(self, namespace: str, name: str, key: str) -> str | None:
         """One key of a ConfigMap's data, or None when map or key is absent."""
-        obj = self._seen(Ref("", "ConfigMap", namespace, name))
+        ref = Ref("", "ConfigMap", namespace, name)
+        obj = self._front.get(ref) or self.world.get(ref)
         value = ((obj or {}).get("data") or {}).get(key)
         self.lookups[Lookup("config", (namespace, name, key), value is not None)] = None
         return value if value is None or isinstance(value, str) else str(value)
@@ -283,10 +276,6 @@ class Reads:
         """Who asks for `host`, the rightful one first; recorded."""
         self.lookups[Lookup("claims", (host,), True)] = None
         return self.world.claims(host, settings=self.settings, claimants=self.claimants)
-
-    def differs(self, identity: str) -> bool:
-        """Whether the deliberate difference of that id is on (core.differences)."""
-        return self.settings.compat.differs(identity)
 
     def assumes_ready(self, ref: Ref) -> bool:
         """Whether what `ref` makes counts as ready without anybody's word for it."""

@@ -276,7 +276,7 @@ def reconcile_one(
     emission = external.with_live_weights(obj, emit(outcome, reads), reads)
     kinds = registry.routing_kinds(providers)
     settlement = settle_parts(owner, outcome, emission, kinds=kinds, reads=reads)
-    return Step(ref_of(obj), outcome, emission, settlement, tuple(reads.lookups))
+    return Step(owner.ref, outcome, emission, settlement, tuple(reads.lookups))
 
 
 def withheld(outcome: Outcome, owner: Owner, reads: Reads) -> Outcome:

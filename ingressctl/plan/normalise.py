@@ -23,9 +23,12 @@ def same(wanted: Raw, stored: Raw, *, foreign: bool) -> bool:
     With `foreign`, keys that somebody else put there do not count (F31).
     """
     keys_agree = _agree if foreign else _equal
-    return all(keys_agree(wanted, stored, field) for field in managed.MERGED) and normal_spec(
-        wanted
-    ) == normal_spec(stored)
+    for field in managed.MERGED:
+        if not keys_agree(wanted, stored, field):
+            return False
+    spec = normal_spec(wanted)
+    # What comes from an API server has its defaults; what comes from a file may lack them.
+    return bool(spec == stored.get("spec") or spec == normal_spec(stored))
 
 
 def _equal(wanted: Raw, stored: Raw, field: str) -> bool:
@@ -34,6 +37,8 @@ def _equal(wanted: Raw, stored: Raw, field: str) -> bool:
 
 def _agree(wanted: Raw, stored: Raw, field: str) -> bool:
     mine, theirs = _metadata(wanted, field), _metadata(stored, field)
+    if mine == theirs:
+        return True
     if not mine.items() <= theirs.items():
         return False
     extra = theirs.keys() - mine.keys()

@@ -22,4 +22,4 @@ def providers() -> Mapping[str, Provider]:
 
 def routing_kinds(given: Mapping[str, Provider]) -> tuple[Kind, ...]:
     """All kinds that some of these providers writes: what pruning looks through."""
-    return tuple(dict.fromkeys(kind for provider in given.values() for kind in provider.kinds))
+    return tuple({kind: None for provider in given.values() for kind in provider.kinds})

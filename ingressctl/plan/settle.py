@@ -95,16 +95,11 @@ def _stale(
     kinds: tuple[Kind, ...],
     keep: Keep,
     reads: Reads,
-) -> tuple[Ref, ...]:
-    owned = {ref_of(obj): obj for obj in reads.owned(owner) if is_routing(obj, kinds)}
-    return tuple(
-        sorted(
-            ref
-            for ref, obj in owned.items()
-            if ref not in wanted
-            and (not keep.holds(ref) or (keep.hidden and shows(obj, reads.settings.cluster_domain)))
-        )
-    )
+) -> Iterator[Ref]:
+    for obj in reads.owned(owner, but=wanted):
+        ref, domain = ref_of(obj), reads.settings.cluster_domain
+        if is_routing(obj, kinds) and (not keep.holds(ref) or (keep.hidden and shows(obj, domain))):
+            yield ref
 
 
 def shows(obj: Raw, cluster_domain: str) -> bool:

@@ -148,6 +148,8 @@ def old_urls(status: Mapping[str, Any], obj: Raw, step: Step) -> Mapping[str, An
 def _old_url(
     new: Mapping[str, Any], stored: Mapping[str, Any], served: Collection[str]
 ) -> Mapping[str, Any]:
+    if new.get("url") == stored.get("url"):
+        return new
     told, before = (urlsplit(str(part.get("url") or "")).hostname for part in (new, stored))
     if not told or told == before or before not in served:
         return new

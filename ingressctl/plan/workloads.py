@@ -52,7 +52,9 @@ def replacement(stored: Raw, wanted: Raw, reads: Reads) -> Raw | None:
 def _service(stored: Raw, wanted: Raw, *, follow: bool) -> Raw | None:
     """Ports and selector decide; labels and annotations only with W27 (`follow`)."""
     mine, theirs = wanted["spec"], stored.get("spec") or {}
-    same = all(mine.get(key) == theirs.get(key) for key in ("ports", "selector"))
+    same = mine.get("ports") == theirs.get("ports") and mine.get("selector") == theirs.get(
+        "selector"
+    )
     if same and not (follow and templates.metadata_differs(stored, wanted)):
         return None
     return _written(stored, wanted, {**theirs, **mine})
@@ -64,7 +66,7 @@ def _autoscaler(stored: Raw, wanted: Raw, *, follow: bool) -> Raw | None:
     mine, theirs = wanted["spec"], stored.get("spec") or {}
     ours, before = annotations_of(wanted), annotations_of(stored)
     same = (
-        all(ours.get(key) == before.get(key) for key in DECISIVE)
+        (ours == before or all(ours.get(key) == before.get(key) for key in DECISIVE))
         and templates.within(mine, theirs)
         and not managed.owns_more(stored, wanted)
     )
@@ -85,11 +87,7 @@ def _deployment(stored: Raw, wanted: Raw) -> Raw | None:
     """The whole wanted object; the selector cannot change and the replicas may be an
     autoscaler's."""
     mine, theirs = wanted["spec"], stored.get("spec") or {}
-    if (
-        templates.within(mine, theirs)
-        and templates.same_template(mine, theirs)
-        and not managed.owns_more(stored, wanted)
-    ):
+    if templates.same_spec(mine, theirs) and not managed.owns_more(stored, wanted):
         return None
     kept = {key: theirs[key] for key in ("selector", "replicas") if key in theirs}
     return _written(stored, wanted, {**kept, **mine})
@@ -106,8 +104,7 @@ def _knative_service(stored: Raw, wanted: Raw) -> Raw | None:
         labels_of(stored) == labels_of(wanted)
         and annotations_of(stored) == annotations
         and _traffic(mine) == _traffic(theirs)
-        and templates.within(mine, theirs)
-        and templates.same_template(mine, theirs)
+        and templates.same_spec(mine, theirs)
         and not managed.owns_more(stored, wanted)
     ):
         return None

@@ -49,8 +49,7 @@ class Plan(Value, frozen=True):
     `waiting` are objects that go later; `again` seconds until another look is due.
     `held` tells that the first Ready waits for gateways, `routed` that routes are written,
     `passing` that the status has nothing to tell but the word of gateways about routes.
-    `answers_for` is the condition that turns False when a write is refused; `wanted` are all
-    objects that are to be there and ours to write.
+    `answers_for` is the condition that turns False when a write is refused.
     """
 
     stages: tuple[tuple[Apply, ...], ...] = ()
@@ -61,7 +60,6 @@ class Plan(Value, frozen=True):
     waiting: tuple[Ref, ...] = ()
     again: float | None = None
     answers_for: str = ""
-    wanted: frozenset[Ref] = frozenset()
     held: bool = False
     routed: bool = False
     passing: bool = False
@@ -90,7 +88,11 @@ def plan(
     if is_paused(obj):
         return Plan(findings=(_paused(step.ref),))
     wanted = dict(_wanted(step, settings))
-    paused = tuple(ref for ref in wanted if is_paused(world.get(ref)))
+    paused = [ref for ref in wanted if is_paused(world.get(ref))]
+    findings = (*step.findings, *map(_paused, paused))
+    if _is_at_rest(obj, step):
+        events = (*_news(obj, step, None), *_events(obj, step, None))
+        return Plan(events=events, findings=findings, answers_for=step.outcome.answers_for)
     idle = frozenset(paused)
     later = rolling.postponed(step, world) if settings.compat.differs("F89") else frozenset()
     applies = [
@@ -116,16 +118,22 @@ def plan(
         status=status,
         deletes=deletes,
         events=(*_news(obj, step, status), *_events(obj, step, status)),
-        findings=(*step.findings, *(_paused(ref) for ref in paused)),
+        findings=findings,
         waiting=waiting,
         # What a reconcile waits for it has looked up, so that wakes it; only time does not.
         again=quiet_in if quiet_in and (held or lags or moves or waiting) else None,
         answers_for=step.outcome.answers_for,
-        wanted=frozenset(wanted),
         held=held,
         routed=routed,
         passing=not (deletes or waiting) and _is_passing(obj, status, step),
     )
+
+
+def _is_at_rest(obj: Raw, step: Step) -> bool:
+    """Whether objects and status are as they are wanted, and nothing has waited for gateways."""
+    stored = obj.get("status") or {}
+    same = step.settlement.quiet and step.status == stored
+    return same and conditions.stored_status(stored, SETTLED) != "False"
 
 
 def _is_blind(apply: Apply, bearings: Bearings) -> bool:
@@ -250,6 +258,8 @@ def _told(
 
 def _news(obj: Raw, step: Step, status: Mapping[str, Any] | None) -> tuple[Event, ...]:
     """What the source has to tell; good news only together with the status it belongs to."""
+    if not step.outcome.events:
+        return ()
     meant = conditions.stored_status(step.outcome.status or {}, "Ready")
     said = obj.get("status") or {} if status is None else status
     if step.outcome.status is None or conditions.stored_status(said, "Ready") == meant:

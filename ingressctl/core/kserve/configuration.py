@@ -31,14 +31,15 @@ class Config(Value, frozen=True):
 
 def load(reads: Reads) -> Config:
     """What every step needs. Raises configmaps.ConfigFault."""
+    key = ("config", reads.settings.config_namespace, reads.differs("Q26"), reads.differs("W2"))
+    return reads.derived(key, _load)
+
+
+def _load(reads: Reads) -> Config:
     always = reads.differs("Q26")
-
-    def make(reads: Reads) -> Config:
-        annotations, labels = configmaps.disallowed(_text(reads, "inferenceService"), always=always)
-        mode = configmaps.parse_default_mode(_text(reads, "deploy"))
-        return Config(mode, annotations, labels, _rollout(reads))
-
-    return reads.derived(("config", reads.settings.config_namespace, always), make)
+    annotations, labels = configmaps.disallowed(_text(reads, "inferenceService"), always=always)
+    mode = configmaps.parse_default_mode(_text(reads, "deploy"))
+    return Config(mode, annotations, labels, _rollout(reads))
 
 
 def _rollout(reads: Reads) -> Mapping[str, str | int]:
@@ -51,6 +52,12 @@ def ingress(reads: Reads) -> configmaps.IngressConfig:
     Beside a KServe that keeps the workloads, its switches for its own routing say who makes
     the routes, not that there are none: they are not obeyed (design.md section 5).
     """
+    settings = reads.settings
+    key = ("ingress", settings.config_namespace, settings.beside_kserve, reads.differs("Q28"))
+    return reads.derived(key, _ingress)
+
+
+def _ingress(reads: Reads) -> configmaps.IngressConfig:
     text, optional = _text(reads, "ingress"), reads.differs("Q28")
     if reads.settings.beside_kserve:
         return configmaps.parse_ingress_beside(text, gateway_optional=optional)
@@ -72,6 +79,10 @@ def refused(place: Ref, fault: KeyFault) -> Finding:
 
 def headless(reads: Reads) -> bool:
     """Whether component Services are headless."""
+    return reads.derived(("headless", reads.settings.config_namespace), _headless)
+
+
+def _headless(reads: Reads) -> bool:
     return configmaps.parse_service(_text(reads, "service")).serviceClusterIPNone
 
 

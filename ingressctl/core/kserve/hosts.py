@@ -1,4 +1,4 @@
-"""The host names of an each rule once (spec/kserve-ingress.md 5)."""
+"""The host names of a service or graph, each rule once (spec/kserve-ingress.md 5)."""
 
 from __future__ import annotations
 
@@ -73,7 +73,9 @@ def former(
     The host of a URL with a path is shared, and one within the cluster was never routed. Nobody
     gets a host by writing it into a status: a stored route of the owner has it, or none has.
     """
-    told = urlsplit(url or "")
+    if not url or url.partition("://")[2] in names:
+        return ()
+    told = urlsplit(url)
     name = told.hostname or ""
     if not name or name in names or told.path.strip("/") or not reads.differs("F89"):
         return ()

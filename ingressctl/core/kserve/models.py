@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api.inferenceservices import FRAMEWORKS
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import MAPPINGS, Raw
 
 SERVED_ALONE = frozenset({"huggingface"})
 """Formats whose server finds its model itself."""
@@ -24,9 +24,8 @@ def variable(raw: Raw, name: str) -> str | None:
 def implementation(predictor: Raw) -> tuple[str, Mapping[str, Any] | None]:
     """`model`, or the framework key that admission has not rewritten yet."""
     for key in ("model", *FRAMEWORKS):
-        model = predictor.get(key)
-        if isinstance(model, Mapping):
-            return key, model
+        if key in predictor and isinstance(predictor[key], MAPPINGS):
+            return key, predictor[key]
     return "", None
 
 

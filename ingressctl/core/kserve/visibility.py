@@ -26,7 +26,7 @@ def labelled_local(service: Served, mode: str, reads: Reads) -> bool:
 
 def labelled_either(labels: Mapping[str, str]) -> bool:
     """Whether the label of some mode asks for it."""
-    return any(labels.get(key) == CLUSTER_LOCAL for key in (KNATIVE_VISIBILITY, KSERVE_VISIBILITY))
+    return CLUSTER_LOCAL in (labels.get(KNATIVE_VISIBILITY), labels.get(KSERVE_VISIBILITY))
 
 
 def asks_to_be_private(obj: Raw) -> bool:

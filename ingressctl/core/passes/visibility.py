@@ -16,29 +16,30 @@ from ingressctl.core.world import Reads
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """The routes with every cluster-local host at cluster-local entries alone."""
-    found: list[Finding] = []
+    found = [
+        Finding.of("IC2301", route.owner.ref, hosts=", ".join(names))
+        for route in routes
+        for group in route.groups
+        if (names := _exposed(group))
+    ]
+    if not found:
+        return routes, ()
     kept = tuple(
         route.with_groups(tuple(part for group in route.groups for part in _parts(group)))
-        if any(map(_exposes, route.groups))
-        else route
         for route in routes
     )
-    for route in routes:
-        for group in filter(_exposes, route.groups):
-            names = ", ".join(host.name for host in group.hosts if host.reach == "local")
-            found.append(Finding.of("IC2301", route.owner.ref, hosts=names))
     return kept, tuple(found)
 
 
-def _exposes(group: Group) -> bool:
-    return any(host.reach == "local" for host in group.hosts) and any(
-        entry.reach == "public" for entry in group.entries
-    )
+def _exposed(group: Group) -> list[str]:
+    """The cluster-local hosts of a group that has a public entry."""
+    local = [host.name for host in group.hosts if host.reach == "local"]
+    return local if local and any(entry.reach == "public" for entry in group.entries) else []
 
 
 def _parts(group: Group) -> Iterator[Group]:
     """The group, or its local and its public hosts apart, each at fitting entries."""
-    if not _exposes(group):
+    if not _exposed(group):
         yield group
         return
     local = tuple(host for host in group.hosts if host.reach == "local")

@@ -53,9 +53,8 @@ class GatewayAPI:
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
         """What the Gateways say of the route's objects, the first problem first."""
-        names = dict.fromkeys(emit.object_name(route, group) for group in route.groups)
-        for name in names:
-            verdict = status.verdict(route, name, reads=reads)
+        for group in route.groups:
+            verdict = status.verdict(route, emit.object_name(route, group), reads=reads)
             if verdict.ready is not True:
                 return verdict
         return Verdict(True)
@@ -65,11 +64,11 @@ def _ungranted(routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:
     """Backends in other namespaces that nothing there lets HTTPRoutes refer to."""
     found: dict[tuple[Route, Ref], None] = {}
     for route in routes:
-        source = Ref(*HTTP_ROUTE, route.ref.namespace, route.ref.name)
         for split in (s for group in route.groups for rule in group.rules for s in rule.splits):
             name, space = emit.backend_name(split, route.ref.namespace)
             if space == route.ref.namespace:
                 continue
+            source = Ref(*HTTP_ROUTE, route.ref.namespace, route.ref.name)
             if not backends.granted(backends.SERVICE, space, name, source, reads):
                 found[route, Ref(*backends.SERVICE, space, name)] = None
     for route, target in found:

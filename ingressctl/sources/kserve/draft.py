@@ -30,8 +30,8 @@ class Draft:
     @classmethod
     def of(cls, service: InferenceService, reads: Reads) -> Draft:
         """A draft of the stored status."""
-        fields = {key: value for key, value in service.status.items() if key != "conditions"}
-        stored = service.status.get("conditions") or ()
+        fields = dict(service.status)
+        stored = fields.pop("conditions", None) or ()
         return cls(Conditions.load(_dependents(service, reads), stored), fields)
 
     def wipe(self) -> None:

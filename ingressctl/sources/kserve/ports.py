@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
@@ -37,13 +37,16 @@ def of_service(namespace: str, name: str, reads: Reads) -> Ports:
 
 def detect(service: Raw) -> Ports:
     """The first REST and the first gRPC port, and the one a single rule should name."""
-    ports: Iterable[Mapping[str, Any]] = (service.get("spec") or {}).get("ports") or ()
-    numbers = [(int(port.get("port") or 0), is_grpc(port)) for port in ports]
-    rest = next((number for number, grpc in numbers if not grpc), 0)
-    grpc = next((number for number, grpc in numbers if grpc), 0)
-    present = [number for number, _ in numbers]
-    first = COMMON_PORT if COMMON_PORT in present or not present else rest or grpc
-    return Ports(rest, grpc, first)
+    ports: Sequence[Mapping[str, Any]] = (service.get("spec") or {}).get("ports") or ()
+    rest, grpc, common = 0, 0, not ports
+    for port in ports:
+        number = int(port.get("port") or 0)
+        common = common or number == COMMON_PORT
+        if is_grpc(port):
+            grpc = grpc or number
+        else:
+            rest = rest or number
+    return Ports(rest, grpc, COMMON_PORT if common else rest or grpc)
 
 
 def is_grpc(port: Mapping[str, Any]) -> bool:

@@ -21,7 +21,10 @@ def ready(component: str, conditions: Conditions) -> bool:
 
 def first_unready(components: Iterable[str], conditions: Conditions) -> str:
     """The first of these components that is not ready; "" if all are."""
-    return next((name for name in components if not ready(name, conditions)), "")
+    for name in components:
+        if not ready(name, conditions):
+            return name
+    return ""
 
 
 def not_created(component: str) -> str:

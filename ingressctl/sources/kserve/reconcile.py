@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from ingressctl.api import configchecks, configmaps
@@ -40,7 +40,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
             return _without_knative(draft, _stays(obj, reads))
         if resolved == "Knative" and not initial_scale.holds(service, reads):
             service = service.without_annotation(initial_scale.ANNOTATION)
-        scope = Scope.of(service, config, resolved, draft, reads)
+        scope = Scope(service, config, resolved, draft, reads)
         return _outcome(scope, _components(scope))
     except ViewFault as fault:
         return _refused(fault, _stays(obj, reads))
@@ -80,7 +80,7 @@ def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         config = configuration.load(reads)
         resolved = mode.resolve(service, config, reads)
         draft = Draft.of(service, reads)
-        phase.observe(Scope.of(service, config, resolved, draft, reads))
+        phase.observe(Scope(service, config, resolved, draft, reads))
     except ViewFault as fault:
         return _refused(fault, _stays(obj, reads))
     except configmaps.ConfigFault as fault:
@@ -95,15 +95,19 @@ def route(
     labels: Mapping[str, str],
     draft: Draft,
     reads: Reads,
+    made: Iterable[Raw] = (),
 ) -> tuple[Routing, str]:
-    """The routing step and the provider it is for. Raises configmaps.ConfigFault."""
+    """The routing step, to which `made` Services count as there, and the provider it is for.
+
+    Raises configmaps.ConfigFault.
+    """
     ingress = configuration.ingress(reads)
     provider = mode.provider(resolved, ingress, reads)
     if not provider:
         return _unrouted(f"unsupported deployment mode for ingress: {resolved}")
     if lacking := mode.not_followed(provider, reads):
         return _unrouted(lacking)
-    context = Context(service, config, ingress, provider, labels, draft, reads)
+    context = Context(service, config, ingress, provider, labels, draft, reads.over(made))
     if service.stopped:
         return stop.reconcile_routes(context, resolved), provider
     step = standard if resolved == "Standard" else knative
@@ -180,8 +184,10 @@ def _routing(scope: Scope, made: Made) -> tuple[Routing, str]:
     """After a component's fault, or while one is waited for, routes stay as they are."""
     if made.faults or made.again is not None:
         return Routing(keep=Keep(everything=True), again=made.again), ""
-    reads = scope.reads.over(_seen_services(scope, made))
-    return route(scope.service, scope.config, scope.mode, made.labels, scope.draft, reads)
+    seen = _seen_services(scope, made)
+    return route(
+        scope.service, scope.config, scope.mode, made.labels, scope.draft, scope.reads, seen
+    )
 
 
 def _hidden(scope: Scope) -> bool:

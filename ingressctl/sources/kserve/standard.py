@@ -5,8 +5,6 @@ spec/kserve-ingress.md 9, 10.6 and 15.1, for every provider.
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
 from ingressctl.core.conditions import Status
@@ -89,31 +87,25 @@ def _routes(context: Context) -> Routing:
     """A route a component, each waiting for its own, and the top-level one for all."""
     conditions = context.draft.conditions
     wanted: dict[str, Route] = {}
-    waiting = ""
-    for name, make in _makers(context):
-        needs = [part for part, _ in context.service.components] if name == TOP else [name]
-        unready = readiness.first_unready(needs, conditions)
+    waiting: list[str] = []
+    parts = [name for name, _ in context.service.components]
+    for name in (*parts, TOP):
+        unready = readiness.first_unready(parts if name == TOP else (name,), conditions)
         if unready:
             conditions.set("IngressReady", "False", readiness.not_created(unready))
-            waiting = waiting or unready
-            continue
-        wanted[name] = make()
-    again = _settle(context, wanted)
+            waiting.append(_object_name(context, name))
+        elif name == TOP:
+            wanted[name] = standard_routes.top_level_route(context)
+        else:
+            wanted[name] = standard_routes.component_route(context, name)
+    again = _settle(context, parts, wanted)
     faults: tuple[Fault, ...] = ()
     if again is None:
         faults = _publish(context)
     elif TOP in wanted and standard_routes.rendered_path(context) and context.reads.differs("Q10"):
         context.draft.fields["url"] = _public_url(context)
-    names = (_object_name(context, name) for name, _ in _makers(context) if name not in wanted)
-    return Routing(tuple(wanted.values()), Keep(names=frozenset(names)), faults=faults, again=again)
-
-
-def _makers(context: Context) -> list[tuple[str, Callable[[], Route]]]:
-    def component(name: str) -> Callable[[], Route]:
-        return lambda: standard_routes.component_route(context, name)
-
-    makers = [(name, component(name)) for name, _ in context.service.components]
-    return [*makers, (TOP, lambda: standard_routes.top_level_route(context))]
+    keep = Keep(names=frozenset(waiting))
+    return Routing(tuple(wanted.values()), keep, faults=faults, again=again)
 
 
 def _object_name(context: Context, name: str) -> str:
@@ -121,15 +113,13 @@ def _object_name(context: Context, name: str) -> str:
     return service if name == TOP else f"{service}-{name}"
 
 
-def _settle(context: Context, wanted: dict[str, Route]) -> float | None:
+def _settle(context: Context, parts: list[str], wanted: dict[str, Route]) -> float | None:
     """IngressReady from the gateway's word on each route, in order; None when all serve.
 
     Seconds until another look otherwise (spec/kserve-ingress.md 10.6).
     """
     provider = context.reads.providers[context.provider]
-    order = ["predictor", "transformer", "explainer", TOP]
-    present = dict(context.service.components)
-    for name in [part for part in order if part in present or part == TOP]:
+    for name in (*parts, TOP):
         title = readiness.TITLE.get(name, name)
         if name not in wanted and (context.reads.differs("Q3") or not _exists(context, name)):
             _missing(context, title)

@@ -213,7 +213,7 @@ def _timeout(context: Context, component: str) -> str:
 
 
 def _additional(context: Context, host: str) -> tuple[Host, ...]:
-    if context.provider == "ingress":
+    if context.provider == "ingress" or not context.ingress.additionalIngressDomains:
         return ()
     return hosts.additional_hosts(
         host,

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from ingressctl.api.inferenceservices import InferenceService
-from ingressctl.core.conditions import Conditions
+from ingressctl.core.conditions import Conditions, stored_status
 from ingressctl.core.outcome import Event
 
 
 def events(service: InferenceService, conditions: Conditions) -> tuple[Event, ...]:
     """One event if the service became ready, or was ready and is no more."""
-    stored = service.status.get("conditions") or ()
-    was = any(item.get("type") == "Ready" and item.get("status") == "True" for item in stored)
+    was = stored_status(service.status, "Ready") == "True"
     ready = conditions.is_true("Ready")
     if was == ready:
         return ()

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core import conditions, managed
 from ingressctl.core.differences import Compat
 from ingressctl.core.model import Group, Host, Route
@@ -357,13 +357,6 @@ def test_a_condition_that_turns_false_is_an_event_once() -> None:
     again = planned(step(status=failed), owner={**OWNER, "status": plan.status})
     assert again.events == ()
     assert again.status is None
-
-
-def test_refs_of_all_that_is_wanted_are_told() -> None:
-    deployment, route = obj("Deployment", "d"), obj("HTTPRoute", "r")
-    plan = planned(step(children=[child(deployment)], routes=[route]))
-    assert plan.wanted == {ref_of(deployment), ref_of(route)}
-    assert all(isinstance(ref, Ref) for ref in plan.wanted)
 
 
 def hiding(*deleted_: Raw, lookups: tuple[Lookup, ...] = ()) -> Step:

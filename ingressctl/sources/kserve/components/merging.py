@@ -6,10 +6,10 @@ key; arguments are joined; all other lists are replaced.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import MAPPINGS, Raw
 
 MERGE_KEYS = {
     "env": "name",
@@ -69,7 +69,7 @@ def _says_something(value: Any) -> bool:
 
 
 def _value(key: str, base: Any, patch: Any) -> Any:
-    if isinstance(patch, Mapping) and isinstance(base, Mapping):
+    if isinstance(patch, MAPPINGS) and isinstance(base, MAPPINGS):
         return overlay(base, patch)
     by = MERGE_KEYS.get(key)
     if by and base and _has_keys(base, by) and _has_keys(patch, by):
@@ -80,7 +80,7 @@ def _value(key: str, base: Any, patch: Any) -> Any:
 def _has_keys(entries: Any, by: str) -> bool:
     """Whether it is a list that can be merged; nobody checked the fields of a pod."""
     return isinstance(entries, list | tuple) and all(
-        isinstance(entry, Mapping) and isinstance(entry.get(by), str | int) for entry in entries
+        isinstance(entry, MAPPINGS) and isinstance(entry.get(by), str | int) for entry in entries
     )
 
 
@@ -117,7 +117,7 @@ def overlay(base: Raw, patch: Raw) -> dict[str, Any]:
         if not _says_something(value):
             continue
         present = base.get(key)
-        if isinstance(value, Mapping) and isinstance(present, Mapping):
+        if isinstance(value, MAPPINGS) and isinstance(present, MAPPINGS):
             merged[key] = overlay(present, value)
         else:
             merged[key] = value

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import gotemplate
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import MAPPINGS, Raw
 
 _STRINGS = frozenset({"Name", "Namespace"})
 _MAPS = frozenset({"Labels", "Annotations"})
@@ -58,7 +58,7 @@ def _in_go_words(error: gotemplate.UnknownField, source: str) -> str:
 def _each(value: Any, values: Values) -> Any:
     if isinstance(value, str):
         return _text(value, values) if "{{" in value else value
-    if isinstance(value, Mapping):
+    if isinstance(value, MAPPINGS):
         return {key: _each(item, values) for key, item in value.items()}
     if isinstance(value, list):
         return [_each(item, values) for item in value]

@@ -60,7 +60,10 @@ def fields_of(component: Raw) -> dict[str, Any]:
 
 def find(containers: Iterable[Raw], name: str) -> Raw | None:
     """The first container of that name."""
-    return next((item for item in containers if item.get("name") == name), None)
+    for item in containers:
+        if item.get("name") == name:
+            return item
+    return None
 
 
 def published(containers: tuple[Raw, ...]) -> Raw:

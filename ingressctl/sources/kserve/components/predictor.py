@@ -54,7 +54,7 @@ class Selected(Value, frozen=True):
 
 def as_model(predictor: Raw) -> Raw:
     """The predictor with its framework key rewritten to `model`, as admission does it."""
-    if predictor.get("model") is not None:
+    if predictor.get("model") is not None or predictor.keys().isdisjoint(FRAMEWORKS):
         return predictor
     key = next((name for name in FRAMEWORKS if predictor.get(name) is not None), "")
     if not key:

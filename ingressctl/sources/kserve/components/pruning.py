@@ -21,17 +21,15 @@ KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, *autoscaling.KINDS)
 
 def stale(scope: Scope, wanted: Collection[Ref], kept: Collection[str]) -> tuple[Ref, ...]:
     """Workloads of the service that are not wanted; `kept` are names that stay."""
-    found = (obj for obj in scope.reads.owned(scope.service.owner) if _is_workload(obj))
-    return tuple(
-        sorted(
-            ref_of(obj)
-            for obj in found
-            if ref_of(obj) not in wanted
-            and ref_of(obj).name not in kept
-            and _may_go(obj, scope)
-            and _may_go_as_autoscaler(ref_of(obj), wanted, scope)
-        )
-    )
+    found = [
+        ref_of(obj)
+        for obj in scope.reads.owned(scope.service.owner, but=wanted)
+        if _is_workload(obj)
+        and ref_of(obj).name not in kept
+        and _may_go(obj, scope)
+        and _may_go_as_autoscaler(ref_of(obj), wanted, scope)
+    ]
+    return tuple(sorted(found))
 
 
 def all_of(scope: Scope) -> tuple[Ref, ...]:

@@ -19,40 +19,13 @@ OWN_REASONS = frozenset({"Stopped", "ReconcileFailed"})
 
 
 class Scope(Value, frozen=True):
-    """Service, configuration, mode, the status being made, and the recorder.
-
-    `told` are the conditions that the status held before the phase, `stored_canaries` the
-    canaries that it called ready or not.
-    """
+    """Service, configuration, mode, the status being made, and the recorder."""
 
     service: InferenceService
     config: Config
     mode: str
     draft: Draft
     reads: Reads
-    told: frozenset[str]
-    stored_canaries: Mapping[str, bool]
-
-    @classmethod
-    def of(
-        cls, service: InferenceService, config: Config, mode: str, draft: Draft, reads: Reads
-    ) -> Scope:
-        """The scope of a service, with what its stored status knows."""
-        conditions = service.status.get("conditions") or ()
-        canaries = service.status.get("canaryStatuses") or ()
-        return cls(
-            service,
-            config,
-            mode,
-            draft,
-            reads,
-            frozenset(
-                str(item.get("type"))
-                for item in conditions
-                if item.get("reason") not in OWN_REASONS
-            ),
-            {str(item.get("name")): bool(item.get("ready")) for item in canaries},
-        )
 
     @property
     def is_standard(self) -> bool:
@@ -80,7 +53,16 @@ class Scope(Value, frozen=True):
 
     def is_told(self, kind: str) -> bool:
         """Whether somebody's status speaks of that condition."""
-        return kind in self.told and not self.is_fresh
+        return not self.is_fresh and any(
+            item.get("type") == kind and item.get("reason") not in OWN_REASONS
+            for item in self.service.status.get("conditions") or ()
+        )
+
+    @property
+    def stored_canaries(self) -> Mapping[str, bool]:
+        """The canaries that the stored status calls ready, or not."""
+        canaries = self.service.status.get("canaryStatuses") or ()
+        return {str(item.get("name")): bool(item.get("ready")) for item in canaries}
 
     @property
     def is_fresh(self) -> bool:

@@ -42,7 +42,7 @@ def _ports(workload: Workload, reads: Reads) -> list[dict[str, Any]]:
 
 def _first(given: Sequence[Raw], reads: Reads) -> int:
     """Which one callers find on port 80: one that speaks HTTP, if there is any (F25)."""
-    if not reads.differs("F25"):
+    if len(given) == 1 or not reads.differs("F25"):
         return 0
     plain = (place for place, entry in enumerate(given) if not ports.is_grpc(entry))
     return next(plain, 0)

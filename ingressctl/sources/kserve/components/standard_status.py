@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.conditions import Status
+from ingressctl.core.conditions import Status, stored_condition
 
 PREFIXES = ("predictor-container", "worker-container")
 
@@ -48,12 +48,12 @@ def _progress(progressing: Readiness, ready: Readiness) -> Readiness:
 
 def _condition(deployments: Sequence[Raw], kind: str) -> Readiness | None:
     """A condition that every Deployment has, with all of them joined."""
+    if len(deployments) == 1:
+        return _of(deployments[0], kind)
     found = [_of(deployment, kind) for deployment in deployments]
     present = [condition for condition in found if condition is not None]
     if not present or len(present) < len(found):
         return None
-    if len(present) == 1:
-        return present[0]
     status: Status = "True" if all(item.status == "True" for item in present) else "False"
     reasons = {item.reason for item in present}
     reason = reasons.pop() if len(reasons) == 1 else _joined([item.reason for item in present])
@@ -65,11 +65,8 @@ def _joined(texts: Sequence[str]) -> str:
 
 
 def _of(deployment: Raw, kind: str) -> Readiness | None:
-    conditions: Sequence[Mapping[str, str]] = (deployment.get("status") or {}).get(
-        "conditions"
-    ) or ()
-    found = next((item for item in conditions if item.get("type") == kind), None)
-    if found is None:
+    found = stored_condition(deployment.get("status") or {}, kind)
+    if not found:
         return None
     status: Status = _STATUS.get(str(found.get("status")), "Unknown")
     return Readiness(status, str(found.get("reason") or ""), str(found.get("message") or ""))

@@ -18,7 +18,8 @@ from typing import Any
 
 MAX_SOURCE = 64 * 1024
 
-_PLAIN = re.compile(r"\{\{ *\.(\w+) *\}\}")
+_PLAIN = re.compile(r"(?<!\{)\{\{ *\.(\w+) *\}\}")
+"""A field alone. Of three braces the first two begin the action, and that is then no field."""
 
 Value = str | Mapping[str, str]
 

@@ -21,12 +21,14 @@ if TYPE_CHECKING:
 
 
 class Claim(Value, frozen=True):
-    """Somebody asks for a host. The order of claims is the order of precedence."""
+    """Somebody asks for a host. He `holds` that very host, or `serves` some public one, as
+    everybody does between two domains."""
 
     holder: Ref
     host: str
     holds: bool
     created: str
+    serves: bool = False
 
 
 Claims = Mapping[str, tuple[Claim, ...]]
@@ -144,10 +146,11 @@ def _claim_index(world: World, settings: Settings, claimants: tuple[Claimant, ..
     return found
 
 
-def precedence(claim: Claim) -> tuple[bool, bool, str, str, str]:
-    """Sort key: holder first, then the older one, then namespace and name."""
+def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
+    """Sort key: holder first, then who serves at all, then the older one, then namespace and name."""
     return (
         not claim.holds,
+        not claim.serves,
         not claim.created,
         claim.created,
         claim.holder.namespace,

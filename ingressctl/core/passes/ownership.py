@@ -56,7 +56,7 @@ def _finding(host: str, claims: tuple[Claim, ...], owner: Ref) -> Finding:
     first = claims[0]
     mine = next((claim.created for claim in claims if claim.holder == owner), "")
     why = "older" if first.created and (not mine or first.created < mine) else "first in order"
-    if first.holds and why != "older":
+    if (first.holds or first.serves) and why != "older":
         why = "serving it now"
     return Finding.of(
         CODE,

@@ -2,7 +2,7 @@
 
 In Knative mode the host is the one that Knative gives to a Service of the graph's name, which
 is the host of an InferenceService of that name too. A graph that is stopped or private asks
-for none; it holds its hosts while its status has a URL.
+for none.
 """
 
 from __future__ import annotations
@@ -13,24 +13,22 @@ from ingressctl.api import configmaps, inferencegraphs
 from ingressctl.api.inferenceservices import ViewFault
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
-from ingressctl.core.kserve import configuration
+from ingressctl.core.kserve import claiming, configuration
 from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.graph import knative, reconcile, routes, view
 from ingressctl.sources.graph.scope import Scope
 
 
 def claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
-    """A claim for each host of one graph; none where its hosts are not known."""
+    """A claim for each host of one graph."""
     try:
         graph = view.of(obj, reads.world)
         config, router = configuration.load(reads), configmaps.RouterConfig()
         mode = reconcile.resolve_mode(graph, config, reads)
         names = tuple(_hosts(Scope(graph, config, router, mode, reads, graph.spec)))
     except (configmaps.ConfigFault, ViewFault, naming.NameFault):
-        return ()
-    meta = obj.get("metadata") or {}
-    created, holds = str(meta.get("creationTimestamp") or ""), bool(graph.status.get("url"))
-    return tuple(Claim(graph.ref, name, holds, created) for name in names)
+        return claiming.claims(obj, None, reads)
+    return claiming.claims(obj, names, reads)
 
 
 def _hosts(scope: Scope) -> Iterator[str]:

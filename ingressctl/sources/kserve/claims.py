@@ -1,8 +1,7 @@
 """The public hosts that InferenceServices ask for, so that one host has one owner (Q15).
 
 Only hosts of a service's own: those of path rules are shared on purpose. A service that
-is stopped or private asks for none. It holds its hosts while its status has a URL, which
-a passing failure does not take away and the loss of a host does.
+is stopped or private asks for none.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from ingressctl.api.configmaps import IngressConfig
 from ingressctl.api.inferenceservices import KIND, InferenceService, ViewFault
 from ingressctl.api.refs import Raw
 from ingressctl.core import knative_hosts, naming
-from ingressctl.core.kserve import configuration, hosts, mode, visibility
+from ingressctl.core.kserve import claiming, configuration, hosts, mode, visibility
 from ingressctl.core.model import Host
 from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.kserve import component_hosts, views
@@ -22,16 +21,14 @@ from ingressctl.sources.kserve.draft import Draft
 
 
 def claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
-    """A claim for each host of one service; none where its hosts are not known."""
+    """A claim for each host of one service."""
     try:
         config, ingress = configuration.load(reads), configuration.ingress(reads)
         service = views.of(obj, reads.world)
         names = tuple(_hosts(service, mode.resolve(service, config, reads), ingress, reads))
     except (configmaps.ConfigFault, ViewFault, naming.NameFault):
-        return ()
-    meta = obj.get("metadata") or {}
-    created, holds = str(meta.get("creationTimestamp") or ""), bool(service.status.get("url"))
-    return tuple(Claim(service.ref, name, holds, created) for name in names)
+        return claiming.claims(obj, None, reads)
+    return claiming.claims(obj, names, reads)
 
 
 def _hosts(

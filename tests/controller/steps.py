@@ -1,0 +1,39 @@
+"""What tests of a running controller do and ask again and again."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from tests.apiserver import made
+from tests.apiserver.replica import eventually
+from tests.apiserver.server import ApiServer
+
+SERVICE, GRAPH = "InferenceService", "InferenceGraph"
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+
+
+async def ready(
+    server: ApiServer, name: str = "iris", kind: str = SERVICE, namespace: str = "team-a"
+) -> None:
+    await eventually(
+        f"{name} is ready",
+        lambda: made.condition(server.get(kind, name, namespace), "Ready") == "True",
+    )
+
+
+def all_of(server: ApiServer, kind: str) -> list[dict[str, Any]]:
+    return [obj for obj in server.objects.everything() if obj["kind"] == kind]
+
+
+def reasons(
+    server: ApiServer, name: str = "iris", kind: str = SERVICE, namespace: str = "team-a"
+) -> set[str]:
+    """Of the conditions that are False."""
+    found = (server.get(kind, name, namespace).get("status") or {}).get("conditions") or ()
+    return {item.get("reason") for item in found if item["status"] == "False"}
+
+
+def annotate(
+    server: ApiServer, key: str, value: str | None, name: str = "iris", kind: str = SERVICE
+) -> None:
+    server.patch(kind, name, {"metadata": {"annotations": {key: value}}})

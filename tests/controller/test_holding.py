@@ -1,0 +1,58 @@
+"""Who serves a host keeps it. x-team in namespace a and x in team-a ask for the same one."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from tests.apiserver import made, robots
+from tests.apiserver.replica import eventually, quiet, running_replica
+from tests.apiserver.server import ApiServer
+from tests.controller.steps import PRIVATE, SERVICE, ready, reasons
+
+
+def rival(**more: Any) -> dict[str, Any]:
+    """Made first, and first in the alphabet."""
+    return made.service("x-team", "a", **more)
+
+
+async def refused(server: ApiServer) -> None:
+    await eventually("told", lambda: "HostInUse" in reasons(server, "x-team", namespace="a"))
+    await quiet(lambda: server.work)
+    assert server.get("HTTPRoute", "x")
+    assert server.get("HTTPRoute", "x-team", "a") is None
+
+
+async def test_an_older_one_that_was_private_does_not_take_it(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    server.put(made.namespace("a"), rival(labels=PRIVATE), made.service("x"))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await ready(server, "x-team", namespace="a")
+        await ready(server, "x")
+        server.patch(SERVICE, "x-team", {"metadata": {"labels": None}}, namespace="a")
+        await refused(server)
+
+
+async def test_an_older_one_that_served_another_host_does_not_take_it(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    config = made.config(domainTemplate="{{ .Name }}-{{ .Labels.site }}.{{ .IngressDomain }}")
+    server.put(config, made.namespace("a"), rival(labels={"site": "b"}))
+    server.put(made.service("x", labels={"site": "team-a"}))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await ready(server, "x-team", namespace="a")
+        await ready(server, "x")
+        server.patch(SERVICE, "x-team", {"metadata": {"labels": {"site": "a"}}}, namespace="a")
+        await refused(server)
+
+
+async def test_one_that_cannot_be_read_keeps_it_with_its_routes(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    server.put(made.namespace("a"), made.service("x"))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await ready(server, "x")
+        server.patch(SERVICE, "x", {"spec": {"predictor": {"minReplicas": "many"}}})
+        server.put(rival())
+        await refused(server)

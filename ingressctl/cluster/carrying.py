@@ -11,11 +11,11 @@ import asyncio
 from collections.abc import Callable, Iterable
 from typing import Protocol
 
-from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.kserve import visibility
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
 from ingressctl.plan.cascade import Step
+from ingressctl.plan.leaving import is_paused
 
 AGAIN = 0.1
 """Seconds between two looks at what a start waits for."""
@@ -98,16 +98,10 @@ class Carrying:
     def carry(self, obj: Raw, step: Step) -> None:
         """The routes of an owner as they are now."""
         if self._carrier is not None:
-            keep = step.outcome.keep
+            keep = Keep(everything=True, frozen=True) if is_paused(obj) else step.outcome.keep
             hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
             self._carrier.carry(step.ref, step.emission.routes, keep, hosts=hosts)
             self.looked_at(step.ref)
-
-    def keep(self, obj: Raw) -> None:
-        """What the owner's routes are cannot be said: those that it had stay."""
-        if self._carrier is not None:
-            keep = Keep(everything=True, hidden=visibility.asks_to_be_private(obj))
-            self._carrier.carry(ref_of(obj), (), keep, hosts=self._hosts(obj))
 
     def forget(self, owner: Ref) -> None:
         """The owner is gone."""

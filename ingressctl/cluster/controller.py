@@ -188,10 +188,16 @@ class Controller:
             self._forget(ref)
             return
         try:
-            step = self._step(ref, obj)
+            step = self._step(ref, obj, self._sources[ref.group, ref.kind])
         except Exception:
-            self._carrying.keep(obj)
-            raise
+            step = self._step(ref, obj, cascade.given_up)
+            if not step.faults:
+                await self._write(ref, obj, step)
+                raise
+        self._noted(ref, obj, step, *await self._write(ref, obj, step))
+
+    async def _write(self, ref: Ref, obj: Raw, step: Step) -> tuple[writes.Plan, Done]:
+        """What a step wants goes to proxies and to the API server."""
         self._carrying.carry(obj, step)
         plan = writes.plan(
             obj,
@@ -214,7 +220,7 @@ class Controller:
             done = await self._writer.carry_out(plan, obj, bulk=self.queue.is_bulk(ref))
         if self._options.probes and not self._options.dry_run and self._may_write():
             self._probe(step, plan)
-        self._noted(ref, obj, step, plan, done)
+        return plan, done
 
     def _is_put_off(self, ref: Ref, plan: writes.Plan) -> bool:
         """Whether the status waits until gateways have read the routes of bulk work."""
@@ -229,12 +235,12 @@ class Controller:
         mirror = self.mirror
         return told.hosts(obj, mirror.picture, mirror.settings.cluster_domain)
 
-    def _step(self, ref: Ref, obj: Raw) -> Step:
+    def _step(self, ref: Ref, obj: Raw, reconcile: Reconcile) -> Step:
         """The reconcile, and what it looked at kept in mind."""
         mirror = self.mirror
         step = cascade.reconcile_one(
             obj,
-            self._sources[ref.group, ref.kind],
+            reconcile,
             mirror.picture,
             mirror.settings,
             now=self._now(),

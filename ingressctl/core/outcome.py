@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from ingressctl.api.inferenceservices import ViewFault
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.values import Value
@@ -81,12 +82,14 @@ class Keep(Value, frozen=True):
 
     `everything` holds after an error; `names` lists object names of the owner whose
     components are not ready yet, so that what serves them stays as it is. Of an owner that
-    asked to be `hidden` nothing stays that shows it outside.
+    asked to be `hidden` nothing stays that shows it outside. Of one that is `frozen` proxies
+    keep the routes that they were given; the wanted ones count only where there are none.
     """
 
     everything: bool = False
     names: frozenset[str] = frozenset()
     hidden: bool = False
+    frozen: bool = False
 
     @property
     def holds_any(self) -> bool:
@@ -96,6 +99,22 @@ class Keep(Value, frozen=True):
     def holds(self, ref: Ref) -> bool:
         """Whether an owned object of that identity stays untouched."""
         return self.everything or ref.name in self.names
+
+    def among(self, served: tuple[Route, ...], wanted: tuple[Route, ...]) -> tuple[Route, ...]:
+        """What proxies are to serve of routes that have no objects."""
+        new = () if self.frozen and served else wanted
+        taken = {route.ref for route in new}
+        kept = [route for route in served if route.ref not in taken and self.holds(route.ref)]
+        if self.hidden:
+            kept = [inside for inside in map(_inside, kept) if inside.groups]
+        return (*new, *kept)
+
+
+def _inside(route: Route) -> Route:
+    """The route without what comes in at public entries."""
+    return route.with_groups(
+        tuple(group for group in route.groups if all(way.reach == "local" for way in group.entries))
+    )
 
 
 class Outcome(Value, frozen=True):
@@ -118,3 +137,11 @@ class Outcome(Value, frozen=True):
     again: float | None = None
     keep: Keep = Keep()
     answers_for: str = ""
+
+
+def unreadable(fault: ViewFault, keep: Keep) -> Outcome:
+    """The outcome of an object with a field of a wrong type."""
+    finding = Finding.of("IC1301", fault.ref, path=fault.path, text=fault.text)
+    return Outcome(
+        findings=(finding,), faults=(Fault(str(fault), "admission", fault.path),), keep=keep
+    )

@@ -44,13 +44,15 @@ class Emission(Value, frozen=True):
     """What one owner's routes become.
 
     `objects` are full Kubernetes objects with owner references; a provider without
-    objects (envoy) carries its parts in `routes`. `findings` tell every loss.
+    objects (envoy) carries its parts in `routes`. `findings` tell every loss, and `failure`
+    why there is nothing at all: then what is stored stays.
     """
 
     owner: Owner
     objects: tuple[Raw, ...] = ()
     routes: tuple[Route, ...] = ()
     findings: tuple[Finding, ...] = ()
+    failure: str = ""
 
 
 class Verdict(Value, frozen=True):

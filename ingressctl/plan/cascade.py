@@ -12,9 +12,11 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Protocol
 
+from ingressctl.api import shapes
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of, uid_of
 from ingressctl.core import conditions, ports
-from ingressctl.core.outcome import Fault, Finding, Keep, Outcome
+from ingressctl.core.kserve import visibility
+from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
@@ -274,9 +276,30 @@ def reconcile_one(
     owner = owner_of(obj)
     outcome = withheld(reconcile(obj, reads=reads, now=now), owner, reads)
     emission = external.with_live_weights(obj, emit(outcome, reads), reads)
+    if emission.failure:
+        outcome = _not_emitted(outcome, emission.failure)
     kinds = registry.routing_kinds(providers)
     settlement = settle_parts(owner, outcome, emission, kinds=kinds, reads=reads)
     return Step(owner.ref, outcome, emission, settlement, tuple(reads.lookups))
+
+
+def given_up(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Stands in for a reconcile that raised: all stays, but for what shows a private owner.
+
+    It has a fault where the object is to blame, and none where the reconcile is.
+    """
+    keep, fault = visibility.stays(obj, hides=reads.differs("Q7")), shapes.fault(obj)
+    return Outcome(keep=keep) if fault is None else unreadable(fault, keep)
+
+
+def _not_emitted(outcome: Outcome, failure: str) -> Outcome:
+    """The provider failed: stored routes stay, with all that they lead to, and the status tells."""
+    status, kind = outcome.status, outcome.answers_for
+    if status is not None and kind:
+        status = conditions.denied(status, kind, reason="ProviderFailed", message=failure)
+    warnings = tuple(event for event in outcome.events if event.type == "Warning")
+    keep = replace(outcome.keep, everything=True)
+    return replace(outcome, status=status, events=warnings, gone=(), keep=keep)
 
 
 def withheld(outcome: Outcome, owner: Owner, reads: Reads) -> Outcome:

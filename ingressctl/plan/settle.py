@@ -103,8 +103,13 @@ def _stale(
 
 
 def shows(obj: Raw, cluster_domain: str) -> bool:
-    """Whether a route has hosts that are not the cluster's own."""
-    return any(not host.endswith(f".svc.{cluster_domain}") for host in hosts(obj))
+    """Whether a route may have hosts that are not the cluster's own. One that names none is for
+    all, or of a kind that has them elsewhere."""
+    named, inside = hosts(obj), f".svc.{cluster_domain}"
+    if not named:
+        return not is_alias(obj)
+    bases = [host.removesuffix(inside) for host in named if host.endswith(inside)]
+    return not {base + end for base in bases for end in ("", ".svc", inside)}.issuperset(named)
 
 
 def hosts(obj: Raw) -> tuple[str, ...]:

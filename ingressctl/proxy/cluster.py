@@ -148,9 +148,7 @@ class Proxies:
     def _give(self, owner: Ref, routes: tuple[Route, ...], keep: Keep) -> None:
         self._waiting.pop(owner, None)
         old = self._pending.get(owner, self._book.routes(owner))
-        wanted = {route.ref for route in routes}
-        kept = (route for route in old if route.ref not in wanted and keep.holds(route.ref))
-        new = (*routes, *kept)
+        new = keep.among(old, routes)
         if new != old:
             self._pending[owner] = new
         if new != old or self._inheritance.has_ended:

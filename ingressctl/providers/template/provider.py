@@ -82,7 +82,7 @@ class TemplateProvider:
             objects = tuple(self._render(lowered, _globals(reads)))
         except sandbox.TemplateFault as fault:
             failed = Finding.of("IC4101", owner.ref, provider=self.name, text=str(fault))
-            return Emission(owner, findings=(*findings, failed))
+            return Emission(owner, findings=(*findings, failed), failure=str(fault))
         return Emission(owner, objects, findings=findings)
 
     def _render(

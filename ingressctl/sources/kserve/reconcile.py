@@ -10,7 +10,7 @@ from ingressctl.api.inferenceservices import InferenceService, ViewFault
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings, passes
 from ingressctl.core.kserve import configuration, initial_scale, mode, visibility
-from ingressctl.core.outcome import Event, Fault, Finding, Keep, Outcome
+from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import knative, standard, stop, summary, views
@@ -30,7 +30,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         config = configuration.load(reads)
         resolved = mode.resolve(service, config, reads)
         if _is_left_alone(service, config):
-            return Outcome(keep=Keep(everything=True))
+            return _left_alone(service, config, resolved, reads)
         if resolved == "ModelMesh" and service.spec.transformer is None:
             return _only_mode(service, reads)
         draft = Draft.of(service, reads)
@@ -43,7 +43,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         scope = Scope(service, config, resolved, draft, reads)
         return _outcome(scope, _components(scope))
     except ViewFault as fault:
-        return _refused(fault, _stays(obj, reads))
+        return unreadable(fault, _stays(obj, reads))
     except configmaps.ConfigFault as fault:
         return _misconfigured(str(fault), _stays(obj, reads), reads)
 
@@ -57,7 +57,7 @@ def reconcile_routes(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         draft = Draft.of(service, reads)
         routing, provider = route(service, config, resolved, {}, draft, reads)
     except ViewFault as fault:
-        return _refused(fault, _stays(obj, reads))
+        return unreadable(fault, _stays(obj, reads))
     except configmaps.ConfigFault as fault:
         return _misconfigured(str(fault), _stays(obj, reads), reads)
     draft.fields["deploymentMode"] = resolved
@@ -82,7 +82,7 @@ def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         draft = Draft.of(service, reads)
         phase.observe(Scope(service, config, resolved, draft, reads))
     except ViewFault as fault:
-        return _refused(fault, _stays(obj, reads))
+        return unreadable(fault, _stays(obj, reads))
     except configmaps.ConfigFault as fault:
         return _misconfigured(str(fault), _stays(obj, reads), reads)
     return Outcome(status=draft.dump(), keep=Keep(everything=True))
@@ -146,6 +146,22 @@ def _is_left_alone(service: InferenceService, config: configuration.Config) -> b
         return False
     conditions = service.status.get("conditions") or ()
     return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)
+
+
+def _left_alone(
+    service: InferenceService, config: configuration.Config, resolved: str, reads: Reads
+) -> Outcome:
+    """What there is stays. Routes without objects are not there after a restart: for that case
+    they are made from the stored status."""
+    keep = replace(_stays(service.raw, reads), frozen=True)
+    try:
+        name = mode.provider(resolved, configuration.ingress(reads), reads)
+    except configmaps.ConfigFault:
+        return Outcome(keep=keep)
+    if name not in reads.providers or reads.providers[name].kinds:
+        return Outcome(keep=keep)
+    routing, _ = route(service, config, resolved, {}, Draft.of(service, reads), reads)
+    return Outcome(routes=routing.routes, provider=name, keep=keep)
 
 
 def _components(scope: Scope) -> Made:
@@ -215,7 +231,7 @@ def _only_mode(service: InferenceService, reads: Reads) -> Outcome:
     """ModelMesh without a transformer: another controller serves it."""
     draft = Draft.of(service, reads)
     draft.fields["deploymentMode"] = "ModelMesh"
-    return Outcome(status=draft.dump(), keep=Keep(everything=True))
+    return Outcome(status=draft.dump(), keep=_stays(service.raw, reads))
 
 
 def _stays(obj: Raw, reads: Reads) -> Keep:
@@ -231,15 +247,6 @@ def _without_knative(draft: Draft, keep: Keep) -> Outcome:
         status=draft.dump(),
         events=(Event("Warning", "ServerlessModeRejected", text),),
         faults=(Fault(text, "components"),),
-        keep=keep,
-    )
-
-
-def _refused(fault: ViewFault, keep: Keep) -> Outcome:
-    finding = Finding.of("IC1301", fault.ref, path=fault.path, text=fault.text)
-    return Outcome(
-        findings=(finding,),
-        faults=(Fault(str(fault), "admission", fault.path),),
         keep=keep,
     )
 

@@ -54,7 +54,8 @@ class Carrier(Protocol):
 class Carrying:
     """What a controller tells a carrier, and asks it; nothing where there is none.
 
-    `usable` is of the configuration; `hosts` are those at which an owner may have been served.
+    `usable` is of the configuration and the lists; `hosts` are those at which an owner may have
+    been served.
     """
 
     def __init__(
@@ -82,8 +83,8 @@ class Carrying:
         self._note_all()
 
     async def mended(self, again: Callable[[], None], idle: Callable[[], bool]) -> None:
-        """After a start with a configuration that cannot be used: answer proxies once there is
-        one that can. Until then they go on with what they have, which nobody here knows.
+        """After a start with a configuration or a list that cannot be used: answer proxies once
+        it can. Until then they go on with what they have, which nobody here knows.
 
         `again` has every owner looked at once more, which is done when all is `idle`.
         """

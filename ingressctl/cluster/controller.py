@@ -36,6 +36,8 @@ from ingressctl.plan.contests import Contests
 
 WORKERS = 32
 
+BACKENDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"))
+
 REST_AFTER = 0.05
 """Seconds between two looks at one object that no person asked for."""
 
@@ -99,7 +101,7 @@ class Controller:
         self._options = options
         self._carrying = Carrying(
             carrier,
-            usable=lambda: not self.mirror.misconfigured,
+            usable=self._can_tell_proxies,
             hosts=self._hosts,
         )
         self._may_write = may_write
@@ -229,6 +231,11 @@ class Controller:
             return self._put_off.waits(ref)
         self._put_off.forget(ref)
         return False
+
+    def _can_tell_proxies(self) -> bool:
+        """What is missing in their first answer they drop, be it only that it may not be listed."""
+        unlisted = self.mirror.incomplete.intersection((*self._sources, *BACKENDS))
+        return not (self.mirror.misconfigured or unlisted)
 
     def _hosts(self, obj: Raw) -> Iterable[str]:
         """At which it may have been served by whoever ran before."""

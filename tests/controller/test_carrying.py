@@ -20,6 +20,7 @@ from ingressctl.plan.cascade import Step
 from tests.apiserver import made, robots
 from tests.apiserver.replica import eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer
+from tests.controller.steps import ready
 
 
 class Listener:
@@ -145,3 +146,19 @@ def _url(server: ApiServer) -> str:
 
 def _defect(*_args: object, **_more: object) -> Step:
     raise ZeroDivisionError
+
+
+@pytest.mark.parametrize("plural", ["inferenceservices", "endpointslices"])
+async def test_proxies_are_not_answered_from_a_list_that_is_forbidden(
+    server: ApiServer, kubeconfig: Path, plural: str
+) -> None:
+    listener = Listener()
+    server.put(made.service("iris"))
+    async with robots.at_work(server), running_replica(kubeconfig, envoy(), Listener()):
+        await ready(server)
+    server.forbidden.add(("*", plural))
+    async with running_replica(kubeconfig, envoy(), listener):
+        await eventually("asked in vain", lambda: server.refused("list", plural) > 6)
+        assert listener.at_first is None
+        server.forbidden.clear()
+        assert all((await eventually("answered", lambda: listener.at_first)).values())

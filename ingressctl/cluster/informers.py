@@ -31,6 +31,9 @@ SILENCE = 90.0
 WATCH_SECONDS = (240, 480)
 """How long a watch is asked for, at random between these, so that not all end at once."""
 
+BROKEN_AFTER = 5
+"""So many server errors in a row to a watch are told, and lists take its place."""
+
 ABSENT_AGAIN = 10.0
 """Seconds until a kind that is not served is looked for again."""
 
@@ -144,6 +147,7 @@ class Informer:
 
     async def _follow(self, ended: asyncio.Event) -> None:
         """Watch after watch from the version that is reached, until it has expired."""
+        errors = 0
         while not ended.is_set():
             query = {
                 "resourceVersion": self._version,
@@ -156,9 +160,11 @@ class Informer:
                 async with contextlib.aclosing(lines):
                     async for line in lines:
                         self._line(line)
+                        errors = 0
             except Answered as answered:
-                if answered.status not in answers.PASSING:
-                    raise  # expired, forbidden or gone: the list tells more
+                errors += answered.status != answers.TOO_MANY
+                if not answered.passes or errors >= BROKEN_AFTER:
+                    raise  # expired, forbidden, gone or broken: the list tells more
                 delay = self._backoff.next(answered.retry_after)
             except Lost:
                 delay = self._backoff.next()

@@ -73,6 +73,8 @@ class Mirror:
         self._heard = heard
         self._states: dict[tuple[Kind, str], State] = {}
         self._served: set[Kind] = set()
+        self._missed: set[Kind] = set()
+        """Kinds that were found absent: an outage does not bring them."""
         self._followed: dict[tuple[Kind, str], Informer] = {}
         self._offered: dict[Kind, frozenset[str]] = {}
         self._unreadable: set[Ref] = set()
@@ -152,7 +154,8 @@ class Mirror:
         except Exception as fault:
             self._unreadable.add(ref)
             self._heard.unreadable(ref, f"{type(fault).__name__}: {fault}")
-            self._change(ref, stored, None)
+            if ref != self._config:  # without one, the shipped values would take over
+                self._change(ref, stored, None)
 
     def _take(self, ref: Ref, obj: Raw, stored: Packed | None) -> None:
         """An object of which there may be something to tell."""
@@ -212,17 +215,16 @@ class Mirror:
         self._offered[kind] = informer.offered
         if state == "live":
             self._served.add(kind)
+        elif state == "absent":
+            self._missed.add(kind)
         self._heard.kind(informer.resource, informer.namespace, state, message)
-        if self.running and before not in (None, "starting") and "live" in (state, before):
+        news = state in ("live", "absent") or before == "live"
+        if self.running and before not in (None, "starting") and news:
             self._reconfigure()
             self.wake_all()
 
     def _reconfigure(self) -> None:
-        absent = self._left_out | {
-            kind
-            for (kind, _), state in self._states.items()
-            if state == "absent" and kind not in self._served
-        }
+        absent = self._left_out | (self._missed - self._served)
         if absent != self.settings.absent:
             self.settings = replace(self.settings, absent=absent)
             self.picture.reconfigure(self.settings)

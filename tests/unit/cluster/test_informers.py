@@ -321,3 +321,14 @@ async def test_after_a_restore_the_list_is_believed_whole() -> None:
         await asyncio.gather(task, return_exceptions=True)
     assert told == [False, False, True]
     assert removed == [("later", 100)], "as of what was known, for the object is of version 99"
+
+
+async def test_a_watch_that_always_fails_is_told_and_lists_take_its_place(
+    server: ApiServer, client: Client
+) -> None:
+    server.faults.append(lambda verb, _: web.Response(status=500) if verb == "watch" else None)
+    async with following(client) as heard:
+        await eventually("listed", lambda: heard.states)
+        server.put(made.service("iris"))
+        await eventually("seen", lambda: heard.names == {"iris"})
+    assert "failing" in heard.states

@@ -341,3 +341,18 @@ async def test_after_a_restore_lower_versions_are_news() -> None:
     assert made_of.picture.get(ref_of(earlier)) != earlier
     made_of.put(earlier, whatever_was=True)
     assert made_of.picture.get(ref_of(earlier)) == earlier
+
+
+async def test_a_kind_stays_absent_through_an_outage() -> None:
+    made_of, route, service = mirror(Seen()), Follower(ROUTE), Follower(ISVC)
+    made_of.state(route, "absent", "")
+    made_of.state(service, "live", "")
+    await made_of.begin()
+    for informer, state in (
+        (route, "failing"),
+        (service, "failing"),
+        (service, "live"),
+        (route, "absent"),
+    ):
+        made_of.state(informer, state, "")
+        assert made_of.settings.absent == {ROUTE.identity}

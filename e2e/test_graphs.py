@@ -162,7 +162,6 @@ def test_the_schema_refuses_what_a_graph_cannot_say(bed: Bed, controller: Contro
 def test_another_replica_knows_the_mounted_graphs_of_the_first(
     bed: Bed, controller: Controller
 ) -> None:
-    """ConfigMaps of graphs are written and not read: a new replica writes each once."""
     apply(bed, graph({"serviceUrl": "http://one.elsewhere/"}, name="kept"))
     before = eventually("the mounted graph", lambda: get(bed, "configmap", "kept-graph"))
     controller.stop()

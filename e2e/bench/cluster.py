@@ -181,7 +181,7 @@ class Marker:
     def remove(self, ref: Ref, version: str) -> None:
         """As informers.Listener."""
 
-    def known(self, resource: Resource, space: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, space: str, label: str) -> tuple[Ref, ...]:
         """As informers.Listener."""
         return ()
 

@@ -104,10 +104,10 @@ class Client:
         return await self.send("GET", path, query)
 
     async def pages(
-        self, path: str, read: Callable[[bytes], T]
+        self, path: str, read: Callable[[bytes], T], query: Mapping[str, str] | None = None
     ) -> AsyncIterator[tuple[list[T], str]]:
         """What `read` makes of the items of each page of a list, and the list's resourceVersion."""
-        asked = {"limit": str(PAGE)}
+        asked = {"limit": str(PAGE), **(query or {})}
         while True:
             page = decoded(await self.exchange("GET", path, asked), decoding.page)
             items = [decoded(bytes(text), read) for text in page.items or ()]

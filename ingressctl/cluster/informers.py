@@ -50,8 +50,8 @@ class Listener(Protocol):
         """An object is gone, as of a resourceVersion."""
         ...
 
-    def known(self, resource: Resource, namespace: str) -> tuple[Ref, ...]:
-        """The objects of a kind in a namespace ("": everywhere) that are known so far."""
+    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
+        """What is known so far of a kind in a namespace ("": everywhere) with a label ("": any)."""
         ...
 
     def state(self, informer: Informer, state: State, message: str) -> None:
@@ -70,7 +70,8 @@ class Timing:
 
 
 class Informer:
-    """Follows `resource` in `namespace` ("": everywhere) until `ended`."""
+    """Follows `resource` in `namespace` ("": everywhere) until `ended`; with `label` only
+    objects that have it."""
 
     def __init__(
         self,
@@ -79,6 +80,7 @@ class Informer:
         namespace: str,
         listener: Listener,
         timing: Timing,
+        label: str = "",
     ) -> None:
         self.resource = resource
         self.namespace = namespace
@@ -86,6 +88,8 @@ class Informer:
         self._client = client
         self._listener = listener
         self._timing = timing
+        self._label = label
+        self._selected = {"labelSelector": label} if label else {}
         self._backoff = Backoff(timing.first_retry, timing.most_retry)
         self.offered: frozenset[str] = frozenset()
         """The versions that the server has of the group."""
@@ -120,7 +124,7 @@ class Informer:
         served = await self._served()
         self._packer = Packer(self.resource.api_version(served), self.resource.kind)
         self._path = self.resource.path(served, self.namespace)
-        async for items, version in self._client.pages(self._path, self._item):
+        async for items, version in self._client.pages(self._path, self._item, self._selected):
             restored = _went_back(before, version)
             for item in items:
                 found.add(packing.identity(item)[0])
@@ -128,7 +132,7 @@ class Informer:
             self._version = self._last = version
             await asyncio.sleep(0)
         as_of = before if _went_back(before, self._version) else self._version
-        for ref in self._listener.known(self.resource, self.namespace):
+        for ref in self._listener.known(self.resource, self.namespace, self._label):
             if ref not in found:
                 self._listener.remove(ref, as_of)
         self._tell("live", "")
@@ -150,6 +154,7 @@ class Informer:
         errors = 0
         while not ended.is_set():
             query = {
+                **self._selected,
                 "resourceVersion": self._version,
                 "allowWatchBookmarks": "true",
                 "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),

@@ -76,21 +76,24 @@ class Plan:
 def as_followed(plan: Plan) -> Settings:
     """The settings, in which Knative's Services are not there where nobody follows them: what
     was made of them would not be seen, and made again at every start."""
-    if any(resource.identity == KNATIVE_SERVICE for resource, _ in watched(plan)):
+    if any(resource.identity == KNATIVE_SERVICE for resource, _, _ in watched(plan)):
         return plan.settings
     return replace(plan.settings, absent=plan.settings.absent | {KNATIVE_SERVICE})
 
 
-def watched(plan: Plan) -> Iterator[tuple[Resource, str]]:
-    """Every kind with the namespace to follow it in; "" is everywhere."""
+def watched(plan: Plan) -> Iterator[tuple[Resource, str, str]]:
+    """Every kind with the namespace to follow it in ("": everywhere) and the label that its
+    objects must have ("": none)."""
     on = rights.features(providers=plan.providers, write=plan.settings.write, knative=plan.knative)
     roles = rights.roles(plan.providers.values())
-    seen: set[tuple[Resource, str]] = set()
+    labels: dict[tuple[Resource, str], str] = {}
     for resource, place in rights.watched(roles, on):
         for namespace in _namespaces(resource, place, plan):
-            if (resource, namespace) not in seen:
-                seen.add((resource, namespace))
-                yield resource, namespace
+            if place == "everywhere":
+                labels.setdefault((resource, namespace), rights.BY_LABEL.get(resource.identity, ""))
+            else:
+                labels[resource, namespace] = ""
+    return ((*where, label) for where, label in labels.items())
 
 
 def _namespaces(resource: Resource, place: rights.Place, plan: Plan) -> tuple[str, ...]:

@@ -203,9 +203,12 @@ class Mirror:
         places = (self._followed.get((kind, place)) for place in (ref.namespace, ""))
         return max((informer.reached for informer in places if informer), default=0)
 
-    def known(self, resource: Resource, namespace: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, namespace: str, label: str = "") -> tuple[Ref, ...]:
         """As informers.Listener."""
-        return tuple(self.picture.index.refs(resource.identity, namespace or None))
+        refs = self.picture.index.refs(resource.identity, namespace or None)
+        if label:
+            refs = (ref for ref in refs if label in labels_of(self.picture.get(ref) or {}))
+        return tuple(refs)
 
     def state(self, informer: Informer, state: State, message: str) -> None:
         """As informers.Listener."""

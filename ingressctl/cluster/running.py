@@ -193,9 +193,9 @@ class _Run:
 
     def _informed(self) -> Iterator[Informer]:
         """An informer for each kind and place that rights tell."""
-        for resource, namespace in watched(self._plan):
+        for resource, namespace, label in watched(self._plan):
             informer = Informer(
-                self._client, resource, namespace, self._controller.mirror, self._plan.timing
+                self._client, resource, namespace, self._controller.mirror, self._plan.timing, label
             )
             self._controller.mirror.expect(informer)
             yield informer

@@ -16,14 +16,14 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from ingressctl.api.refs import Kind, Raw, Ref, ref_of
+from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of
 from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import APPLY, MERGE, Client, decoded
 from ingressctl.core import conditions, findings, managed, packing
 from ingressctl.core.outcome import Finding
 from ingressctl.core.packing import Item, Packer
-from ingressctl.plan import kinds
+from ingressctl.plan import kinds, rights, settle
 from ingressctl.plan.contests import Contests, leftover, merge_patch
 from ingressctl.plan.contests import Step as How
 from ingressctl.plan.leaving import Delete
@@ -35,6 +35,9 @@ AT_ONCE = 32
 
 BULK_AT_ONCE = AT_ONCE - 4
 """Of those, the seats that bulk work may have: whoever edits must find one free."""
+
+REFUSALS = {"IC5101": "ObjectNotOwned", "IC7104": "WriteRefused"}
+"""Findings of a write that did not happen, and the reason that a status gives."""
 
 REMEMBERED = 10_000
 """Deletions that are not asked for twice."""
@@ -49,7 +52,7 @@ class Done:
     """What came of a plan: findings about writes, and whether all of it was carried out."""
 
     findings: list[Finding] = field(default_factory=list)
-    refused: list[tuple[Ref, Answered]] = field(default_factory=list)
+    refused: list[Ref] = field(default_factory=list)
     writes: int = 0
 
 
@@ -104,7 +107,7 @@ class Writer:
         all_of = partial(_all, turn=self._bulk_seats if bulk else contextlib.nullcontext())
         await all_of(partial(self._delete, one, done) for one in plan.deletes if one.first)
         for stage in plan.stages:
-            await all_of(partial(self._apply, apply, ref_of(obj), done) for apply in stage)
+            await all_of(partial(self._apply, apply, owner_of(obj), done) for apply in stage)
             if done.refused:
                 break
         if plan.status is not None or done.refused:
@@ -119,9 +122,13 @@ class Writer:
         self._statuses.forget(ref)
         self._contests.forget_all(ref)
 
-    async def _apply(self, apply: Apply, owner: Ref, done: Done) -> None:
-        manager = managed.manager_of(owner.kind)
-        how = self._contests.judge(apply, owner, time.monotonic())
+    async def _apply(self, apply: Apply, owner: Owner, done: Done) -> None:
+        if await self._is_taken_unseen(apply, owner):
+            done.refused.append(apply.ref)
+            done.findings.append(settle.foreign(apply.ref, owner))
+            return
+        manager = managed.manager_of(owner.ref.kind)
+        how = self._contests.judge(apply, owner.ref, time.monotonic())
         if how == "leave":
             done.findings += self._contests.findings(apply.ref)
             return
@@ -140,6 +147,14 @@ class Writer:
             raise
         done.writes += 1
         self._wrote(apply.ref, stored, how)
+
+    async def _is_taken_unseen(self, apply: Apply, owner: Owner) -> bool:
+        """Whether somebody else's object has the name of one to create, of a kind that is followed
+        by label. An apply would not tell: it joins objects whose fields do not clash."""
+        if apply.uid or apply.ref[:2] not in rights.BY_LABEL:
+            return False
+        stored = await self._read(apply.ref, str(apply.body.get("apiVersion")))
+        return stored is not None and not owner.controls(stored)
 
     async def _applied(self, apply: Apply, manager: str) -> Item:
         """Server-side apply. An object that we create is not forced: somebody else's of that
@@ -171,20 +186,23 @@ class Writer:
         ):
             await self.refresh(apply.ref, str(apply.body.get("apiVersion")))
             raise Answered(answered.status, answered.message, reason="Stale")
-        done.refused.append((apply.ref, answered))
+        done.refused.append(apply.ref)
         done.findings.append(
             Finding.of("IC7104", apply.ref, object=str(apply.ref), text=answered.message)
         )
 
     async def refresh(self, ref: Ref, api_version: str) -> None:
         """Read one object again that somebody else changed under us."""
+        self._learn(ref, await self._read(ref, api_version))
+
+    async def _read(self, ref: Ref, api_version: str) -> Raw | None:
         _, path = self._place(ref, api_version)
         try:
-            self._learn(ref, await self._client.get(path))
+            return await self._client.get(path)
         except Answered as answered:
             if answered.status != answers.NOT_FOUND:
                 raise
-            self._learn(ref, None)
+            return None
 
     async def _status(
         self, obj: Raw, status: Mapping[str, Any] | None, manager: str, done: Done
@@ -210,7 +228,7 @@ class Writer:
             if answered.passes or answered.status in (answers.CONFLICT, answers.NOT_FOUND):
                 await self.refresh(ref, str(obj.get("apiVersion")))
                 raise
-            done.refused.append((ref, answered))
+            done.refused.append(ref)
             text = f"its status: {answered.message}"
             done.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
             return
@@ -239,7 +257,7 @@ class Writer:
                 return
             if answered.passes:
                 raise
-            done.refused.append((delete.ref, answered))
+            done.refused.append(delete.ref)
             text = f"to be deleted: {answered.message}"
             done.findings.append(
                 Finding.of("IC7104", delete.ref, object=str(delete.ref), text=text)
@@ -311,12 +329,12 @@ def _with_refusals(plan: Plan, obj: Raw, done: Done) -> Mapping[str, Any] | None
     if not (done.refused and plan.answers_for):
         return status
     stored = obj.get("status") or {}
-    text = "; ".join(findings.message(found) for found in done.findings if found.code == "IC7104")
+    causes = [found for found in done.findings if found.code in REFUSALS]
     told = conditions.denied(
         status if status is not None else stored,
-        "IngressReady",
-        reason="WriteRefused",
-        message=text,
+        plan.answers_for,
+        reason=REFUSALS[causes[0].code],
+        message="; ".join(map(findings.message, causes)),
     )
     told = dict(conditions.with_times(told, stored))
     return conditions.stamped(told, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()))

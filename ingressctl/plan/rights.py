@@ -17,6 +17,7 @@ from typing import Any, Literal, Protocol
 from ingressctl.core.settings import Part
 from ingressctl.core.world import Kind
 from ingressctl.plan import kinds
+from ingressctl.sources.graph.scope import GRAPH_LABEL
 
 Place = Literal["everywhere", "config", "knative", "own"]
 """Where a role holds: where models are, or in one namespace of the configuration."""
@@ -98,6 +99,10 @@ _GRAPH: Kind = (kinds.KSERVE, "InferenceGraph")
 _HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
 _SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
 
+BY_LABEL: Mapping[Kind, str] = {_CONFIG_MAP: GRAPH_LABEL}
+"""Kinds of which only objects with this label are followed where models are: the graphs of
+routers. All others there may be large, and are none of our business."""
+
 
 def _read(kind: Kind, *when: Feature) -> Rule:
     """A kind is kept in the picture of the cluster."""
@@ -143,7 +148,7 @@ COMPONENTS = Role(
         _write(_HPA),
         _read(_SCALED_OBJECT),
         _write(_SCALED_OBJECT),
-        # The graph of a router: written and never read, for all others are nobody's business.
+        _read(_CONFIG_MAP),
         _write(_CONFIG_MAP),
     ),
     (WORKLOADS,),
@@ -154,7 +159,7 @@ CONFIGURATION = (
     Role("configuration", "config", (_read(_CONFIG_MAP),)),
     Role("knative-configuration", "knative", (_read(_CONFIG_MAP),), (KNATIVE,)),
 )
-"""ConfigMaps are read in these two namespaces and nowhere else."""
+"""Configuration is read in these two namespaces and nowhere else."""
 
 OWN = (
     Role(

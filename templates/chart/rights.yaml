@@ -94,6 +94,9 @@ roles:
     - apiGroups: [keda.sh]
       resources: [scaledobjects]
       verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [configmaps]
+      verbs: [get, list, watch]
 - name: provider-envoy
   place: everywhere
   when: ['provider:envoy']

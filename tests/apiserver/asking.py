@@ -52,6 +52,11 @@ class Asking:
         agent = self.request.headers.get("User-Agent", "").partition("/")[0]
         return self.request.query.get("fieldManager") or agent
 
+    def selects(self, obj: dict[str, Any]) -> bool:
+        """Of label selectors only one key is understood, which has to be there."""
+        key = self.request.query.get("labelSelector")
+        return not key or key in (obj["metadata"].get("labels") or {})
+
     def served(self, obj: dict[str, Any]) -> dict[str, Any]:
         """An object in the version that is asked for."""
         group = str(obj["apiVersion"]).rpartition("/")[0]

@@ -253,7 +253,7 @@ class ApiServer:
         if end < len(found):
             meta["continue"] = f"{version}:{len(self.log)}"
             self._pages[meta["continue"]] = (version, found[end:])
-        items = [asking.served(obj) for obj in found[:end]]
+        items = [asking.served(obj) for obj in found[:end] if asking.selects(obj)]
         return web.json_response({"kind": "List", "metadata": meta, "items": items})
 
     async def watch(self, asking: Asking) -> web.StreamResponse:

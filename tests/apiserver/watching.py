@@ -72,7 +72,8 @@ class Watches:
     async def _since(self, answer: web.StreamResponse, asking: Asking, reached: int) -> int:
         version = self._objects.version
         for event in self._objects.since(reached):
-            if event.key[0] == asking.place and asking.namespace in ("", event.key[1]):
+            here = event.key[0] == asking.place and asking.namespace in ("", event.key[1])
+            if here and asking.selects(event.obj):
                 await answer.write(_line(event.type, asking.served(event.obj)))
         return max(reached, version)
 

@@ -52,7 +52,7 @@ class Heard:
         assert int(version)
         self.objects.pop(ref, None)
 
-    def known(self, resource: Resource, namespace: str) -> tuple[Ref, ...]:
+    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
         return tuple(ref for ref in self.objects if namespace in ("", ref.namespace))
 
     def state(self, informer: Informer, state: State, message: str) -> None:
@@ -284,7 +284,7 @@ class Restored:
     async def get(self, path: str) -> Raw:
         return {"versions": [{"version": SERVICE.versions[0]}]}
 
-    async def pages(self, path: str, read: Any) -> AsyncIterator[tuple[list[Raw], str]]:
+    async def pages(self, path: str, read: Any, query: Any) -> AsyncIterator[tuple[list[Raw], str]]:
         version, names = self.lists.pop(0) if len(self.lists) > 1 else self.lists[0]
         meta = {"namespace": "team-a", "resourceVersion": str(int(version) - 1)}
         yield [read(orjson.dumps({"metadata": {**meta, "name": name}})) for name in names], version

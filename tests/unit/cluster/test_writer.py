@@ -35,11 +35,11 @@ class Held:
 
 
 def plan(name: str, number: int) -> Plan:
-    """So many ConfigMaps at once."""
+    """So many Services at once."""
     bodies = [
         {
             "apiVersion": "v1",
-            "kind": "ConfigMap",
+            "kind": "Service",
             "metadata": {"name": f"{name}-{one}", "namespace": "team"},
         }
         for one in range(number)

@@ -21,12 +21,13 @@ from urllib.parse import quote, urlencode
 import aiohttp
 import orjson
 from kubernetes.aio.client.api_client import ApiClient
+from kubernetes.aio.client.rest import RESTClientObject
 from kubernetes.aio.config.config_exception import ConfigException
 
 from ingressctl.api.refs import Raw
 from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
-from ingressctl.cluster.connection import Choice, Unusable, connect
+from ingressctl.cluster.connection import Choice, Unusable, connect, way
 
 PAGE = 500
 APPLY = "application/apply-patch+yaml"
@@ -79,6 +80,7 @@ class Client:
         configuration.client_session_kwargs = {"trust_env": False}
         configuration.connection_pool_maxsize = 0
         self.host, self.namespace = str(configuration.host), connection.namespace
+        self._way = way(configuration)
         self._api = ApiClient(configuration=configuration)
         self._session = self._api.rest_client._create_pool_manager()
         self._api.rest_client.pool_manager = self._session
@@ -160,7 +162,7 @@ class Client:
         headers = await self._headers("GET", path, "")
         try:
             async with self._session.get(
-                url, headers=headers, timeout=timeout, proxy=self._proxy
+                url, headers=headers, timeout=timeout, **self._way
             ) as answer:
                 self.observe("watch", path, answer.status)
                 if answer.status != 200:
@@ -170,10 +172,6 @@ class Client:
                     yield line
         except _LOST as fault:
             raise Lost(answers.told(fault)) from None
-
-    @property
-    def _proxy(self) -> Any:
-        return self._api.configuration.proxy
 
     async def _send(
         self,
@@ -187,7 +185,7 @@ class Client:
         headers = await self._headers(method, path, content_type if data is not None else "")
         try:
             async with self._session.request(
-                method, url, headers=headers, data=data, timeout=self._seconds, proxy=self._proxy
+                method, url, headers=headers, data=data, timeout=self._seconds, **self._way
             ) as answer:
                 raw = await answer.read()
                 self.observe(method, path, answer.status)
@@ -232,8 +230,11 @@ class Client:
             if time.monotonic() - self._loaded < RELOAD_EVERY:
                 return False
             try:
-                fresh = (await connect(self._choice)).configuration
-            except Unusable:
+                async with asyncio.timeout(self._seconds.total):  # a plug-in may hang
+                    fresh = (await connect(self._choice)).configuration
+                if fresh.cert_file:  # connections of another context are not used again
+                    self._way["ssl"] = RESTClientObject(fresh).ssl_context
+            except (Unusable, OSError):
                 return False
             finally:
                 self._loaded = time.monotonic()

@@ -63,6 +63,11 @@ async def connect(choice: Choice) -> Connection:
         raise Unusable(f"kubeconfig {paths} cannot be used: {fault}") from None
 
 
+def way(configuration: Configuration) -> dict[str, Any]:
+    """What each request over the package's session has to say itself, as aiohttp calls it."""
+    return {"proxy": configuration.proxy, "server_hostname": configuration.tls_server_name or None}
+
+
 def _in_cluster(paths: str) -> Connection:
     configuration = Configuration()
     try:
@@ -85,6 +90,9 @@ async def _by_kubeconfig(paths: str, choice: Choice) -> Connection:
     loader = kube_config.KubeConfigLoader(config_dict=config, active_context=name)
     configuration = Configuration()
     await loader.load_and_set(configuration)
+    if "exec" in (loader._user or ()) and not (configuration.api_key or configuration.cert_file):
+        # The package only logs it, and would go on as nobody.
+        raise Unusable(f"kubeconfig {paths}: its exec plug-in gave no credentials")
     return Connection(configuration, context.value["context"].get("namespace") or "")
 
 

@@ -15,7 +15,7 @@ from kubernetes.aio.client.api_client import ApiClient
 from ingressctl.api.refs import Raw
 from ingressctl.cluster import answers
 from ingressctl.cluster.answers import FORBIDDEN, GONE, Answered
-from ingressctl.cluster.connection import Choice
+from ingressctl.cluster.connection import Choice, way
 from ingressctl.plan.kinds import Resource
 
 PAGE = 500
@@ -105,7 +105,7 @@ class Reader:
         pairs = [*headers.items(), *self._choice.group_headers()]
         limit = aiohttp.ClientTimeout(total=None, sock_read=timeout)
         async with self._session.get(
-            url, headers=pairs, proxy=configuration.proxy, timeout=limit
+            url, headers=pairs, timeout=limit, **way(configuration)
         ) as answer:
             if answer.status != 200:
                 data = await answer.read()

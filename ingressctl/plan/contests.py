@@ -74,6 +74,8 @@ class Contests:
             self._resting.pop(apply.ref, None)
             self._last[apply.ref] = _Written(body)
             return "apply"
+        if apply.stored is None and self._resting.get(apply.ref, now) > now + GONE_REST:
+            del self._resting[apply.ref]  # it was left to somebody, and now nobody has it
         if self._rests(apply.ref, now):
             return "leave"
         if last.version == version:

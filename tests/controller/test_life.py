@@ -19,6 +19,7 @@ from ingressctl.plan import cascade
 from tests.apiserver import made, robots
 from tests.apiserver.replica import eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer, too_many
+from tests.controller import steps
 
 MANAGER = "ingressctl-inferenceservice"
 
@@ -256,3 +257,17 @@ async def test_in_bulk_work_a_refused_write_is_tried_again_when_the_server_asks(
             await eventually("three tries", lambda: len(tried) >= 3)
     pauses = [later - sooner for sooner, later in itertools.pairwise(tried)]
     assert min(pauses) >= 0.95
+
+
+async def test_a_route_that_was_left_to_somebody_comes_back_when_it_is_deleted(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    theirs = ["other.example"]
+    server.put(made.service("iris"))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await steps.ready(server)
+        while server.get("HTTPRoute", "iris")["spec"]["hostnames"] != theirs:
+            server.patch("HTTPRoute", "iris", {"spec": {"hostnames": theirs}})
+            assert await quiet(lambda: server.counts["patch", "httproutes"]) < 10
+        server.delete("HTTPRoute", "iris")
+        await eventually("back", lambda: server.get("HTTPRoute", "iris"))

@@ -147,7 +147,7 @@ def _claim_index(world: World, settings: Settings, claimants: tuple[Claimant, ..
 
 
 def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
-    """Sort key: holder first, then who serves at all, then the older one, then namespace and name."""
+    """Sort key: the holder, then who serves at all, the older one, namespace and name."""
     return (
         not claim.holds,
         not claim.serves,

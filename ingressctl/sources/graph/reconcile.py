@@ -13,7 +13,7 @@ from ingressctl.core import findings, naming
 from ingressctl.core.conditions import Conditions
 from ingressctl.core.kserve import configuration, initial_scale, visibility
 from ingressctl.core.kserve import mode as modes
-from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome
+from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.graph import (
@@ -42,7 +42,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     try:
         graph = view.of(obj, reads.world)
     except ViewFault as fault:
-        return _unreadable(fault, _stays(obj, reads))
+        return unreadable(fault, _stays(obj, reads))
     if graph.leaving:
         return Outcome(keep=Keep(everything=True))
     try:
@@ -302,12 +302,3 @@ def _about_config(reads: Reads) -> tuple[Finding, ...]:
     optional = reads.differs("Q28")
     found = configchecks.faults(data, gateway_optional=optional, graphs=True)
     return tuple(configuration.refused(place, fault) for fault in found)
-
-
-def _unreadable(fault: ViewFault, keep: Keep) -> Outcome:
-    finding = Finding.of("IC1301", fault.ref, path=fault.path, text=fault.text)
-    return Outcome(
-        findings=(finding,),
-        faults=(Fault(str(fault), "admission", fault.path),),
-        keep=keep,
-    )

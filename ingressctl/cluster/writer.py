@@ -165,6 +165,8 @@ class Writer:
         if apply.uid:
             meta["uid"] = apply.uid
             query["force"] = "true"
+        if apply.version:
+            meta["resourceVersion"] = apply.version
         body = {**apply.body, "apiVersion": api_version, "metadata": meta}
         return _item(await self._send("PATCH", path, query, body, APPLY), api_version, apply.ref)
 

@@ -13,13 +13,13 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of
+from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import rolling, settling
+from ingressctl.plan import external, rolling, settling
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.leaving import Delete, Leaving, is_paused
 from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - part of a plan's call
@@ -34,6 +34,7 @@ class Apply(Value, frozen=True):
     """An object to apply. `uid` is that of the object it changes, "" for one to create.
 
     `stored` is what it changes, as far as it is known, and `whole` what that is to become.
+    `version` is the only resourceVersion that it may be applied to, "" for any.
     """
 
     ref: Ref
@@ -41,6 +42,7 @@ class Apply(Value, frozen=True):
     uid: str = ""
     stored: Raw | None = None
     whole: Raw | None = None
+    version: str = ""
 
 
 class Plan(Value, frozen=True):
@@ -97,7 +99,7 @@ def plan(
     later = rolling.postponed(step, world) if settings.compat.differs("F89") else frozenset()
     applies = [
         apply
-        for apply in _applies(step, wanted, world)
+        for apply in _applies(step, wanted, world, steered=external.is_external(obj))
         if apply.ref not in {*idle, *later} and not _is_blind(apply, bearings)
     ]
     routed = _writes_routes(step, applies)
@@ -154,8 +156,12 @@ def _wanted(step: Step, settings: Settings) -> Iterator[tuple[Ref, Raw]]:
         yield from ((ref_of(obj), obj) for obj in step.emission.objects)
 
 
-def _applies(step: Step, wanted: Mapping[Ref, Raw], world: World) -> Iterator[Apply]:
-    """The wanted objects that are not there yet, or differ."""
+def _applies(
+    step: Step, wanted: Mapping[Ref, Raw], world: World, *, steered: bool
+) -> Iterator[Apply]:
+    """The wanted objects that are not there yet, or differ. Routes that somebody else has
+    `steered` carry his weights as they were seen, which must not undo a later step of his."""
+    pinned = set(map(ref_of, step.emission.objects)) if steered else ()
     for obj in step.settlement.created:
         ref = ref_of(obj)
         if ref in wanted:
@@ -163,7 +169,8 @@ def _applies(step: Step, wanted: Mapping[Ref, Raw], world: World) -> Iterator[Ap
     for obj in step.settlement.changed:
         ref = ref_of(obj)
         if ref in wanted:
-            yield Apply(ref, wanted[ref], uid_of(obj), world.get(ref), obj)
+            version = version_of(obj) if ref in pinned else ""
+            yield Apply(ref, wanted[ref], uid_of(obj), world.get(ref), obj, version)
 
 
 def _stages(step: Step, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import itertools
 import time
 from collections import Counter
@@ -11,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ingressctl.api.inferenceservices import KIND
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cluster.controller import Options
 from ingressctl.core.outcome import Outcome
 from ingressctl.core.world import Reads
@@ -271,3 +272,24 @@ async def test_a_route_that_was_left_to_somebody_comes_back_when_it_is_deleted(
             assert await quiet(lambda: server.counts["patch", "httproutes"]) < 10
         server.delete("HTTPRoute", "iris")
         await eventually("back", lambda: server.get("HTTPRoute", "iris"))
+
+
+async def test_a_weight_that_is_steered_while_a_route_is_written_stays(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    def steer(verb: str, plural: str) -> None:
+        if (verb, plural) == ("patch", "httproutes"):
+            server.faults.clear()
+            rules = copy.deepcopy(server.get("HTTPRoute", "iris")["spec"]["rules"])
+            rules[0]["backendRefs"][0]["weight"] = 7
+            server.patch("HTTPRoute", "iris", {"spec": {"rules": rules}}, manager="argo")
+
+    server.put(made.service("iris", annotations={"ingressctl.dev/weights": "external"}))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await steps.ready(server)
+        server.faults.append(steer)
+        steps.annotate(server, "note", "new")
+        await eventually(
+            "written", lambda: "note" in annotations_of(server.get("HTTPRoute", "iris"))
+        )
+    assert server.get("HTTPRoute", "iris")["spec"]["rules"][0]["backendRefs"][0].get("weight") == 7

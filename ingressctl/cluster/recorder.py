@@ -14,7 +14,7 @@ from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import Client, Lost
 from ingressctl.core.outcome import Event
@@ -25,7 +25,7 @@ AGAIN_AFTER = 600.0
 """Seconds until the same event may be told again."""
 
 NOTE, REASON = 1024, 128
-"""Characters that the API allows."""
+"""Bytes that the API allows."""
 
 
 class Recorder:
@@ -39,12 +39,12 @@ class Recorder:
         self._instance = instance
         self._may_write = may_write
         self._queue: asyncio.Queue[dict[str, Any]] = asyncio.Queue(QUEUE)
-        self._told: OrderedDict[tuple[Ref, str, str], float] = OrderedDict()
+        self._told: OrderedDict[tuple[Ref, str, str, str], float] = OrderedDict()
         self.dropped = 0
 
     def tell(self, obj: Raw, event: Event, *, action: str = "Reconcile") -> None:
         """Have an event written about an object."""
-        key = (ref_of(obj), event.reason, event.message)
+        key = (ref_of(obj), uid_of(obj), event.reason, event.message)
         now = time.monotonic()
         if self._told.get(key, -AGAIN_AFTER) > now - AGAIN_AFTER or not self._may_write():
             return
@@ -85,7 +85,7 @@ class Recorder:
             "action": action,
             "reason": event.reason[:REASON],
             "type": event.type,
-            "note": event.message[:NOTE],
+            "note": event.message.encode()[:NOTE].decode(errors="ignore"),
             "regarding": {
                 "apiVersion": obj.get("apiVersion"),
                 "kind": obj.get("kind"),

@@ -158,6 +158,7 @@ class Controller:
         while True:
             ref, waited = await self.queue.get()
             began = time.monotonic()
+            self._telling.begun()
             try:
                 await self._one(ref)
             finally:

@@ -16,15 +16,19 @@ import orjson
 
 Form = Literal["json", "text"]
 
+LIBRARIES = ("aiohttp", "asyncio", "kubernetes")
+"""Their warnings have the same form; below that they may tell credentials."""
+
 
 def configure(form: Form, level: str) -> None:
     """Log to stderr in a form, from a level on (debug, info, warning, error)."""
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(_Json() if form == "json" else _Text())
-    root = logging.getLogger("ingressctl")
-    root.handlers[:] = [handler]
-    root.propagate = False
-    root.setLevel(level.upper())
+    for name, least in {"ingressctl": level.upper(), **dict.fromkeys(LIBRARIES, "WARNING")}.items():
+        logger = logging.getLogger(name)
+        logger.handlers[:] = [handler]
+        logger.propagate = False
+        logger.setLevel(least)
 
 
 class _Json(logging.Formatter):

@@ -7,6 +7,9 @@ Info for what changed, debug for what did not; an error is told once, where it i
 from __future__ import annotations
 
 import logging
+import secrets
+from contextvars import ContextVar
+from itertools import count
 from typing import Any, NamedTuple
 
 from prometheus_client import Counter, Histogram
@@ -20,6 +23,10 @@ from ingressctl.core.outcome import Event, Finding
 from ingressctl.plan.writes import Plan
 
 LOG = logging.getLogger("ingressctl.controller")
+
+_PROCESS, _NUMBERS = secrets.token_hex(4), count(1)
+_RECONCILE = ContextVar("reconcile", default=0)
+"""The number of the reconcile that a worker is at."""
 
 
 class _Series(NamedTuple):
@@ -45,6 +52,10 @@ class Telling:
     def retried(self, ref: Ref) -> None:
         """An object comes again after a failure."""
         self._metrics.retries.labels(_controller(ref)).inc()
+
+    def begun(self) -> None:
+        """A worker takes an object: its lines from here on have one reconcileID."""
+        _RECONCILE.set(next(_NUMBERS))
 
     def worked(self, ref: Ref, waited: float, took: float) -> None:
         """A worker is done with an object."""
@@ -162,6 +173,7 @@ def _of(ref: Ref, **more: Any) -> dict[str, Any]:
             "kind": ref.kind,
             "namespace": ref.namespace,
             "name": ref.name,
+            "reconcileID": f"{_PROCESS}-{_RECONCILE.get()}",
             **more,
         }
     }

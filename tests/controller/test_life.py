@@ -11,6 +11,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from ingressctl.api.inferenceservices import KIND
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cluster.controller import Options
@@ -293,3 +295,14 @@ async def test_a_weight_that_is_steered_while_a_route_is_written_stays(
             "written", lambda: "note" in annotations_of(server.get("HTTPRoute", "iris"))
         )
     assert server.get("HTTPRoute", "iris")["spec"]["rules"][0]["backendRefs"][0].get("weight") == 7
+
+
+async def test_each_reconcile_has_an_id_of_its_own_in_the_log(
+    server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level("INFO", "ingressctl")
+    server.put(made.service("iris"), made.service("rose"))
+    async with robots.at_work(server), running_replica(kubeconfig):
+        await steps.ready(server)
+    ids = [line.keys["reconcileID"] for line in caplog.records if line.message == "writing"]
+    assert len(ids) == len(set(ids)) > 2

@@ -6,6 +6,7 @@ Prints JSON, one mapping. CPU is that of the controller's process; compare figur
 from __future__ import annotations
 
 import asyncio
+import compileall
 import json
 import os
 import signal
@@ -18,6 +19,7 @@ from typing import Any
 
 import yaml
 
+import ingressctl
 from e2e import charts, controllers
 from e2e.bed import absence
 from e2e.bed import bed as beds
@@ -48,6 +50,8 @@ def main() -> None:
 
 def run(size: int) -> dict[str, float]:
     """All measures on a cluster of their own. Raises absence.Absent."""
+    # As pip does: where Python may not write bytecode, each start would compile the program.
+    compileall.compile_dir(Path(ingressctl.__file__).parent, quiet=1)
     with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
         prepare(bed)
         return asyncio.run(measured(bed, size))

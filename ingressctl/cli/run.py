@@ -290,6 +290,7 @@ def _run(plan: Plan, reach: options.Reach, process: Process, follower: Follower 
     """Until a signal. Raises CommandFault."""
     from ingressctl.cluster import connection, logs, probes, running  # noqa: PLC0415 - half a second
 
+    gc.freeze()  # what is imported is never garbage
     gc.enable()  # what changes leave behind would pile up
     form = "text" if process.dev else process.log_format
     logs.configure(form, "debug" if process.dev else process.log_level)

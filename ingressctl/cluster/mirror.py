@@ -72,6 +72,8 @@ class Mirror:
         self._wake = wake
         self._heard = heard
         self._states: dict[tuple[Kind, str], State] = {}
+        self.incomplete: frozenset[Kind] = frozenset()
+        """Kinds of which there may be more, or fewer, than the picture shows."""
         self._served: set[Kind] = set()
         self._missed: set[Kind] = set()
         """Kinds that were found absent: an outage does not bring them."""
@@ -99,16 +101,6 @@ class Mirror:
         return tuple(sorted({f"{name}.{group}" if group else name for group, name in waited}))
 
     @property
-    def incomplete(self) -> frozenset[Kind]:
-        """Kinds of which there may be more, or fewer, than the picture shows."""
-        return frozenset(
-            kind
-            for (kind, _), state in self._states.items()
-            if state in ("forbidden", "failing", "starting")
-            or (state == "absent" and kind in self._served)
-        )
-
-    @property
     def states(self) -> Mapping[tuple[Kind, str], State]:
         """By kind and namespace."""
         return self._states
@@ -117,6 +109,7 @@ class Mirror:
         """An informer that will tell."""
         place = (informer.resource.identity, informer.namespace)
         self._states[place], self._followed[place] = informer.now, informer
+        self._note_gaps()
 
     async def begin(self) -> None:
         """From now on changes wake objects: the first picture is complete."""
@@ -220,11 +213,20 @@ class Mirror:
             self._served.add(kind)
         elif state == "absent":
             self._missed.add(kind)
+        self._note_gaps()
         self._heard.kind(informer.resource, informer.namespace, state, message)
         news = state in ("live", "absent") or before == "live"
         if self.running and before not in (None, "starting") and news:
             self._reconfigure()
             self.wake_all()
+
+    def _note_gaps(self) -> None:
+        self.incomplete = frozenset(
+            kind
+            for (kind, _), state in self._states.items()
+            if state in ("forbidden", "failing", "starting")
+            or (state == "absent" and kind in self._served)
+        )
 
     def _reconfigure(self) -> None:
         absent = self._left_out | (self._missed - self._served)

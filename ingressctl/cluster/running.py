@@ -15,9 +15,9 @@ import signal
 import socket
 import uuid
 from collections.abc import Coroutine, Iterator, Sequence
-from typing import Any
+from functools import cache
+from typing import TYPE_CHECKING, Any
 
-from ingressctl.cluster.certificates import Keeper
 from ingressctl.cluster.client import Client, Observer
 from ingressctl.cluster.connection import Choice
 from ingressctl.cluster.controller import Controller
@@ -29,6 +29,9 @@ from ingressctl.cluster.metrics import Metrics
 from ingressctl.cluster.probes import Probes
 from ingressctl.cluster.recorder import Recorder
 from ingressctl.plan import intake, rights
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.certificates import Keeper
 
 LOG = logging.getLogger("ingressctl.run")
 
@@ -51,10 +54,10 @@ async def run(plan: Plan, choice: Choice, carrier: Follower | None = None) -> No
 
 
 def _counting(metrics: Metrics, host: str) -> Observer:
-    counter, host = metrics.requests, host.partition("://")[2]
+    counter, host = cache(metrics.requests.labels), host.partition("://")[2]
 
     def observe(verb: str, path: str, status: int) -> None:
-        counter.labels(str(status or "<error>"), verb, host).inc()
+        counter(str(status or "<error>"), verb, host).inc()
 
     return observe
 
@@ -168,6 +171,8 @@ class _Run:
 
     def _keeper(self, carrier: Follower) -> Keeper:
         """Of the certificates that proxies and replicas know each other by."""
+        from ingressctl.cluster.certificates import Keeper  # noqa: PLC0415 - only proxies need it
+
         host = f"{rights.XDS_SERVICE}.{self._namespace}.svc"
         return Keeper(
             self._client,

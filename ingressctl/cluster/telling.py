@@ -9,6 +9,7 @@ from __future__ import annotations
 import logging
 import secrets
 from contextvars import ContextVar
+from functools import cache
 from itertools import count
 from typing import Any, NamedTuple
 
@@ -43,6 +44,7 @@ class Telling:
         self._recorder = recorder
         self._metrics = metrics
         self._told: dict[Ref, frozenset[Finding]] = {}
+        self._results = cache(metrics.reconciles.labels)
         self._series: dict[str, _Series] = {}
 
     def added(self, ref: Ref) -> None:
@@ -79,7 +81,7 @@ class Telling:
 
     def result(self, ref: Ref, result: str) -> None:
         """How a reconcile ended."""
-        self._metrics.reconciles.labels(_controller(ref), result).inc()
+        self._results(_controller(ref), result).inc()
 
     def failed(self, ref: Ref, fault: Exception, delay: float) -> None:
         """The API server did not take what was to be written, for now."""
@@ -105,7 +107,8 @@ class Telling:
     def planned(self, ref: Ref, plan: Plan, *, dry_run: bool, leading: bool) -> None:
         """What is going to be written, or would be, if this replica wrote."""
         if plan.quiet:
-            LOG.debug("nothing differs", extra=_of(ref))
+            if LOG.isEnabledFor(logging.DEBUG):
+                LOG.debug("nothing differs", extra=_of(ref))
             return
         level = logging.INFO if leading or dry_run else logging.DEBUG
         if not LOG.isEnabledFor(level):
@@ -125,7 +128,8 @@ class Telling:
     def done(self, ref: Ref, obj: Raw, plan: Plan, done: Done, found: tuple[Finding, ...]) -> None:
         """A reconcile came to its end."""
         self.result(ref, "requeue_after" if plan.again is not None else "success")
-        self._metrics.writes.labels(_controller(ref)).inc(done.writes)
+        if done.writes:
+            self._metrics.writes.labels(_controller(ref)).inc(done.writes)
         for event in plan.events:
             self._recorder.tell(obj, event)
         before, now = self._told.get(ref, frozenset()), frozenset(found)

@@ -320,7 +320,11 @@ async def _all(
         async with turn:
             await write()
 
-    for done in await asyncio.gather(*map(one, writes), return_exceptions=True):
+    given = list(writes)
+    if len(given) == 1:
+        await one(given[0])  # a task of its own would cost two turns of the loop
+        return
+    for done in await asyncio.gather(*map(one, given), return_exceptions=True):
         if done is not None:
             raise done
 

@@ -7,7 +7,6 @@ let be. What somebody else changes back three times within a minute is left to h
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import blake2b
@@ -36,14 +35,14 @@ class Rewrites:
     __slots__ = ("_times",)
 
     def __init__(self) -> None:
-        self._times: deque[float] = deque(maxlen=TIMES)
+        self._times: tuple[float, ...] = ()
 
     def are_fight(self, now: float) -> bool:
         """Whether one more is one too many; after that they are counted anew."""
-        self._times.append(now)
+        self._times = (*self._times, now)[-TIMES:]
         if len(self._times) < TIMES or now - self._times[0] > WITHIN:
             return False
-        self._times.clear()
+        self._times = ()
         return True
 
 

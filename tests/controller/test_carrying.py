@@ -15,8 +15,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.plan.cascade import Step
+from ingressctl.plan import cascade, kinds
 from tests.apiserver import made, robots
 from tests.apiserver.replica import eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer
@@ -129,7 +128,7 @@ async def test_whoever_cannot_be_reconciled_at_the_start_is_told_of_by_its_hosts
             server.put(made.service("iris"))
             url = await eventually("told", lambda: _url(server))
         if is_defect:
-            monkeypatch.setattr(cascade, "reconcile_one", _defect)
+            monkeypatch.setitem(cascade.SOURCES, kinds.INFERENCE_SERVICE, _defect)
         else:
             server.put(made.service("iris") | {"spec": {"predictor": {"model": "none"}}})
         async with running_replica(kubeconfig, envoy(), listener):
@@ -144,7 +143,7 @@ def _url(server: ApiServer) -> str:
     return str((obj.get("status") or {}).get("url") or "")
 
 
-def _defect(*_args: object, **_more: object) -> Step:
+def _defect(*_args: object, **_more: object) -> None:
     raise ZeroDivisionError
 
 

@@ -75,7 +75,7 @@ async def measured(bed: Bed, size: int) -> dict[str, float]:
         marking = asyncio.create_task(marker.run())
         try:
             await fill(bed, client, size, figures)
-            await start(bed, figures)
+            await start(bed, size, figures)
             tell(figures)
             await cold(bed, client, size, figures)
             tell(figures)
@@ -109,13 +109,15 @@ async def fill(bed: Bed, client: Client, size: int, figures: dict[str, float]) -
     await end(bed, controller)
 
 
-async def start(bed: Bed, figures: dict[str, float]) -> None:
+async def start(bed: Bed, size: int, figures: dict[str, float]) -> None:
     """Everything is in place: a start, and a resync."""
     say("a start with everything in place")
     controller = await asyncio.to_thread(controllers.started, bed, *FLAGS, values=VALUES)
     cpu, wall = await idle(controller)
     figures["start_cpu"], figures["start_wall"] = cpu, wall
     figures["start_mb"] = processes.peak(controller.pid)
+    if controller.value("controller_runtime_reconcile_total") < size:
+        raise RuntimeError("the controller fell idle before the end of its first pass")
     figures["read_cpu"] = (await asyncio.to_thread(floor, bed))["cpu"]
     figures["start_writes"] = controller.value("ingressctl_writes_total")
     say("a resync")

@@ -14,8 +14,8 @@ from typing import Protocol
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
+from ingressctl.core.pausing import is_paused
 from ingressctl.plan.cascade import Step
-from ingressctl.plan.leaving import is_paused
 
 AGAIN = 0.1
 """Seconds between two looks at what a start waits for."""

@@ -15,6 +15,7 @@ from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.outcome import Finding
+from ingressctl.core.pausing import PAUSED
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table
@@ -36,7 +37,6 @@ from ingressctl.plan.listing import Row
 from ingressctl.plan.splitting import Splitting
 from ingressctl.plan.states import State
 
-PAUSED = "ingressctl.dev/paused"
 STATUS = "status"
 
 

@@ -10,16 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, owner_of, ref_of, uid_of
+from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
+from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 from ingressctl.core.world import World
 from ingressctl.plan import settle, settling
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.settling import Bearings
-
-PAUSED = "ingressctl.dev/paused"
-"""On an object somebody wrote, or on one that was made: nothing is written for it."""
 
 
 class Delete(Value, frozen=True):
@@ -32,11 +30,6 @@ class Delete(Value, frozen=True):
     ref: Ref
     uid: str
     first: bool = False
-
-
-def is_paused(obj: Raw | None) -> bool:
-    """Whether somebody asked that nothing be written for an object."""
-    return obj is not None and annotations_of(obj).get(PAUSED, "").lower() == "true"
 
 
 def _stays(obj: Raw) -> bool:

@@ -16,12 +16,13 @@ from typing import Any
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
 from ingressctl.plan import external, rolling, settling
 from ingressctl.plan.cascade import Step
-from ingressctl.plan.leaving import Delete, Leaving, is_paused
+from ingressctl.plan.leaving import Delete, Leaving
 from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - part of a plan's call
 
 _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")

@@ -9,6 +9,8 @@ from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
 
 SERVICE, GRAPH = "InferenceService", "InferenceGraph"
+FROZEN, PAUSED = "serving.kserve.io/disable-auto-update", "ingressctl.dev/paused"
+PART = {"containers": [{"name": "kserve-container", "image": "part"}]}
 PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 
 

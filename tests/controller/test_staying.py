@@ -15,11 +15,19 @@ from ingressctl.proxy.cluster import Listening, Proxies
 from tests.apiserver import made, robots
 from tests.apiserver.replica import eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer
-from tests.controller.steps import PRIVATE, SERVICE, all_of, annotate, ready, reasons
+from tests.controller.steps import (
+    FROZEN,
+    PAUSED,
+    PRIVATE,
+    SERVICE,
+    all_of,
+    annotate,
+    ready,
+    reasons,
+)
 from tests.controller.test_carrying import envoy
 
 TRAEFIK = Path(__file__).parents[2] / "templates" / "providers" / "traefik"
-FROZEN, PAUSED = "serving.kserve.io/disable-auto-update", "ingressctl.dev/paused"
 UNSERVED = {"containers": None, "model": {"modelFormat": {"name": "unknown"}}}
 HINDRANCES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "no runtime": ({}, UNSERVED),

@@ -10,17 +10,25 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import MAPPINGS, Raw, owner_of
 from ingressctl.core.kserve import visibility
+from ingressctl.core.pausing import is_paused
 from ingressctl.core.world import Claim, Reads
 
 
-def claims(obj: Raw, hosts: Iterable[str] | None, reads: Reads) -> tuple[Claim, ...]:
-    """A claim for each host. None: its hosts cannot be worked out. Then its routes stay, and with
-    them its claim to the hosts that it tells."""
+def claims(
+    obj: Raw, hosts: Iterable[str], reads: Reads, *, kept: bool = False
+) -> tuple[Claim, ...]:
+    """A claim for each host. Where its routes are `kept` whatever it asks for, as they are while it
+    is paused, so is its claim to the hosts that it tells."""
     owner, told = owner_of(obj), _told(obj.get("status"), reads.settings.cluster_domain)
-    if hosts is None:
+    if (kept and not visibility.asks_to_be_private(obj)) or is_paused(obj):
         own = sorted(place for place in told if "/" not in place)  # that of a path is shared
-        hosts = () if visibility.asks_to_be_private(obj) else own
+        hosts = dict.fromkeys((*hosts, *own))
     return tuple(Claim(owner.ref, host, host in told, owner.created, bool(told)) for host in hosts)
+
+
+def tells_public_url(obj: Raw, reads: Reads) -> bool:
+    """Whether its stored status has a URL outside of the cluster."""
+    return bool(_told(obj.get("status"), reads.settings.cluster_domain))
 
 
 def _told(status: object, cluster_domain: str) -> set[str]:

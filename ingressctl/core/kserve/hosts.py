@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any
+from collections.abc import Collection, Iterable, Sequence
 from urllib.parse import urlsplit
 
 from ingressctl.api import dns
 from ingressctl.api.configmaps import IngressConfig
-from ingressctl.api.refs import Owner, ref_of
-from ingressctl.core import naming
+from ingressctl.api.refs import Owner
+from ingressctl.core import naming, routed
 from ingressctl.core.kserve.served import Served
 from ingressctl.core.model import Host
 from ingressctl.core.world import Reads
@@ -90,20 +88,7 @@ def _is_routed(name: str, owner: Owner, provider: str, reads: Reads) -> bool:
     """Whether a stored route of the owner has the host. A provider that writes no objects has
     none that could tell: there the status is all that is known."""
     writing = reads.providers.get(provider)
-    if writing is None or not writing.kinds:
-        return True
-    kinds = {kind for one in reads.providers.values() for kind in one.kinds}
-    whole = re.compile(rf"(?<![\w.-]){re.escape(name)}(?![\w.-])", re.IGNORECASE)
-    routes = (obj for obj in reads.owned(owner) if ref_of(obj)[:2] in kinds)
-    return any(_has(obj.get("spec"), whole) for obj in routes)
-
-
-def _has(value: Any, host: re.Pattern[str]) -> bool:
-    if isinstance(value, Mapping):
-        return any(_has(part, host) for part in value.values())
-    if isinstance(value, list | tuple):
-        return any(_has(part, host) for part in value)
-    return isinstance(value, str) and bool(host.search(value))
+    return writing is None or not writing.kinds or routed.has_host(owner, name, reads)
 
 
 def _prefix(host: str, domains: Iterable[str], *, exact: bool) -> str:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Owner, Ref
+from ingressctl.core import routed
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import replace
@@ -31,7 +32,7 @@ def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], t
 def loss(host: str, owner: Ref, reads: Reads) -> Finding | None:
     """The finding about a host that an owner is given by others than a route of ours, where
     somebody else has the better claim to it."""
-    claims = reads.claims(host) if host and reads.differs("Q15") else ()
+    claims = _ranked(host, reads) if host and reads.differs("Q15") else ()
     return None if not claims or claims[0].holder == owner else _finding(host, claims, owner)
 
 
@@ -48,8 +49,20 @@ def _lost_to(host: Host, route: Route, reads: Reads) -> tuple[Claim, ...]:
     """The claims on a public host of its own that somebody else holds; empty if nobody does."""
     if host.reach == "local" or host.origin == "shared":
         return ()
-    claims = reads.claims(host.name)
+    claims = _ranked(host.name, reads)
     return () if not claims or claims[0].holder == route.owner.ref else claims
+
+
+def _ranked(host: str, reads: Reads) -> tuple[Claim, ...]:
+    """The claims to a host; of several, those first whose stored routes have it."""
+    claims = reads.claims(host)
+    if len(claims) < 2:
+        return claims
+    first = [one for one in claims if routed.has_host(Owner(one.holder, "", ""), host, reads)]
+    return (
+        *(replace(one, holds=True) for one in first),
+        *(one for one in claims if one not in first),
+    )
 
 
 def _finding(host: str, claims: tuple[Claim, ...], owner: Ref) -> Finding:

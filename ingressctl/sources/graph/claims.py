@@ -27,7 +27,7 @@ def claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
         mode = reconcile.resolve_mode(graph, config, reads)
         names = tuple(_hosts(Scope(graph, config, router, mode, reads, graph.spec)))
     except (configmaps.ConfigFault, ViewFault, naming.NameFault):
-        return claiming.claims(obj, None, reads)
+        return claiming.claims(obj, (), reads, kept=True)
     return claiming.claims(obj, names, reads)
 
 

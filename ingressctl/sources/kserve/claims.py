@@ -18,6 +18,7 @@ from ingressctl.core.model import Host
 from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.kserve import component_hosts, views
 from ingressctl.sources.kserve.draft import Draft
+from ingressctl.sources.kserve.reconcile import is_left_alone
 
 
 def claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
@@ -27,8 +28,8 @@ def claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
         service = views.of(obj, reads.world)
         names = tuple(_hosts(service, mode.resolve(service, config, reads), ingress, reads))
     except (configmaps.ConfigFault, ViewFault, naming.NameFault):
-        return claiming.claims(obj, None, reads)
-    return claiming.claims(obj, names, reads)
+        return claiming.claims(obj, (), reads, kept=True)
+    return claiming.claims(obj, names, reads, kept=is_left_alone(service, config, reads))
 
 
 def _hosts(

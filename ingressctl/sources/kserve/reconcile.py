@@ -9,7 +9,7 @@ from ingressctl.api import configchecks, configmaps
 from ingressctl.api.inferenceservices import InferenceService, ViewFault
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings, passes
-from ingressctl.core.kserve import configuration, initial_scale, mode, visibility
+from ingressctl.core.kserve import claiming, configuration, initial_scale, mode, visibility
 from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
@@ -29,7 +29,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         service = views.of(obj, reads.world)
         config = configuration.load(reads)
         resolved = mode.resolve(service, config, reads)
-        if _is_left_alone(service, config):
+        if is_left_alone(service, config, reads):
             return _left_alone(service, config, resolved, reads)
         if resolved == "ModelMesh" and service.spec.transformer is None:
             return _only_mode(service, reads)
@@ -135,14 +135,16 @@ def _passed(routing: Routing, context: Context) -> Routing:
     return replace(routing, routes=routes, findings=(*routing.findings, *found))
 
 
-def _is_left_alone(service: InferenceService, config: configuration.Config) -> bool:
+def is_left_alone(service: InferenceService, config: configuration.Config, reads: Reads) -> bool:
     """A service that is being deleted (owner references take its objects), or one that is
-    ready and asked not to be updated."""
+    ready and asked not to be updated, unless it has yet to become private (Q7)."""
     if service.meta.deletionTimestamp is not None:
         return True
     if DISABLE_AUTO_UPDATE in config.disallowed_annotations:
         return False
     if service.annotations.get(DISABLE_AUTO_UPDATE) != "true":
+        return False
+    if _stays(service.raw, reads).hidden and claiming.tells_public_url(service.raw, reads):
         return False
     conditions = service.status.get("conditions") or ()
     return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)

@@ -13,11 +13,12 @@ from ingressctl.core import conditions, managed
 from ingressctl.core.differences import Compat
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Child, Event, Keep, Outcome
+from ingressctl.core.pausing import PAUSED
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace
 from ingressctl.core.world import Lookup, World
-from ingressctl.plan import leaving, writes
+from ingressctl.plan import writes
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.settle import Settlement
 from ingressctl.plan.writes import Bearings, Plan
@@ -227,7 +228,7 @@ def test_what_waits_for_the_end_of_a_route_waits_from_that_moment() -> None:
 
 @pytest.mark.parametrize(
     "stays",
-    [{"annotations": {leaving.PAUSED: "true"}}, {"deletionTimestamp": "2026-01-01T11:00:00Z"}],
+    [{"annotations": {PAUSED: "true"}}, {"deletionTimestamp": "2026-01-01T11:00:00Z"}],
     ids=["paused", "held by a finalizer"],
 )
 def test_a_route_that_cannot_go_keeps_what_it_leads_to_and_nothing_else(stays: Any) -> None:
@@ -286,14 +287,14 @@ def test_while_a_list_is_not_whole_nothing_is_deleted(what: Any) -> None:
 
 def test_a_paused_owner_is_left_alone_and_told() -> None:
     route = obj("HTTPRoute", "r")
-    owner = made.service("iris", uid="u1", annotations={leaving.PAUSED: "true"})
+    owner = made.service("iris", uid="u1", annotations={PAUSED: "true"})
     plan = planned(step(routes=[route], created=[route], status=READY), owner=owner)
     assert plan.quiet
     assert [finding.code for finding in plan.findings] == ["IC7101"]
 
 
 def test_a_paused_child_is_left_alone_and_the_others_are_not() -> None:
-    pausing = {"annotations": {leaving.PAUSED: "true"}}
+    pausing = {"annotations": {PAUSED: "true"}}
     paused, gone = obj("HTTPRoute", "paused", **pausing), obj("HTTPRoute", "gone", **pausing)
     other = obj("HTTPRoute", "other")
     given = step(routes=[paused, other], changed=[paused, other], deleted=[gone])

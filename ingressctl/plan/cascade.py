@@ -20,7 +20,7 @@ from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
-from ingressctl.plan import external, registry
+from ingressctl.plan import external, hiding, registry
 from ingressctl.plan.settle import Settlement, settle
 from ingressctl.sources.graph import claims as graph_claims
 from ingressctl.sources.graph import reconcile as graph
@@ -274,7 +274,9 @@ def reconcile_one(
     providers = registry.providers() if providers is None else providers
     reads = Reads(world, settings, providers=providers, claimants=CLAIMANTS)
     owner = owner_of(obj)
-    outcome = withheld(reconcile(obj, reads=reads, now=now), owner, reads)
+    outcome = withheld(
+        hiding.hidden(obj, reconcile(obj, reads=reads, now=now), reads), owner, reads
+    )
     emission = external.with_live_weights(obj, emit(outcome, reads), reads)
     if emission.failure:
         outcome = _not_emitted(outcome, emission.failure)

@@ -180,6 +180,8 @@ def _stages(step: Step, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]
     routes are sent first, for they are what somebody looks at."""
     after = {child.ref: child.after for child in step.outcome.children}
     left = {apply.ref: apply for apply in applies}
+    if step.outcome.keep.hidden:  # no new child that is refused may keep a route public
+        after |= {ref: () for ref, apply in left.items() if apply.uid and ref not in after}
     while left:
         new = {ref for ref, apply in left.items() if ref in after and not apply.uid}
         ready = [ref for ref in left if not new.intersection(after.get(ref, new))]

@@ -123,11 +123,20 @@ def knative(scope: Scope, component: str, wanted: Raw | None) -> None:
     if not status and scope.assumes_ready and wanted is not None:
         status = _assumed_status(scope, component, wanted)
     if not status:
+        _unheard(scope, component, made=stored is not None)
         return
     _update(scope, component, revisions.track(scope.component_status(component), status))
     if status.get("observedGeneration"):
         scope.draft.fields["observedGeneration"] = status["observedGeneration"]
     _knative_conditions(scope, component, status)
+
+
+def _unheard(scope: Scope, component: str, *, made: bool) -> None:
+    """Knative has said nothing of a Service yet: what it said of one of another name is past."""
+    known = made or "workloads" in scope.reads.settings.write
+    was_ready = readiness.ready(component, scope.draft.conditions)
+    if known and was_ready and not scope.assumes_ready and scope.reads.differs("Q20"):
+        scope.draft.conditions.set(readiness.READY[component], "Unknown")
 
 
 def _knative_conditions(scope: Scope, component: str, status: Mapping[str, Any]) -> None:

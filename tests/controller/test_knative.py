@@ -1,0 +1,82 @@
+"""A service in Knative mode that is ready, and then changes while Knative says nothing."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from ingressctl.plan import settle
+from tests.apiserver import made
+from tests.apiserver.replica import eventually, plan, quiet, running_replica
+from tests.apiserver.server import ApiServer
+from tests.controller.steps import PRIVATE, SERVICE, ready
+from tests.controller.test_staying import HINDRANCES
+
+KSVC, VISIBILITY = "services.serving.knative.dev", "networking.knative.dev/visibility"
+HOST = "iris.team-a.example.com"
+KNATIVE = plan("istio", knative=True)
+SERVED = {
+    "url": "http://iris-predictor.team-a.example.com",
+    "address": {"url": "http://iris-predictor.team-a.svc.cluster.local"},
+    "latestReadyRevisionName": "iris-predictor-00001",
+    "latestCreatedRevisionName": "iris-predictor-00001",
+    "conditions": [
+        {"type": kind, "status": "True"} for kind in ("Ready", "RoutesReady", "ConfigurationsReady")
+    ],
+}
+
+
+async def served(server: ApiServer) -> None:
+    server.put(made.service("iris", annotations={"serving.kserve.io/deploymentMode": "Knative"}))
+    await eventually("made", lambda: server.get(KSVC, "iris-predictor"))
+    server.patch(
+        KSVC, "iris-predictor", {"status": SERVED}, subresource="status", manager="knative"
+    )
+    await ready(server)
+    assert HOST in hosts(server)
+
+
+def hosts(server: ApiServer) -> tuple[str, ...]:
+    return settle.hosts(server.get("VirtualService", "iris") or {})
+
+
+@pytest.mark.parametrize("hindrance", HINDRANCES)
+async def test_knative_hears_that_it_is_private_whatever_hinders(
+    server: ApiServer, kubeconfig: Path, hindrance: str
+) -> None:
+    annotations, predictor = HINDRANCES[hindrance]
+    async with running_replica(kubeconfig, KNATIVE):
+        await served(server)
+        before = server.get(KSVC, "iris-predictor")["spec"]["template"]["spec"]
+        meta = {"annotations": annotations, "labels": {VISIBILITY: "cluster-local"}}
+        server.patch(SERVICE, "iris", {"metadata": meta, "spec": {"predictor": predictor}})
+        await eventually("hidden", lambda: HOST not in hosts(server))
+        await quiet(lambda: server.work)
+    after = server.get(KSVC, "iris-predictor")
+    assert after["metadata"]["labels"][VISIBILITY] == "cluster-local"
+    assert after["spec"]["template"]["spec"] == before
+
+
+async def test_a_child_that_is_refused_keeps_no_route_public(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    async with running_replica(kubeconfig, KNATIVE):
+        await served(server)
+        server.forbidden.add(("patch", "services"))
+        edit = {"metadata": {"labels": PRIVATE}, "spec": {"predictor": {"name": "v2"}}}
+        server.patch(SERVICE, "iris", edit)
+        await eventually("hidden", lambda: HOST not in hosts(server))
+
+
+async def test_a_renamed_predictor_gets_no_traffic_by_the_word_on_the_old_one(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    async with running_replica(kubeconfig, KNATIVE):
+        await served(server)
+        before = server.get("VirtualService", "iris")["spec"]
+        server.patch(SERVICE, "iris", {"spec": {"predictor": {"name": "v2"}}})
+        await eventually("made", lambda: server.get(KSVC, "iris-v2-predictor"))
+        await quiet(lambda: server.work, for_seconds=1.5)
+    assert server.get("VirtualService", "iris")["spec"] == before
+    assert server.get(KSVC, "iris-predictor")

@@ -2,8 +2,8 @@
 
 A route goes at once, for what it served is to be served no longer: what became private, or was
 renamed, not a moment more. It stays only where another provider's routes take its place, until
-gateways follow those. What traffic pointed to goes when gateways have let go of it. While a
-list that was looked at is not whole nothing goes: what is missing in it would look unwanted.
+gateways accept and follow those. What traffic pointed to goes when gateways have let go of it.
+While a list that was looked at is not whole nothing goes: what it lacks would look unwanted.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
+from ingressctl.core import conditions
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
@@ -52,17 +53,20 @@ class Leaving:
         self._domain = settings.cluster_domain
         kept = settings.compat.differs("F89")  # KServe lets them lead nowhere
         self._left = self._left_alone(obj, world, kinds) if kept else ()
+        said = conditions.stored_status(step.status or {}, step.outcome.answers_for)
+        self._unserved = kept and said in ("False", "Unknown")
 
     def routes(self, idle: frozenset[Ref], bearings: Bearings, quiet_in: float) -> frozenset[Ref]:
         """The routes that go now: gateways have to follow their end as well. `quiet_in` are the
         seconds until they follow the routes that are wanted; `idle` ones are left alone."""
         if self.is_blind(bearings):
             return frozenset(self._hidden(idle))
+        early = quiet_in > 0 or self._unserved
         return frozenset(
             ref
             for ref, stored in self._routes.items()
             if not (ref in idle or _stays(stored))
-            if not (quiet_in > 0 and self._is_replaced(ref, stored))
+            if not (early and self._is_replaced(ref, stored))
         )
 
     def sorted(
@@ -115,16 +119,17 @@ class Leaving:
     def _is_replaced(self, ref: Ref, stored: Raw) -> bool:
         """Whether routes of other kinds are wanted for every public host of a stored route."""
         kinds = {ref_of(obj)[:2] for obj in self._step.emission.objects}
-        if not kinds or ref[:2] in kinds:
+        if not (kinds or self._step.emission.routes) or ref[:2] in kinds:
             return False
-        hosts = {host for host in settle.hosts(stored) if not host.endswith(f".svc.{self._domain}")}
         wanted = {
             host.name
             for route in self._step.outcome.routes
             for host in route.hosts()
             if host.reach == "public"
         }
-        return bool(hosts) and hosts <= wanted
+        if settle.shows(stored, self._domain) and not wanted:
+            return False
+        return settle.public_hosts(stored, self._domain) <= wanted
 
 
 def looked_at(step: Step) -> set[Kind]:

@@ -105,11 +105,14 @@ def _stale(
 def shows(obj: Raw, cluster_domain: str) -> bool:
     """Whether a route may have hosts that are not the cluster's own. One that names none is for
     all, or of a kind that has them elsewhere."""
+    return bool(public_hosts(obj, cluster_domain)) if hosts(obj) else not is_alias(obj)
+
+
+def public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
+    """The hosts of a route object that are neither the cluster's own nor short for such."""
     named, inside = hosts(obj), f".svc.{cluster_domain}"
-    if not named:
-        return not is_alias(obj)
     bases = [host.removesuffix(inside) for host in named if host.endswith(inside)]
-    return not {base + end for base in bases for end in ("", ".svc", inside)}.issuperset(named)
+    return set(named) - {base + end for base in bases for end in ("", ".svc", inside)}
 
 
 def hosts(obj: Raw) -> tuple[str, ...]:

@@ -62,7 +62,7 @@ def _ingress(context: Context) -> Routing:
     if waiting:
         reason = readiness.not_created(waiting)
         context.draft.conditions.set("IngressReady", "False", reason)
-        return Routing(keep=Keep(names=frozenset({context.service.name})))
+        return Routing(keep=Keep(everything=True))  # those of a former provider too
     if context.reads.differs("Q9"):
         routes = _all_routes(context)
     else:

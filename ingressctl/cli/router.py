@@ -52,6 +52,9 @@ class Graph:
 class Process:
     """How the router runs."""
 
+    address: Annotated[
+        str, typer.Option("--address", metavar="IP", help="Address to listen at [default: all].")
+    ] = ""
     port: Annotated[
         int, typer.Option("--port", metavar="PORT", min=0, max=65535, help="For requests.")
     ] = 8080
@@ -212,11 +215,12 @@ def _serve(plan: Plan, process: Process) -> int:
     try:
         return workers.serve(
             plan,
+            address=process.address,
             port=process.port,
             metrics_port=process.metrics_port,
             workers=process.workers,
         )
     except workers.PortTaken as fault:
         raise CommandFault.of(
-            str(fault), "choose another one with --port or --metrics-port"
+            str(fault), "choose another one with --port or --metrics-port, or another --address"
         ) from None

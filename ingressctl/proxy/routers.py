@@ -117,6 +117,7 @@ class Routers:
         words = (
             *(sys.executable, "-I", "-S", launcher.__file__, str(os.getpid()), sys.executable),
             *("-m", "ingressctl", "router", "--graph-file", str(folder / "graph.json")),
+            *("--address", "127.0.0.1"),
             *("--port", str(port), "--metrics-port", "0", "--drain-seconds", "0"),
             *("--log-format", "text"),
         )

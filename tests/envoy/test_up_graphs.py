@@ -235,3 +235,12 @@ async def tenant(run: Running) -> dict[str, str]:
     async with aiohttp.request("POST", url, json={}, headers=headers) as answer:
         found: dict[str, str] = (await answer.json())["headers"] if answer.status == 200 else {}
         return found
+
+
+async def test_a_router_is_reached_from_this_machine_alone(file: Path) -> None:
+    """Another address of the loopback stands for those of the network."""
+    async with running(file, settings=READY) as run:
+        assert (await post(run))[0] == 200
+        address = run.up.local.routers.address(Service("ns", "g"))
+        with pytest.raises(OSError):
+            await asyncio.wait_for(asyncio.open_connection("127.0.0.2", address.port), 2)

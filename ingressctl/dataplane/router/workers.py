@@ -34,36 +34,38 @@ class PortTaken(Exception):
     """A port cannot be listened on. The message is for people."""
 
 
-def serve(plan: Plan, *, port: int, metrics_port: int, workers: int) -> int:
+def serve(plan: Plan, *, address: str, port: int, metrics_port: int, workers: int) -> int:
     """The exit code, after a signal. Raises PortTaken."""
-    made = [_sockets(port, metrics_port, shared=workers > 1)]
+    made = [_sockets(address, port, metrics_port, shared=workers > 1)]
     port = made[0].requests.getsockname()[1]  # the same for all, if any would do
-    made += [_sockets(port, metrics_port, shared=True) for _ in range(workers - 1)]
+    made += [_sockets(address, port, metrics_port, shared=True) for _ in range(workers - 1)]
     if workers == 1:
         run(lambda: Process(plan, made[0]))
         return 0
     return _Herd(plan, made).keep()
 
 
-def _sockets(port: int, metrics_port: int, *, shared: bool) -> Sockets:
-    metrics = _bound(metrics_port, shared=shared) if metrics_port else None
-    return Sockets(_bound(port, shared=shared), metrics)
+def _sockets(address: str, port: int, metrics_port: int, *, shared: bool) -> Sockets:
+    metrics = _bound(address, metrics_port, shared=shared) if metrics_port else None
+    return Sockets(_bound(address, port, shared=shared), metrics)
 
 
-def _bound(port: int, *, shared: bool) -> socket.socket:
-    """A listening socket on all addresses. Raises PortTaken."""
-    if socket.has_dualstack_ipv6():
+def _bound(address: str, port: int, *, shared: bool) -> socket.socket:
+    """A listening socket at an IP address, or at all (""). Raises PortTaken."""
+    if not address and socket.has_dualstack_ipv6():
         with contextlib.suppress(OSError):  # a kernel may know IPv6 and not have it
-            return _on(port, socket.AF_INET6, shared=shared)
+            return _on("", port, socket.AF_INET6, shared=shared)
     try:
-        return _on(port, socket.AF_INET, shared=shared)
+        return _on(
+            address, port, socket.AF_INET6 if ":" in address else socket.AF_INET, shared=shared
+        )
     except OSError as fault:
         raise PortTaken(f"port {port} cannot be listened on: {fault.strerror}") from None
 
 
-def _on(port: int, family: socket.AddressFamily, *, shared: bool) -> socket.socket:
+def _on(address: str, port: int, family: socket.AddressFamily, *, shared: bool) -> socket.socket:
     return socket.create_server(
-        ("", port),
+        (address, port),
         family=family,
         backlog=4096,
         reuse_port=shared,

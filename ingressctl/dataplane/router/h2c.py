@@ -86,7 +86,7 @@ class Group:
                             return connection
                     await self._change()
         except TimeoutError:
-            if until is not None and self.loop.time() >= until:
+            if until is not None and until <= last:  # not by the clock: timers fire a hair early
                 text = "the step did not answer in time"
                 raise StepFailed("late", text, sent=False) from None
             raise StepFailed("unreachable", "the step takes no more calls", sent=False) from None

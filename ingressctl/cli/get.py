@@ -139,7 +139,11 @@ def _unrouted(shown: Scene, made: Derived) -> Iterator[Note]:
     for ref, origin in missing.unrouted(shown.laid, made.world, shown.providers):
         kind = kindnames.one(kindnames.BY_IDENTITY[ref[:2]])
         where = f"{kind}/{ref.name} -n {ref.namespace}"
-        yield Note(f"{ref} has no route", f"ingressctl describe {where} tells why", origin)
+        yield Note(
+            f"{ref} has no route",
+            f"ingressctl describe {where} with the same input tells why",
+            origin,
+        )
 
 
 def _place(given: options.Inputs, shown: Scene, everywhere: bool) -> str:

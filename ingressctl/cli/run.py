@@ -298,7 +298,10 @@ def _run(plan: Plan, reach: options.Reach, process: Process, follower: Follower 
     try:
         _loop(running.run(plan, clusters.choice(reach), follower))
     except connection.Unusable as fault:
-        raise CommandFault.of(str(fault), "check kubeconfig and network") from None
+        raise CommandFault.of(
+            str(fault),
+            "name a kubeconfig with --kubeconfig; without a cluster, ingressctl up serves files",
+        ) from None
     except unable as fault:
         raise CommandFault.of(str(fault), "choose another one, or 0 for none") from None
 

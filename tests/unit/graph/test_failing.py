@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, owner_of
 from tests.unit.graph.making import (
     DEPLOYMENT,
     GRAPH,
@@ -167,7 +167,11 @@ def test_the_url_of_a_host_that_is_lost_goes() -> None:
     older["metadata"] = dict(older["metadata"])
     older["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z"
     older["status"] = {"url": "https://pipe-team-a.example.com", "address": {"url": "http://x"}}
-    cluster.put(older, {**cluster.get(GRAPH), "status": {}})
+    cluster.put(older)
+    cluster.look()
+    assert cluster.url(), "a status alone takes no host from a stored route"
+    meta = {"name": "pipe", "namespace": "team-a", "ownerReferences": [owner_of(older).reference()]}
+    cluster.put({**cluster.get(ROUTE), "metadata": meta})
     cluster.look()
     assert cluster.condition("RouteReady")[:2] == ("False", "HostInUse")
     assert not cluster.url()

@@ -80,10 +80,10 @@ class Pool:
         if until is not None and until <= now:
             raise StepFailed("late", "there was no time left for the step", sent=False)
         try:
-            async with asyncio.timeout_at(last if until is None else min(last, until)):
+            async with asyncio.timeout_at(last if until is None else min(last, until)) as limit:
                 return await self._first(attempt)
         except TimeoutError:
-            if until is not None and self.loop.time() >= until:
+            if until is not None and until <= last and limit.expired():
                 raise StepFailed("late", "the step did not answer in time", sent=False) from None
             raise StepFailed("unreachable", "connecting took too long", sent=False) from None
         except ssl.SSLError as fault:

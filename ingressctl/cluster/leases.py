@@ -174,16 +174,18 @@ class Election:
             self._changed(leading)
 
     async def _give_up(self) -> None:
-        """Hand the lease over at once instead of letting it run out.
-
-        It is read again: a renewal that was cut short may have been stored.
-        """
+        """Hand the lease over at once instead of letting it run out."""
         self._leads_until(0.0)
         with contextlib.suppress(Answered, Lost, TimeoutError):
             async with asyncio.timeout(GIVING_UP):
-                lease = await self._client.get(f"{self._root}/{self._name}")
-                spec = lease.get("spec") or {}
-                if spec.get("holderIdentity") != self._identity:
-                    return
-                body = {**lease, **_LEASE, "spec": {**spec, "holderIdentity": ""}}
-                await self._client.send("PUT", f"{self._root}/{self._name}", None, body)
+                try:
+                    await self._release()
+                except Answered:  # a renewal that was cut short may have been stored in between
+                    await self._release()
+
+    async def _release(self) -> None:
+        lease = await self._client.get(f"{self._root}/{self._name}")
+        spec = lease.get("spec") or {}
+        if spec.get("holderIdentity") == self._identity:
+            body = {**lease, **_LEASE, "spec": {**spec, "holderIdentity": ""}}
+            await self._client.send("PUT", f"{self._root}/{self._name}", None, body)

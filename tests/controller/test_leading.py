@@ -121,3 +121,19 @@ async def test_a_dry_run_writes_nothing(server: ApiServer, kubeconfig: Path) -> 
             await quiet(lambda: server.work)
     verbs = {asked.verb for asked in server.log}
     assert verbs <= {"get", "list", "watch", "discover"}
+
+
+async def test_the_lease_is_given_up_although_a_late_renewal_comes_between(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    def renewed(verb: str, plural: str) -> None:
+        if (verb, plural) == ("update", "leases"):
+            server.faults.clear()
+            late = {"spec": {"renewTime": "2030-01-01T00:00:00.000000Z"}}
+            server.patch("Lease", rights.LEASE, late, namespace="kserve")
+
+    async with running_replica(kubeconfig, plan(terms=replace(TERMS, period=60.0))):
+        await led(server)
+        server.faults.append(renewed)
+    assert server.refused("update", "leases") == 1
+    assert holder(server) == ""

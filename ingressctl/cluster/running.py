@@ -158,7 +158,7 @@ class _Run:
                     "waiting for the configuration", extra={"keys": {"object": str(config)}}
                 )
             await asyncio.sleep(0.2)
-        gc.collect()
+        gc.collect(1)  # a search through all that is old would hold up the lease
         gc.freeze()
         self._begun = True
         if self._carrier is not None:

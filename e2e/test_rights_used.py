@@ -19,6 +19,7 @@ from e2e import charts, controllers
 from e2e.bed import apiserver, waiting
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
+from e2e.bench.cluster import accepted
 from e2e.controllers import Controller
 from ingressctl.plan import rights
 from tests.unit.graph import making
@@ -160,11 +161,20 @@ def only(bed: Bed, provider: str) -> None:
     """Wait until the routes are this provider's, and nothing is left of the others."""
 
     def there() -> bool:
+        if provider == "gateway_api":
+            accept_routes(bed)
         words = ("get", ",".join(KINDS.values()), "-n", "team-a", "-o=name")
         kinds = {line.partition("/")[0] for line in bed.kubectl(*words).split()}
         return kinds == {KINDS[provider]}
 
     waiting.until(f"routes of {provider} alone", there, seconds=SECONDS)
+
+
+def accept_routes(bed: Bed) -> None:
+    """Say what a gateway would: until then the routes of the former provider stay."""
+    kind = KINDS["gateway_api"]
+    for route in json.loads(bed.kubectl("get", kind, "-n", "team-a", "-o=json"))["items"]:
+        let_serve(bed, kind, route["metadata"]["name"], accepted(route))
 
 
 def used(log: Path) -> Used:

@@ -28,7 +28,7 @@ from e2e.replay.previewing import READER, Previewing
 from ingressctl.api import admission
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.client import Client
-from ingressctl.core import managed
+from ingressctl.core import managed, packing
 from ingressctl.core.world import World
 from ingressctl.plan import cascade, kinds
 from tests.cases import (
@@ -243,8 +243,9 @@ class Player:
 class _Gateway(Marker):
     """Takes every route, and again when it has changed."""
 
-    def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+    def put(self, item: packing.Item, *, whatever_was: bool = False) -> None:
         """As informers.Listener."""
+        obj = packing.unpacked(item)
         generation = obj["metadata"].get("generation")
         seen = [
             told.get("observedGeneration")

@@ -247,7 +247,7 @@ class Mirror:
     def _change(self, ref: Ref, before: Packed | None, after: Packed | None) -> None:
         """Into the picture with it; who looked is woken."""
         if not self.running and after is not None:
-            self.picture.fill(before, after)
+            self.picture.fill(after)
             return
         touched = self.picture.change([(ref, after)])
         if not self.running:

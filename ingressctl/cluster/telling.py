@@ -18,7 +18,7 @@ from prometheus_client import Counter, Histogram
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.metrics import Metrics
 from ingressctl.cluster.recorder import Recorder
-from ingressctl.cluster.writer import Done
+from ingressctl.cluster.writer import REFUSALS, Done
 from ingressctl.core import findings
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.plan.writes import Plan
@@ -157,10 +157,9 @@ class Telling:
 
 
 EVENTFUL = {
-    "IC5101": "ObjectNotOwned",
+    **REFUSALS,
     "IC7102": "ObjectContested",
     "IC7103": "WriteWithoutEffect",
-    "IC7104": "WriteRefused",
 }
 """Findings that are told as events too, with the reason."""
 

@@ -151,10 +151,10 @@ class Picture(World):
         """An object as it is kept, or None."""
         return self._stored.packed.get(ref)
 
-    def fill(self, old: Packed | None, new: Packed) -> None:
-        """Put an object in the place of `old` while nobody looks: nobody is named."""
+    def fill(self, new: Packed) -> None:
+        """Put an object in while nobody looks: nobody is named."""
+        self._live.put(self.packed(new.ref), new)
         self._stored.put(new)
-        self._live.put(old, new)
 
     def rest(self) -> None:
         """A look at one object has ended. What was decoded and derived for it alone goes: of ten
@@ -237,7 +237,7 @@ class Picture(World):
         flipped: tuple[Space, ...] = ()
         if new is not None:
             flipped = self._empty(ref) if old is None else ()
-            self.fill(old, new)
+            self.fill(new)
         elif old is not None:
             self._stored.drop(ref)
             self._live.remove(old)

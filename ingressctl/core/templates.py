@@ -24,8 +24,7 @@ def metadata_differs(stored: Raw, wanted: Raw) -> bool:
 
 def same_template(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
     """Whether two specs have templates with the same metadata, and the wanted pod."""
-    ours, theirs = wanted.get("template") or {}, stored.get("template") or {}
-    return not metadata_differs(theirs, ours) and within(ours, theirs)
+    return same_spec({"template": wanted.get("template") or {}}, stored)
 
 
 def same_spec(wanted: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:

@@ -199,8 +199,9 @@ async def edits(bed: Bed, client: Client, size: int, figures: dict[str, float]) 
     await end(bed, controller)
 
 
-async def edit(client: Client, number: int, percent: int) -> float:
-    """Seconds from an edit of a canary's share until the route of its service has it."""
+async def edit(client: Client, number: int, percent: int, then: Raw | None = None) -> float:
+    """Seconds from an edit of a canary's share until the route of its service has it. `then` is
+    that route, to be applied at once where no controller does."""
     kind = cluster.HTTP_ROUTE
     space, name = cluster.namespace(number), cluster.name(number)
     route = f"{cluster.root(BY_IDENTITY[kind], space)}/{name}"
@@ -209,6 +210,9 @@ async def edit(client: Client, number: int, percent: int) -> float:
     await asyncio.sleep(0.05)
     began = time.monotonic()
     await set_share(client, number, percent)
+    if then is not None:
+        query = {"fieldManager": managed.manager_of("InferenceService"), "force": "true"}
+        await client.send("PATCH", route, {**query, "fieldValidation": "Ignore"}, then, APPLY)
     ended = await asyncio.wait_for(seen, 60)
     await asyncio.sleep(0.05)
     return ended - began
@@ -250,11 +254,7 @@ async def both_writes(client: Client, number: int, percent: int) -> float:
     for rule in route["spec"]["rules"]:
         for backend, weight in zip(rule["backendRefs"], (100 - percent, percent), strict=False):
             backend["weight"] = weight
-    query = {"fieldManager": managed.manager_of("InferenceService"), "force": "true"}
-    began = time.monotonic()
-    await set_share(client, number, percent)
-    await client.send("PATCH", cluster.path(ref), query, route, APPLY)
-    return time.monotonic() - began
+    return await edit(client, number, percent, then=route)
 
 
 async def renamed(client: Client, wanted: int, domain: str) -> None:

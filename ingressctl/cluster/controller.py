@@ -161,6 +161,9 @@ class Controller:
             self._telling.begun()
             try:
                 await self._one(ref)
+                # Many objects in a row must not starve the watches. Only here, where what was
+                # made for this one is freed, and its memory at hand for the next.
+                await asyncio.sleep(0)
             finally:
                 self._carrying.looked_at(ref)
                 self.queue.done(ref)
@@ -217,9 +220,7 @@ class Controller:
         leading, dry_run = self._may_write(), self._options.dry_run
         self._telling.planned(ref, plan, dry_run=dry_run, leading=leading)
         done = Done()
-        if dry_run or not leading or plan.quiet:
-            await asyncio.sleep(0)  # many objects in a row must not starve the watches
-        else:
+        if leading and not (dry_run or plan.quiet):
             done = await self._writer.carry_out(plan, obj, bulk=self.queue.is_bulk(ref))
         if self._options.probes and not self._options.dry_run and self._may_write():
             self._probe(step, plan)

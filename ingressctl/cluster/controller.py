@@ -236,8 +236,8 @@ class Controller:
 
     def _can_tell_proxies(self) -> bool:
         """What is missing in their first answer they drop, be it only that it may not be listed."""
-        unlisted = self.mirror.incomplete.intersection((*self._sources, *BACKENDS))
-        return not (self.mirror.misconfigured or unlisted)
+        whole = self.mirror.knows_all((*self._sources, *BACKENDS))
+        return whole and not self.mirror.misconfigured
 
     def _hosts(self, obj: Raw) -> Iterable[str]:
         """At which it may have been served by whoever ran before."""

@@ -28,10 +28,13 @@ class Hearing:
         self._metrics = metrics
         self._recorder = recorder
         self._carrier = carrier
+        self._live: dict[Resource, dict[str, bool]] = {}
 
     def kind(self, resource: Resource, namespace: str, state: State, message: str) -> None:
         """As mirror.Heard: said once for each change."""
-        self._metrics.lists.labels(resource.group, resource.kind).set(float(state == "live"))
+        live = self._live.setdefault(resource, {})
+        live[namespace] = state == "live"
+        self._metrics.lists.labels(resource.group, resource.kind).set(float(all(live.values())))
         keys = {"group": resource.group, "resource": resource.plural, "namespace": namespace}
         if state == "forbidden":
             LOG.error(

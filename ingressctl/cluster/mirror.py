@@ -7,7 +7,7 @@ a configuration that cannot be used. All of it is told to `Heard`.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import replace
 from typing import Protocol
 
@@ -15,6 +15,7 @@ from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.informers import Informer, State
 from ingressctl.cluster.queue import Urgency
 from ingressctl.core import packing
+from ingressctl.core.dependencies import Space
 from ingressctl.core.outcome import Finding
 from ingressctl.core.packing import Item, Packed
 from ingressctl.core.picture import Picture
@@ -72,8 +73,8 @@ class Mirror:
         self._wake = wake
         self._heard = heard
         self._states: dict[tuple[Kind, str], State] = {}
-        self.incomplete: frozenset[Kind] = frozenset()
-        """Kinds of which there may be more, or fewer, than the picture shows."""
+        self.incomplete: frozenset[Space] = frozenset()
+        """Where there may be more of a kind, or fewer, than the picture shows."""
         self._served: set[Kind] = set()
         self._missed: set[Kind] = set()
         """Kinds that were found absent: an outage does not bring them."""
@@ -104,6 +105,17 @@ class Mirror:
     def states(self) -> Mapping[tuple[Kind, str], State]:
         """By kind and namespace."""
         return self._states
+
+    def knows_all(self, kinds: Container[Kind]) -> bool:
+        """Whether the lists of these kinds are whole, but for namespaces in which none of them may
+        be listed: so looks one that was deleted with its roles, and others must not wait for it."""
+        admitted = {
+            namespace or None
+            for (kind, namespace), state in self._states.items()
+            if kind in kinds and state not in ("forbidden", "absent")
+        }
+        lacking = {space[2] for space in self.incomplete if space[:2] in kinds}
+        return bool(admitted) and admitted.isdisjoint(lacking)
 
     def expect(self, informer: Informer) -> None:
         """An informer that will tell."""
@@ -222,8 +234,8 @@ class Mirror:
 
     def _note_gaps(self) -> None:
         self.incomplete = frozenset(
-            kind
-            for (kind, _), state in self._states.items()
+            (*kind, namespace or None)
+            for (kind, namespace), state in self._states.items()
             if state in ("forbidden", "failing", "starting")
             or (state == "absent" and kind in self._served)
         )

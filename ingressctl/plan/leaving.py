@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
 from ingressctl.core import conditions
+from ingressctl.core.dependencies import Space
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
@@ -87,7 +88,7 @@ class Leaving:
 
     def is_blind(self, bearings: Bearings) -> bool:
         """Whether it cannot be said what goes, for a list is not whole."""
-        return bool(bearings.incomplete and looked_at(self._step) & bearings.incomplete)
+        return bool(bearings.incomplete) and any(map(bearings.is_incomplete, looked_at(self._step)))
 
     def _hidden(self, idle: frozenset[Ref]) -> Iterator[Ref]:
         """What shows an owner outside that asked to be hidden: that is known without lists."""
@@ -132,12 +133,12 @@ class Leaving:
         return settle.public_hosts(stored, self._domain) <= wanted
 
 
-def looked_at(step: Step) -> set[Kind]:
-    """The kinds that a reconcile asked for."""
-    found: set[Kind] = set()
+def looked_at(step: Step) -> set[Space]:
+    """The kinds that a reconcile asked for, and where."""
+    found: set[Space] = set()
     for lookup in step.lookups:
         if lookup.what in ("get", "list", "exists", "holds"):
-            found.add((lookup.key[0], lookup.key[1]))
+            found.add(lookup.key[:3])
         elif lookup.what == "config":
-            found.add(("", "ConfigMap"))
+            found.add(("", "ConfigMap", lookup.key[0]))
     return found

@@ -12,8 +12,9 @@ from datetime import datetime, timedelta
 from typing import Any
 from urllib.parse import urlsplit
 
-from ingressctl.api.refs import Kind, Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import conditions, managed
+from ingressctl.core.dependencies import Space
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 from ingressctl.core.world import World
@@ -27,7 +28,7 @@ SETTLED = "TrafficSettled"
 class Bearings(Value, frozen=True):
     """What the controller knows beside the world.
 
-    `incomplete` kinds are those whose list is not whole: forbidden, under way, or of a CRD
+    `incomplete` spaces are those whose list is not whole: forbidden, under way, or of a CRD
     that went away. `settle` seconds is what a gateway may take to follow an object.
     `unacknowledged` owners have routes that a proxy of ours has not taken yet, `held` are
     namespaces and names of targets that it has not let go of. `probed` is what a gateway
@@ -35,10 +36,17 @@ class Bearings(Value, frozen=True):
     """
 
     settle: float = 0.0
-    incomplete: frozenset[Kind] = frozenset()
+    incomplete: frozenset[Space] = frozenset()
     unacknowledged: frozenset[Ref] = frozenset()
     held: frozenset[tuple[str, str]] = frozenset()
     probed: Answer | None = None
+
+    def is_incomplete(self, space: Space) -> bool:
+        """Whether the list of a kind is not whole in a namespace; None stands for every one."""
+        return any(
+            gap[:2] == space[:2] and (gap[2] is None or space[2] in (None, gap[2]))
+            for gap in self.incomplete
+        )
 
 
 def quiet_in(

@@ -141,7 +141,7 @@ def _is_at_rest(obj: Raw, step: Step) -> bool:
 
 def _is_blind(apply: Apply, bearings: Bearings) -> bool:
     """Whether an object would be made where somebody else's may stand unseen."""
-    return not apply.uid and apply.ref[:2] in bearings.incomplete
+    return not apply.uid and bearings.is_incomplete(apply.ref[:3])
 
 
 def _paused(ref: Ref) -> Finding:

@@ -54,6 +54,8 @@ class ApiServer:
         """(verb, plural) pairs that are refused with 403; "*" is any."""
         self.only_in = ""
         """Nothing may be asked outside of this namespace."""
+        self.closed: set[str] = set()
+        """Namespaces in which nothing may be asked."""
         self.tokens: set[str] = set()
         """Tokens that are known; empty: anybody."""
         self.faults: list[Callable[[str, str], web.StreamResponse | None]] = []
@@ -220,7 +222,8 @@ class ApiServer:
         if asking.verb == "discover":
             return
         pairs = {(asking.verb, asking.plural), ("*", asking.plural), (asking.verb, "*")}
-        if pairs & self.forbidden or (self.only_in and asking.namespace != self.only_in):
+        outside = self.only_in and asking.namespace != self.only_in
+        if pairs & self.forbidden or outside or asking.namespace in self.closed:
             raise Refused(403, f"{asking.plural} is forbidden: cannot {asking.verb}")
 
     def _versions(self, kind: Kind) -> tuple[str, ...]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -161,3 +162,14 @@ async def test_proxies_are_not_answered_from_a_list_that_is_forbidden(
         assert listener.at_first is None
         server.forbidden.clear()
         assert all((await eventually("answered", lambda: listener.at_first)).values())
+
+
+async def test_a_namespace_that_went_with_its_roles_does_not_stop_the_others(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    listener, given = Listener(), replace(envoy(), namespaces=("team-a", "team-b"))
+    server.closed.add("team-b")
+    server.put(made.service("iris"))
+    async with robots.at_work(server), running_replica(kubeconfig, given, listener):
+        await ready(server)
+    assert listener.at_first is not None

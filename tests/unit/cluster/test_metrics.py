@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from pathlib import Path
+from unittest.mock import Mock
 
 import aiohttp
 import pytest
@@ -12,9 +13,12 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster import logs
+from ingressctl.cluster.hearing import Hearing
 from ingressctl.cluster.metrics import Metrics
 from ingressctl.cluster.probes import PortTaken, Probes
 from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.plan import kinds
 from tests.apiserver import made, robots
 from tests.apiserver.replica import eventually, plan, running_replica
 from tests.apiserver.server import ApiServer
@@ -137,3 +141,13 @@ def test_a_line_for_a_terminal_is_one_line(
     line = capsys.readouterr().err.strip()
     assert line.endswith('told name=x text="two words" apply="[\\"a\\"]" none=""')
     assert "DEBUG" in line
+
+
+def test_a_list_is_complete_when_it_is_so_in_every_namespace() -> None:
+    metrics, resource = Metrics(), kinds.BY_IDENTITY["apps", "Deployment"]
+    hearing = Hearing(Settings(), metrics, Mock(), None)
+    told = []
+    for namespace, state in (("a", "forbidden"), ("b", "live"), ("a", "live")):
+        hearing.kind(resource, namespace, state, "")
+        told += [sample.value for family in metrics.lists.collect() for sample in family.samples]
+    assert told == [0, 0, 1]

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.informers import State
 from ingressctl.cluster.mirror import MANY, Mirror
@@ -252,7 +254,7 @@ async def test_kinds_whose_list_is_not_whole() -> None:
     made_of = mirror(Seen())
     route = Follower(ROUTE, "v1")
     made_of.expect(route)
-    assert made_of.incomplete == {ROUTE.identity}
+    assert made_of.incomplete == {(*ROUTE.identity, None)}
     assert not made_of.complete
     expected: list[tuple[State, bool]] = [
         ("absent", False),
@@ -356,3 +358,24 @@ async def test_a_kind_stays_absent_through_an_outage() -> None:
     ):
         made_of.state(informer, state, "")
         assert made_of.settings.absent == {ROUTE.identity}
+
+
+@pytest.mark.parametrize(
+    ("here", "there", "known"),
+    [
+        ("live live", "forbidden forbidden", True),
+        ("live live", "live forbidden", False),
+        ("live live", "failing failing", False),
+        ("forbidden forbidden", "forbidden forbidden", False),
+    ],
+)
+def test_only_a_namespace_that_is_closed_beside_open_ones_is_not_waited_for(
+    here: str, there: str, *, known: bool
+) -> None:
+    made_of = mirror(Seen())
+    for namespace, states in (("team-a", here), ("team-b", there)):
+        for resource, state in zip((ISVC, ROUTE), states.split(), strict=True):
+            follower = Follower(resource)
+            follower.namespace = namespace
+            made_of.state(follower, state, "")
+    assert made_of.knows_all((ISVC.identity, ROUTE.identity)) is known

@@ -269,7 +269,7 @@ def test_settled_is_told_after_it_has_been_waited_for() -> None:
     assert (deleted(going), going.status) == (["target"], None)
     lookup = Lookup("list", ("apps", "Deployment", "team-a", ()), True)
     unseen = step(status=waited, deleted=[target], lookups=(lookup,))
-    half = Bearings(incomplete=frozenset({("apps", "Deployment")}))
+    half = Bearings(incomplete=frozenset({("apps", "Deployment", None)}))
     plan = planned(unseen, target, owner=owner, bearings=half)
     assert (deleted(plan), plan.status) == ([], None)
 
@@ -279,9 +279,9 @@ def test_while_a_list_is_not_whole_nothing_is_deleted(what: Any) -> None:
     route, target = obj("HTTPRoute", "r"), obj("Deployment", "target")
     lookup = Lookup(what, ("apps", "Deployment", "team-a", ()), True)
     given = step(deleted=[route, target], lookups=(lookup,))
-    half = Bearings(incomplete=frozenset({("apps", "Deployment")}))
+    half = Bearings(incomplete=frozenset({("apps", "Deployment", None)}))
     assert deleted(planned(given, route, target, bearings=half)) == []
-    other = Bearings(incomplete=frozenset({("networking.istio.io", "VirtualService")}))
+    other = Bearings(incomplete=frozenset({("networking.istio.io", "VirtualService", None)}))
     assert len(deleted(planned(given, route, target, bearings=other))) == 2
 
 
@@ -377,7 +377,7 @@ def test_what_is_private_goes_also_while_a_list_is_not_whole() -> None:
     public = {**obj("HTTPRoute", "r"), "spec": {"hostnames": ["r.example.com"]}}
     local = {**obj("HTTPRoute", "l"), "spec": {"hostnames": ["r.a.svc.cluster.local"]}}
     looked = (Lookup("list", ("", "Service", "team-a", ()), True),)
-    blind = Bearings(settle=5.0, incomplete=frozenset({("", "Service")}))
+    blind = Bearings(settle=5.0, incomplete=frozenset({("", "Service", None)}))
     plan = planned(hiding(public, local, lookups=looked), public, local, bearings=blind)
     assert deleted(plan) == ["r"]
 
@@ -385,5 +385,24 @@ def test_what_is_private_goes_also_while_a_list_is_not_whole() -> None:
 def test_nothing_is_made_where_somebody_elses_may_stand_unseen() -> None:
     service, route = obj("Service", "s"), obj("HTTPRoute", "r")
     given = step(children=[child(service)], routes=[route], created=[service, route])
-    blind = Bearings(settle=5.0, incomplete=frozenset({("", "Service")}))
+    blind = Bearings(settle=5.0, incomplete=frozenset({("", "Service", None)}))
     assert names(planned(given, bearings=blind)) == [{"r"}]
+
+
+@pytest.mark.parametrize(
+    ("gap", "asked", "makes", "deletes"),
+    [
+        ("team-b", "team-a", True, True),
+        ("team-a", "team-a", False, False),
+        ("team-b", "team-b", True, False),
+        ("team-b", None, True, False),
+    ],
+)
+def test_a_list_that_is_not_whole_in_one_namespace_hinders_only_who_looks_there(
+    gap: str, asked: str | None, *, makes: bool, deletes: bool
+) -> None:
+    new, old = obj("Service", "new"), obj("Service", "old")
+    looked = (Lookup("list", ("", "Service", asked, ()), True),)
+    given = step(children=[child(new)], created=[new], deleted=[old], lookups=looked)
+    plan = planned(given, old, bearings=Bearings(incomplete=frozenset({("", "Service", gap)})))
+    assert (bool(plan.stages), bool(plan.deletes)) == (makes, deletes)

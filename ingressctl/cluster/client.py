@@ -151,11 +151,17 @@ class Client:
         raise AssertionError("the second attempt returns or raises")
 
     async def watch(
-        self, path: str, query: Mapping[str, str], *, silence: float
+        self,
+        path: str,
+        query: Mapping[str, str],
+        *,
+        silence: float,
+        opened: Callable[[], None] = lambda: None,
     ) -> AsyncGenerator[bytes, None]:
         """The lines of a watch, until the server ends it or is silent for `silence` seconds.
 
         Raises Answered, Lost. An end between two lines is no fault; half a line is left out.
+        `opened` is called when the server has taken the watch.
         """
         timeout = aiohttp.ClientTimeout(total=None, sock_connect=10.0, sock_read=silence)
         url = self._url(path, {**query, "watch": "true"})
@@ -168,6 +174,7 @@ class Client:
                 if answer.status != 200:
                     data = await answer.read()
                     raise answers.of(answer.status, answer.headers, data, answer.reason or "")
+                opened()
                 async for line in decoding.lines(answer.content):
                     yield line
         except _LOST as fault:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import random
+from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Literal, Protocol
 
@@ -36,6 +37,10 @@ BROKEN_AFTER = 5
 
 ABSENT_AGAIN = 10.0
 """Seconds until a kind that is not served is looked for again."""
+
+LULL, FEW = 0.1, 10
+"""A watch has caught up when so many seconds bring fewer lines than that. What was missed comes
+in one rush, whose end no server marks; and a busy kind is never silent."""
 
 
 class Listener(Protocol):
@@ -67,6 +72,7 @@ class Timing:
     absent_again: float = ABSENT_AGAIN
     first_retry: float = 0.2
     most_retry: float = 30.0
+    catching_up: float = 10.0
 
 
 class Informer:
@@ -95,6 +101,9 @@ class Informer:
         """The versions that the server has of the group."""
         self._version = self._last = ""
         self._path = ""
+        self._waiting: asyncio.Timeout | None = None
+        self._is_open = False
+        self._lines = self._errors = 0
         self._packer = Packer(resource.api_version(resource.versions[0]), resource.kind)
 
     @property
@@ -114,8 +123,30 @@ class Informer:
             except Lost as lost:
                 self._tell("failing", str(lost))
                 delay = self._backoff.next()
-            if delay and await wait(delay, ended):
+            async with self._until_cut():
+                await wait(delay, ended)
+
+    async def catch_up(self) -> None:
+        """Watch anew from the version that is reached, and return when what was missed is told:
+        a stream that has stalled looks like one with nothing to tell."""
+        self._is_open = False
+        if self._waiting is not None and not self._waiting.expired():
+            self._waiting.reschedule(0.0)
+        while self.now not in ("absent", "forbidden"):
+            was_open, before = self._is_open, self._lines
+            await asyncio.sleep(LULL)
+            if was_open and self._is_open and self._lines - before < FEW:
                 return
+
+    @contextlib.asynccontextmanager
+    async def _until_cut(self) -> AsyncIterator[None]:
+        """A block that `catch_up` ends."""
+        try:
+            with contextlib.suppress(TimeoutError):
+                async with asyncio.timeout(None) as self._waiting:
+                    yield
+        finally:
+            self._waiting = None
 
     async def _list(self) -> None:
         """The whole list; only when its last page is there are others taken away."""
@@ -151,32 +182,42 @@ class Informer:
 
     async def _follow(self, ended: asyncio.Event) -> None:
         """Watch after watch from the version that is reached, until it has expired."""
-        errors = 0
+        self._errors = 0
         while not ended.is_set():
-            query = {
-                **self._selected,
-                "resourceVersion": self._version,
-                "allowWatchBookmarks": "true",
-                "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),
-            }
-            before, delay = self._version, 0.0
-            try:
-                lines = self._client.watch(self._path, query, silence=self._timing.silence)
-                async with contextlib.aclosing(lines):
-                    async for line in lines:
-                        self._line(line)
-                        errors = 0
-            except Answered as answered:
-                errors += answered.status != answers.TOO_MANY
-                if not answered.passes or errors >= BROKEN_AFTER:
-                    raise  # expired, forbidden, gone or broken: the list tells more
-                delay = self._backoff.next(answered.retry_after)
-            except Lost:
-                delay = self._backoff.next()
-            if not delay and self._version == before:
-                delay = self._backoff.next()  # an end at once, again and again, is no progress
-            if delay and await wait(delay, ended):
-                return
+            async with self._until_cut():
+                if delay := await self._watch():
+                    await wait(delay, ended)
+
+    async def _watch(self) -> float:
+        """One stream to its end; seconds until the next."""
+        before = self._version
+        query = {
+            **self._selected,
+            "resourceVersion": before,
+            "allowWatchBookmarks": "true",
+            "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),
+        }
+        lines = self._client.watch(
+            self._path, query, silence=self._timing.silence, opened=self._opened
+        )
+        try:
+            async with contextlib.aclosing(lines):
+                async for line in lines:
+                    self._line(line)
+        except Answered as answered:
+            self._errors += answered.status != answers.TOO_MANY
+            if not answered.passes or self._errors >= BROKEN_AFTER:
+                raise  # expired, forbidden, gone or broken: the list tells more
+            return self._backoff.next(answered.retry_after)
+        except Lost:
+            return self._backoff.next()
+        finally:
+            self._is_open = False
+        # An end at once, again and again, is no progress.
+        return self._backoff.next() if self._version == before else 0.0
+
+    def _opened(self) -> None:
+        self._is_open = True
 
     def _line(self, line: bytes) -> None:
         """One event. Raises Answered for one that ends the watch, Lost for half of one."""
@@ -188,6 +229,8 @@ class Informer:
         item = decoded(text, self._item)
         # A list alone is no progress: where watches are refused it would be the next hot loop.
         self._backoff.reset()
+        self._errors = 0
+        self._lines += 1
         ref, version, _ = packing.identity(item)
         self._version = version or self._version
         if kind == "DELETED":

@@ -62,6 +62,7 @@ class Election:
         self._failure = ""
         self._lapse: asyncio.TimerHandle | None = None
         self._seen = ("", "", 0.0)
+        self.is_first_attempt = True
 
     @property
     def leading(self) -> bool:
@@ -79,6 +80,7 @@ class Election:
                     attempt.cancel()  # a slow server must not hold up the end
                     break
                 attempt.result()
+                self.is_first_attempt = False
                 await wait(self._terms.period, ended)
             await self._give_up()
         finally:

@@ -105,6 +105,7 @@ class _Run:
         )
         self._informers = tuple(self._informed())
         self._begun = False
+        self._catching_up: asyncio.Task[None] | None = None
 
     async def until_signalled(self) -> None:
         """Run all parts; end them in order."""
@@ -208,17 +209,35 @@ class _Run:
     def _may_write(self) -> bool:
         if self._plan.options.dry_run:
             return False
-        return not self._plan.elect or self._election.leading
+        return not self._plan.elect or (self._election.leading and self._catching_up is None)
 
     def _leads(self, leading: bool) -> None:
         self._metrics.leading.labels(LEASE).set(float(leading))
         LOG.info(
             "leading" if leading else "not leading", extra={"keys": {"identity": self._identity}}
         )
-        if leading:
-            self._controller.resync()
-        else:
+        if self._catching_up is not None:
+            self._catching_up.cancel()
+        if not leading:
             self._controller.fall_silent()
+        elif self._election.is_first_attempt:  # its lists are as new as the lease
+            self._take_over()
+        else:
+            self._catching_up = asyncio.create_task(self._catch_up())
+
+    async def _catch_up(self) -> None:
+        """Before the first write: an old picture would undo what the last leader did. One kind
+        that cannot be watched must not stop all writing, though."""
+        try:
+            async with asyncio.timeout(self._plan.timing.catching_up):
+                await asyncio.gather(*(informer.catch_up() for informer in self._informers))
+        except TimeoutError:
+            LOG.warning("some watches have not caught up, writing by what is known")
+        self._catching_up = None
+        self._take_over()
+
+    def _take_over(self) -> None:
+        self._controller.resync()
 
     def _unready(self) -> Sequence[str]:
         proxies = self._carrier.unready if self._carrier is not None else ""

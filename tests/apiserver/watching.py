@@ -24,6 +24,7 @@ class Watches:
         self._open: dict[asyncio.Task[object], Place] = {}
         self.stalled = False
         """Streams stay open and nothing comes any more, no bookmark either."""
+        self._dead: set[asyncio.Task[object]] = set()
 
     def __len__(self) -> int:
         return len(self._open)
@@ -34,6 +35,10 @@ class Watches:
         for task, place in tuple(self._open.items()):
             if wanted is None or place in wanted:
                 task.cancel()
+
+    def stall(self, place: Place) -> None:
+        """Nothing more comes on the streams of a kind that are open now; new ones are sound."""
+        self._dead |= {task for task, its in self._open.items() if its == place}
 
     async def serve(self, asking: Asking, answer: web.StreamResponse) -> web.StreamResponse:
         """Feed one stream until somebody ends it."""
@@ -57,6 +62,8 @@ class Watches:
         due = clock() + self._bookmarks
         with contextlib.suppress(ConnectionError):
             while True:
+                if asyncio.current_task() in self._dead:
+                    await asyncio.Event().wait()
                 changed = self._objects.changed
                 if not self.stalled:
                     if reached < self._objects.oldest:

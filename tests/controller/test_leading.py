@@ -8,10 +8,13 @@ from dataclasses import replace
 from pathlib import Path
 
 from ingressctl.cluster.controller import Options
+from ingressctl.cluster.informers import Timing
+from ingressctl.cluster.leases import Terms
 from ingressctl.plan import rights
 from tests.apiserver import made, robots
-from tests.apiserver.replica import TERMS, eventually, plan, quiet, running_replica
-from tests.apiserver.server import ApiServer
+from tests.apiserver.replica import FAST, TERMS, eventually, plan, quiet, running_replica
+from tests.apiserver.server import ApiServer, too_many
+from tests.controller.steps import PRIVATE, ready
 
 SLOW = replace(TERMS, duration=2.0, deadline=1.0)
 
@@ -137,3 +140,49 @@ async def test_the_lease_is_given_up_although_a_late_renewal_comes_between(
         server.faults.append(renewed)
     assert server.refused("update", "leases") == 1
     assert holder(server) == ""
+
+
+async def test_a_new_leader_catches_up_before_it_writes(
+    server: ApiServer, kubeconfig: Path, tmp_path: Path
+) -> None:
+    """Its watch has stalled, so it has not heard that the service is private by now."""
+    other = server.kubeconfig(tmp_path / "other", token="other")
+    server.put(made.service("iris"))
+    server.forbidden.add(("*", "leases"))
+    async with robots.at_work(server), running_replica(other, plan(timing=Timing())):
+        await eventually("watch", lambda: server.counts["watch", "inferenceservices"])
+        async with running_replica(
+            kubeconfig, plan(elect=False, timing=replace(FAST, silence=0.3))
+        ):
+            await ready(server)
+            server.watches.stall(("serving.kserve.io", "inferenceservices"))
+            server.put(made.service("iris", labels=PRIVATE))
+            await eventually("private", lambda: not server.get("HTTPRoute", "iris"))
+        server.log.clear()
+        server.put(made.service("rose", labels=PRIVATE))
+        server.forbidden.clear()
+        await eventually("handed over", lambda: server.get("Deployment", "rose-predictor"), 5)
+    assert not server.counts["patch", "httproutes"]
+    assert not [asked for asked in server.log if asked.verb == "list"]
+
+
+async def test_who_leads_from_its_start_opens_no_watch_twice(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    async with running_replica(kubeconfig, plan(terms=Terms())):
+        await led(server)
+    assert server.counts["watch", "services"] == 1
+
+
+async def test_a_watch_that_cannot_catch_up_holds_a_new_leader_only_for_a_while(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    server.put(made.service("iris"))
+    server.forbidden.add(("*", "leases"))
+    server.faults.append(lambda *asked: too_many() if asked == ("watch", "httproutes") else None)
+    async with running_replica(kubeconfig, plan(timing=replace(FAST, catching_up=0.5))):
+        await eventually("follows", lambda: server.refused("get", "leases"))
+        server.forbidden.clear()
+        free = asyncio.get_running_loop().time()
+        written = await eventually("written", lambda: server.written)
+    assert written[0].at - free >= 0.5

@@ -289,7 +289,7 @@ class Restored:
         meta = {"namespace": "team-a", "resourceVersion": str(int(version) - 1)}
         yield [read(orjson.dumps({"metadata": {**meta, "name": name}})) for name in names], version
 
-    async def watch(self, path: str, query: Any, *, silence: float) -> AsyncIterator[bytes]:
+    async def watch(self, path: str, query: Any, **_: Any) -> AsyncIterator[bytes]:
         if len(self.lists) == 1 and query["resourceVersion"] == "50":
             await asyncio.sleep(60)
         raise Answered(410, "too old")

@@ -7,7 +7,7 @@ import gc
 import os
 import sys
 from collections.abc import Coroutine, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -186,14 +186,13 @@ def _plan(
     settings, installed = scene.decide(rules, chosen)
     providers = _followed(installed, scope.providers, settings.provider)
     return Plan(
-        settings=settings,
+        settings=replace(settings, selector=labels.selector(scope.selector)),
         providers=providers,
         sources=_sources(scope.controllers, _known(settings, knative=scope.knative)),
         options=Options(
             settle=process.settle_seconds,
             workers=process.workers,
             dry_run=process.dry_run,
-            selector=labels.selector(scope.selector),
             probes=_probes(process.probe_gateway),
         ),
         namespaces=tuple(dict.fromkeys(scope.namespace)),

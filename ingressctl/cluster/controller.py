@@ -11,9 +11,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
-from ingressctl.api import selectors
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
-from ingressctl.api.selectors import Selector
 from ingressctl.cluster import timed
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.carrying import Carrier, Carrying
@@ -48,7 +46,7 @@ for them anyway: they read its routes one after the other."""
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """How a controller runs. `settle` is in seconds; `selector` are labels that owners have.
+    """How a controller runs. `settle` is in seconds.
 
     `probes` are addresses of gateways that are asked (plan/probing.py).
     """
@@ -56,7 +54,6 @@ class Options:
     settle: float = 5.0
     workers: int = WORKERS
     dry_run: bool = False
-    selector: Selector = selectors.EVERYTHING
     probes: Mapping[str, str] = field(default_factory=dict)
 
 
@@ -304,7 +301,7 @@ class Controller:
         self._carrying.forget(ref)
 
     def _is_ours(self, obj: Raw) -> bool:
-        return self._options.selector.selects(labels_of(obj))
+        return self.mirror.settings.selector.selects(labels_of(obj))
 
 
 def _is_ready(status: Mapping[str, object], step: Step) -> bool:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ingressctl.api.refs import Ref
+from ingressctl.api.selectors import EVERYTHING, Selector
 from ingressctl.core.differences import BETTER, Compat
 
 Assume = Literal["ready", "observed"]
@@ -19,6 +20,7 @@ class Settings:
     `provider` overrides configuration for both deployment modes; `absent` lists
     (group, kind) pairs whose CRD the cluster lacks. `fresh` are objects that only files
     hold, without a status: they and what they make are taken as ready under any `assume`.
+    `selector` are the labels of the owners that a controller reconciles.
     """
 
     compat: Compat = BETTER
@@ -31,3 +33,4 @@ class Settings:
     beside_kserve: bool = False
     absent: frozenset[tuple[str, str]] = frozenset()
     fresh: frozenset[Ref] = frozenset()
+    selector: Selector = EVERYTHING

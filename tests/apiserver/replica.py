@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ingressctl.api import selectors
 from ingressctl.cluster import running
 from ingressctl.cluster.connection import Choice
 from ingressctl.cluster.controller import Options
@@ -44,6 +45,11 @@ def plan(*providers: str, **changes: Any) -> Plan:
         request_seconds=5.0,
     )
     return replace(made, **changes)
+
+
+def selecting(labels: str) -> Plan:
+    """The same with --selector."""
+    return plan(settings=replace(plan().settings, selector=selectors.parse(labels)))
 
 
 @contextlib.asynccontextmanager

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from tests.apiserver import made, robots
-from tests.apiserver.replica import eventually, quiet, running_replica
+from tests.apiserver.replica import eventually, quiet, running_replica, selecting
 from tests.apiserver.server import ApiServer
 from tests.controller.steps import FROZEN, PART, PAUSED, PRIVATE, SERVICE, annotate, ready, reasons
 
@@ -87,4 +87,15 @@ async def test_one_that_is_refused_another_host_keeps_this_one(
         server.patch(SERVICE, "x", {"spec": {"explainer": PART}})
         await eventually("told", lambda: "HostInUse" in reasons(server, "x"))
         server.patch(SERVICE, "x-team", {"metadata": {"labels": None}}, namespace="a")
+        await refused(server)
+
+
+async def test_one_outside_of_the_selector_claims_only_what_it_holds(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    server.put(made.namespace("a"), rival(), made.service("x", labels={"ours": "yes"}))
+    async with robots.at_work(server), running_replica(kubeconfig, selecting("ours")):
+        await ready(server, "x")
+        server.patch(SERVICE, "x", {"metadata": {"labels": None}})
+        server.put(rival(labels={"ours": "yes"}))
         await refused(server)

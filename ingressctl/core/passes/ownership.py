@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Owner, Ref
+from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.core import routed
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Finding
@@ -61,8 +61,16 @@ def _ranked(host: str, reads: Reads) -> tuple[Claim, ...]:
     first = [one for one in claims if routed.has_host(Owner(one.holder, "", ""), host, reads)]
     return (
         *(replace(one, holds=True) for one in first),
-        *(one for one in claims if one not in first),
+        *(one for one in claims if one not in first and _counts(one, reads)),
     )
+
+
+def _counts(claim: Claim, reads: Reads) -> bool:
+    """An owner outside of the selector claims only what it holds: nobody may ever serve it."""
+    selector = reads.settings.selector
+    if claim.holds or not selector.terms:
+        return True
+    return selector.selects(labels_of(reads.get(claim.holder) or {}))
 
 
 def _finding(host: str, claims: tuple[Claim, ...], owner: Ref) -> Finding:

@@ -18,7 +18,7 @@ from kubernetes.aio.client.api_client import ApiClient
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster import decoding
-from ingressctl.cluster.answers import FORBIDDEN, GONE, Answered
+from ingressctl.cluster.answers import FORBIDDEN, GONE, NOT_FOUND, Answered
 from ingressctl.cluster.backoff import Backoff
 from ingressctl.cluster.connection import Choice, Unusable, connect
 from ingressctl.cluster.reader import PASSING, Reader, version_of
@@ -158,9 +158,10 @@ class _Slot:
         try:
             found, self.at = await self.reader.snapshot(self.resource, self.version, self.namespace)
         except Answered as fault:
-            if fault.status != FORBIDDEN:
+            if fault.status == FORBIDDEN:
+                self.refused = Refused(self.resource, self.namespace, fault.message)
+            elif fault.status != NOT_FOUND:  # a group may be served without this kind
                 raise
-            self.refused = Refused(self.resource, self.namespace, fault.message)
             self.is_readable = False
             return
         self.objects = {ref_of(obj): obj for obj in found}

@@ -251,3 +251,11 @@ def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
     done = run("wait", *words)
     assert (done.code, done.out) == (2, "")
     assert says in done.err
+
+
+def test_a_kind_that_its_group_lacks_is_not_followed(api: FakeApi, tmp_path: Path) -> None:
+    api.objects += starting()
+    api.status["inferencegraphs"] = 404
+    api.streams["inferenceservices"] = [[event(READY), HOLD]]
+    assert wait(api, tmp_path, "isvc/m").code == 0
+    assert not watches(api, "inferencegraphs")

@@ -93,6 +93,7 @@ class Description:
     writers: tuple[Writer, ...]
     paused: str
     step: Step | None
+    world: World
 
     @property
     def ref(self) -> Ref:
@@ -149,6 +150,7 @@ def describe(
         tuple(_writers(obj)),
         annotations_of(obj).get(PAUSED, ""),
         step,
+        seen,
     )
 
 

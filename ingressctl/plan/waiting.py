@@ -3,7 +3,7 @@
 A reason is terminal if no patience changes it: admission refuses the object, its kind or that
 of its routes is not served, the configuration cannot be read, somebody else's object stands in
 the place, the host is taken, a Deployment gave up. What may still come (an image, a node, a
-runtime, a gateway) is not.
+runtime, a gateway) is not, nor is an object in the place that is about to go.
 """
 
 from __future__ import annotations
@@ -13,9 +13,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.refs import Ref, ref_of
+from ingressctl.api.refs import Ref, controller_ref, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
 from ingressctl.plan import admitting, kindnames, states
 from ingressctl.plan.chain import Node
 from ingressctl.plan.describing import Cause, Description
@@ -25,7 +26,6 @@ GIVEN_UP = frozenset(
     (
         "ProgressDeadlineExceeded",
         "HostInUse",
-        "ObjectNotOwned",
         "InvalidImageName",
         "ErrImageNeverPull",
         "ContainerMissing",
@@ -44,7 +44,7 @@ GIVEN_UP = frozenset(
 )
 """Reasons of conditions and containers that stay until somebody changes something."""
 
-GRAVE = admitting.REFUSALS | {"IC1102", "IC2101", "IC4101", "IC4201", "IC5101"}
+GRAVE = admitting.REFUSALS | {"IC1102", "IC2101", "IC4101", "IC4201"}
 """Codes of findings that say the same."""
 
 FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
@@ -121,7 +121,7 @@ def _state(told: Description, wish: Wish) -> State:
 def _finals(told: Description, settings: Settings) -> Iterator[Cause]:
     """Why the object will not become ready by itself, the gravest first."""
     for finding in told.findings:
-        if finding.code in GRAVE:
+        if finding.code in GRAVE or (finding.code == "IC5101" and _stays(finding.refs[0], told)):
             ref = finding.refs[0] if finding.refs else told.ref
             yield Cause(ref, finding.code, table.message(finding), table.remedy(finding))
     for fault in told.step.faults if told.step and told.step.ref == told.ref else ():
@@ -130,7 +130,7 @@ def _finals(told: Description, settings: Settings) -> Iterator[Cause]:
     yield from _unserved(told, settings)
     yield from _failed_model(told)
     canaries = _canaries(told)
-    yield from (_given_up(node) for node in _walk(told.node, canaries) if _is_given_up(node))
+    yield from (_given_up(node) for node in _walk(told.node, canaries) if _is_given_up(node, told))
 
 
 def _unserved(told: Description, settings: Settings) -> Iterator[Cause]:
@@ -177,8 +177,26 @@ def _walk(node: Node, without: frozenset[Ref]) -> Iterator[Node]:
     yield node
 
 
-def _is_given_up(node: Node) -> bool:
-    return node.state.status == "False" and node.state.reason in GIVEN_UP
+def _is_given_up(node: Node, told: Description) -> bool:
+    state = node.state
+    if state.reason == "ObjectNotOwned":  # a status goes on saying so when the object has gone
+        return any(_stays(ref, told) for ref in _named(state.message, told.world))
+    return state.status == "False" and state.reason in GIVEN_UP
+
+
+def _named(message: str, world: World) -> Iterator[Ref]:
+    """The objects that a message names. Of workloads in the way only the controller's tells."""
+    words = f" {message.replace(',', ' ')} "
+    return (ref for ref in map(ref_of, world) if f" {ref} " in words)
+
+
+def _stays(ref: Ref, told: Description) -> bool:
+    """Whether an object is somebody else's for good: it is not being deleted, nor left over from
+    an owner of the same name, after whom Kubernetes clears up."""
+    obj, owner = told.world.get(ref), told.owners[-1].ref if told.owners else told.ref
+    if obj is None or obj["metadata"].get("deletionTimestamp"):
+        return False
+    return owner not in (ref, controller_ref(obj))
 
 
 def _given_up(node: Node) -> Cause:

@@ -162,3 +162,31 @@ def test_wishes(text: str, wish: Wish) -> None:
 def test_no_wishes(text: str) -> None:
     with pytest.raises(waiting.WishFault):
         waiting.parse(text)
+
+
+FORMER = held("serving.kserve.io/v1beta1", "InferenceService", "m", metadata={"uid": "former"})
+
+
+@pytest.mark.parametrize(
+    "place", [("networking.k8s.io/v1", "Ingress", "m"), ("v1", "Service", "m-predictor")]
+)
+@pytest.mark.parametrize(
+    ("more", "over"),
+    [
+        ({}, True),
+        ({"metadata": {"deletionTimestamp": chains.CREATED}}, False),
+        ({"owner": FORMER}, False),
+    ],
+    ids=["foreign", "being deleted", "of a former self"],
+)
+def test_an_object_in_the_way_ends_the_wait_only_if_it_stays(
+    place: tuple[str, str, str], more: dict[str, Any], *, over: bool
+) -> None:
+    text = f"{place[1]} a/{place[2]} exists and is not owned by InferenceService a/m"
+    isvc = chains.service(**ready("False", "ObjectNotOwned", text))
+    fine = [
+        held("apps/v1", "Deployment", name, owner=isvc, status=ready("True", kind="Available"))
+        for name in ("m-predictor", "m-two-predictor")
+    ]
+    assert look(isvc, held(*place, spec={}, **more), *fine).over is over
+    assert not look(isvc, *fine).over, "it has gone, and the status does not say so yet"

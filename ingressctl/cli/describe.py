@@ -65,7 +65,7 @@ def _described(obj: Raw, shown: Scene, made: written.Derived) -> Description:
         now=shown.now,
         providers=shown.providers,
         carried=made.carried,
-        blind=bool(shown.refused),
+        refused=shown.refused,
     )
 
 

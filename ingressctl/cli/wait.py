@@ -199,7 +199,7 @@ class _Waiter:
             now=shown.now,
             providers=shown.providers,
             carried=self._made.carried,
-            blind=bool(shown.refused),
+            refused=shown.refused,
         )
         if waiting.is_silent(told, self._wish):
             owner = f"{told.owners[-1]}" if told.owners else ""

@@ -12,7 +12,7 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.refs import Raw, Ref, annotations_of, display_kind, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.outcome import Finding
 from ingressctl.core.pausing import PAUSED
@@ -33,9 +33,11 @@ from ingressctl.plan import (
 )
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.chain import Node
+from ingressctl.plan.leaving import looked_at
 from ingressctl.plan.listing import Row
 from ingressctl.plan.splitting import Splitting
 from ingressctl.plan.states import State
+from ingressctl.sources.kserve.components import runtimes
 
 STATUS = "status"
 
@@ -114,12 +116,11 @@ def describe(
     now: datetime,
     providers: Mapping[str, Provider],
     carried: tuple[Table, ...] = (),
-    blind: bool = False,
+    refused: frozenset[Kind] = frozenset(),
 ) -> Description:
     """The description of an object of a world.
 
-    `blind`: something that a reconcile reads may not be read, so that it is nobody's fault if
-    it is not there.
+    `refused` kinds may not be read, so that it is nobody's fault if nothing of them is there.
     """
     root = chain.top(obj, world)
     held = overlay.is_held(root)
@@ -137,12 +138,14 @@ def describe(
     lacking = step.settlement.created if step and held and states.of(root).is_bad else ()
     node = chain.tree(obj, seen, missing=lacking)
     said = _findings(node, root, step, done, world, settings)
+    if step and _lacks_runtimes(step, refused):
+        said = tuple(item for item in said if item.code != "IC3001")
     rows = _rows(node, Reads(seen, settings, providers=providers), carried)
     return Description(
         obj,
         node,
         tuple(_above(obj, seen)),
-        _cause(node, said, step if ref_of(root) == node.ref else None, blind=blind),
+        _cause(node, said, step if ref_of(root) == node.ref else None, blind=bool(refused)),
         tuple(dict.fromkeys(_urls(obj, rows))),
         splitting.find(node, rows, seen),
         rows,
@@ -179,6 +182,12 @@ def _findings(
         said = tuple(item for item in said if any(ref in concerned for ref in item.refs))
     checked = findings.about(concerned, done, base=world, settings=settings)
     return tuple(sorted(dict.fromkeys((*said, *checked)), key=findings.order))
+
+
+def _lacks_runtimes(step: Step, refused: frozenset[Kind]) -> bool:
+    """Whether a reconcile looked for runtimes that may not be read: one of them may well fit."""
+    unseen = refused & {runtimes.NAMESPACED, runtimes.CLUSTER}
+    return any(space[:2] in unseen for space in looked_at(step))
 
 
 def _is_shared(ref: Ref, node: Node) -> bool:

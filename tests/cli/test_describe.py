@@ -137,3 +137,14 @@ def test_an_object_that_is_refused_is_not_called_missing(tmp_path: Path) -> None
         done = run(command, "ig/g", "-f", str(tmp_path / "g.yaml"), "--against", "none")
         assert done.code == 2
         assert "InferenceGraph zoo/g is refused" in done.err
+
+
+@pytest.mark.parametrize(("plural", "found"), [("servingruntimes", False), ("pods", True)])
+def test_that_no_runtime_fits_is_found_only_by_who_may_see_them(
+    api: FakeApi, tmp_path: Path, plural: str, *, found: bool
+) -> None:
+    api.objects.append(chains.service(**chains.ready("True")))
+    api.status[plural] = 403
+    config = api.kubeconfig(tmp_path / "config", namespace="a")
+    done = run("describe", "isvc/m", "--kubeconfig", config)
+    assert ("IC3001" in done.out, done.code) == (found, int(found))

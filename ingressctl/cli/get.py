@@ -107,7 +107,7 @@ def command(
         place = _place(given, shown, table.everywhere)
         asked = _Asked(shown, made, wanted, called, chosen_ones, place)
         if called and not asked.objects:
-            raise _nobody(kind, called, place)
+            raise _nobody(kind.partition("/")[0], called, place, shown)
         if not wanted and not made.carried:
             printer.notices(_unrouted(shown, made))
         _print(asked, table, printer)
@@ -127,11 +127,11 @@ def _kinds(word: str, name: str) -> tuple[tuple[Kind, ...], str]:
     return (), ""
 
 
-def _nobody(kind: str, called: str, place: str) -> CommandFault:
+def _nobody(kind: str, called: str, place: str, shown: Scene) -> CommandFault:
+    if fault := targets.unseen(targets.resources(kind), f"{kind} {called}", place, shown):
+        return fault
     where = f" in namespace {place}" if place else ""
-    return CommandFault.of(
-        f"there is no {kind.partition('/')[0]} {called}{where}", "choose one with -n, or -A"
-    )
+    return CommandFault.of(f"there is no {kind} {called}{where}", "choose one with -n, or -A")
 
 
 def _unrouted(shown: Scene, made: Derived) -> Iterator[Note]:

@@ -84,6 +84,18 @@ def _ambiguous(text: str, found: Iterable[Raw]) -> CommandFault:
     return CommandFault.of(f"{text} is more than one object", f"write {' or '.join(words)}")
 
 
+def unseen(kinds: Iterable[Resource], called: str, place: str, shown: Scene) -> CommandFault | None:
+    """The fault where an object may well be there, in a list that is forbidden."""
+    refused = next((kind for kind in kinds if kind.identity in shown.refused), None)
+    if refused is None:
+        return None
+    plural, where = kindnames.called(refused), f"namespace {place}" if place else "every namespace"
+    return CommandFault.of(
+        f"{called} cannot be looked for: {plural} may not be listed",
+        f"ask for the verb list on {plural} in {where}",
+    )
+
+
 def _nothing(
     kinds: tuple[Resource, ...], name: str, place: str, shown: Scene, world: World
 ) -> CommandFault:
@@ -92,11 +104,8 @@ def _nothing(
     where = f"{place}/{name}" if first.namespaced else name
     called = f"{display_kind(first.group, first.kind)} {where}"
     plural = kindnames.called(first)
-    if any(kind.identity in shown.refused for kind in kinds):
-        return CommandFault.of(
-            f"{called} cannot be looked for: {plural} may not be listed",
-            f"ask for the verb list on {plural} in namespace {place}",
-        )
+    if fault := unseen(kinds, called, place, shown):
+        return fault
     if all(kind.identity in shown.settings.absent for kind in kinds):
         return CommandFault.of(
             f"there is no {called}: the cluster does not serve {plural}", "install its CRD"

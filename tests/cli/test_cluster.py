@@ -150,3 +150,10 @@ def test_no_kubeconfig_is_said_when_a_cluster_is_asked_for() -> None:
     done = run("preview", "-f", SERVICES, "--against", "cluster")
     assert done.code == 2
     assert "there is no kubeconfig" in done.err
+
+
+def test_get_does_not_deny_what_it_may_not_see(api: FakeApi, tmp_path: Path) -> None:
+    api.status["inferenceservices"] = 403
+    done = run("get", "isvc", "iris", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
+    assert done.code == 2
+    assert "isvc iris cannot be looked for" in done.err

@@ -11,7 +11,7 @@ import asyncio
 from collections.abc import Callable, Iterable
 from typing import Protocol
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
 from ingressctl.core.pausing import is_paused
@@ -69,6 +69,7 @@ class Carrying:
         self._usable = usable
         self._hosts = hosts
         self._first: set[Ref] = set()
+        self._uids: dict[Ref, str] = {}
         self._is_complete = False
         self._waits = asyncio.Event()
 
@@ -99,6 +100,10 @@ class Carrying:
     def carry(self, obj: Raw, step: Step) -> None:
         """The routes of an owner as they are now."""
         if self._carrier is not None:
+            uid = uid_of(obj)
+            if self._uids.get(step.ref, uid) != uid:  # deleted and made again between two looks
+                self._carrier.forget(step.ref)
+            self._uids[step.ref] = uid
             keep = Keep(everything=True, frozen=True) if is_paused(obj) else step.outcome.keep
             hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
             self._carrier.carry(step.ref, step.emission.routes, keep, hosts=hosts)
@@ -107,6 +112,7 @@ class Carrying:
     def forget(self, owner: Ref) -> None:
         """The owner is gone."""
         if self._carrier is not None:
+            self._uids.pop(owner, None)
             self._carrier.forget(owner)
 
     def unacknowledged(self, step: Step) -> frozenset[Ref]:

@@ -173,3 +173,17 @@ async def test_a_namespace_that_went_with_its_roles_does_not_stop_the_others(
     async with robots.at_work(server), running_replica(kubeconfig, given, listener):
         await ready(server)
     assert listener.at_first is not None
+
+
+async def test_a_service_that_is_made_again_at_once_inherits_no_routes(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    listener = Listener()
+    server.put(made.service("iris"))
+    async with running_replica(kubeconfig, envoy(), listener):
+        async with robots.at_work(server):
+            await ready(server)
+        assert any(listener.routes.values())
+        server.delete("InferenceService", "iris")
+        server.put(made.service("iris"))
+        await eventually("no routes", lambda: not any(listener.routes.values()))

@@ -53,13 +53,6 @@ def public_host(scope: Scope) -> str:
     return "" if knative_hosts.is_local(_own_labels(scope), reads=scope.reads) else host(scope)
 
 
-def relabelled(scope: Scope, stored: Raw) -> Raw:
-    """The stored object with the labels that the graph has now."""
-    own = {key: text for key, text in scope.graph.annotations.items() if key == PASSTHROUGH}
-    frame = scope.frame("serving.knative.dev/v1", "Service", _own_labels(scope), own)
-    return {**frame, "spec": stored.get("spec") or {}}
-
-
 def _own_labels(scope: Scope) -> dict[str, str]:
     """The graph's, and the one that Knative reads where another one asks to be private (Q46)."""
     labels = dict(scope.graph.labels)

@@ -8,7 +8,7 @@ from ingressctl.api.refs import Ref, is_alias, ref_of
 from ingressctl.core.kserve import autoscaling
 from ingressctl.core.outcome import Child
 from ingressctl.core.world import Kind
-from ingressctl.sources.graph import autoscalers, knative, observing, pods, standard
+from ingressctl.sources.graph import autoscalers, knative, pods, standard
 from ingressctl.sources.graph.scope import (
     CONFIG_MAP,
     DEPLOYMENT,
@@ -39,15 +39,6 @@ def while_stopped(scope: Scope) -> tuple[Child, ...]:
         return ()
     found = autoscalers.wanted(scope)
     return () if found is None else (Child(*found, "workloads"),)
-
-
-def while_waiting(scope: Scope, *, hidden: bool) -> tuple[Child, ...]:
-    """A graph that is to be private, and waits: Knative shows what its Service's labels say, so
-    they follow while all else stays."""
-    stored = observing.workload(scope) if hidden and not scope.is_standard else None
-    if stored is None:
-        return ()
-    return (Child(scope.ref(KNATIVE_SERVICE), knative.relabelled(scope, stored), "workloads"),)
 
 
 def gone(scope: Scope, children: Iterable[Child]) -> tuple[Ref, ...]:

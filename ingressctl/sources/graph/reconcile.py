@@ -182,18 +182,16 @@ def _waiting(scope: Scope, refused: tuple[Refusal, ...], problems: tuple[Problem
     kept = Outcome(keep=Keep(everything=True, hidden=_is_hidden(scope)), faults=faults[:1])
     if not scope.reads.differs("IG-R6"):
         return kept
-    hidden = kept.keep.hidden
     router = observing.router(scope)
     if observing.workload(scope) is None:
         router = Said("Unknown", "RouterNotMade", "the router is made when every step has a URL")
     routed = Routing(Said("Unknown", "RouterNotReady", "the route stays as it is"))
     found = Findings(validity.said(refused), status.of_problems(problems), router, routed)
     made = status.made(scope, found)
-    if hidden:  # its route goes: the address outside is not told any more either
+    if kept.keep.hidden:  # its route goes: the address outside is not told any more either
         made = {key: value for key, value in made.items() if key != "url"}
     return replace(
         kept,
-        children=objects.while_waiting(scope, hidden=hidden),
         status=None if _is_anothers(scope) else made,
         events=status.events(scope.graph, made),
         findings=(*_unresolved(scope, problems), *_about_mode(scope)),

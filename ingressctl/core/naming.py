@@ -116,3 +116,9 @@ def render_path(template: str, *, name: str, namespace: str) -> str:
 def internal_host(name: str, namespace: str, cluster_domain: str) -> str:
     """``<service>.<namespace>.svc.<cluster domain>``"""
     return f"{name}.{namespace}.svc.{cluster_domain}"
+
+
+def with_short_forms(host: str, cluster_domain: str) -> tuple[str, ...]:
+    """A host, and of one inside the cluster also ``name.ns.svc`` and ``name.ns``."""
+    short = host.removesuffix(f".svc.{cluster_domain}")
+    return (host,) if short == host else (host, f"{short}.svc", short)

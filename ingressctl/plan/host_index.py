@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import naming
 from ingressctl.core.table import patterns
 from ingressctl.core.world import Kind
 
@@ -39,17 +40,12 @@ class HostIndex:
 def hosts_of(obj: Raw, ref: Ref, cluster_domain: str) -> Iterator[str]:
     """The host patterns an object names, in every form in which a request may name them."""
     names = _HOSTS.get((ref.group, ref.kind), _everything)(obj.get("spec") or {})
-    suffix = f".svc.{cluster_domain}"
     for name in names:
         host = str(name).lower()
-        yield host
-        if host.endswith(suffix):
-            yield host.removesuffix(suffix)
-            yield f"{host.removesuffix(suffix)}.svc"
-        elif "." not in host and host != EVERYTHING:
-            yield f"{host}.{ref.namespace}{suffix}"
-            yield f"{host}.{ref.namespace}.svc"
-            yield f"{host}.{ref.namespace}"
+        yield from naming.with_short_forms(host, cluster_domain)
+        if "." not in host and host != EVERYTHING:
+            full = naming.internal_host(host, ref.namespace, cluster_domain)
+            yield from naming.with_short_forms(full, cluster_domain)
 
 
 def _everything(_: Mapping[str, Any]) -> Iterator[str]:

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Owner, Raw, Ref, is_alias, ref_of
-from ingressctl.core import managed
+from ingressctl.core import managed, naming
 from ingressctl.core.outcome import Finding, Keep
 from ingressctl.core.values import Value
 from ingressctl.core.world import Kind, Reads
@@ -110,9 +110,11 @@ def shows(obj: Raw, cluster_domain: str) -> bool:
 
 def public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
     """The hosts of a route object that are neither the cluster's own nor short for such."""
-    named, inside = hosts(obj), f".svc.{cluster_domain}"
-    bases = [host.removesuffix(inside) for host in named if host.endswith(inside)]
-    return set(named) - {base + end for base in bases for end in ("", ".svc", inside)}
+    named = hosts(obj)
+    inside = (host for host in named if host.endswith(f".svc.{cluster_domain}"))
+    return set(named).difference(
+        *(naming.with_short_forms(host, cluster_domain) for host in inside)
+    )
 
 
 def hosts(obj: Raw) -> tuple[str, ...]:

@@ -7,6 +7,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import naming
 from ingressctl.core.picture import Picture
 
 
@@ -17,7 +18,9 @@ def hosts(obj: Raw, picture: Picture, cluster_domain: str) -> frozenset[str]:
     if not told:
         return told
     rightful = picture.rightful(ref_of(obj), told)
-    return frozenset(name for host in rightful for name in _names(host, cluster_domain))
+    return frozenset(
+        name for host in rightful for name in naming.with_short_forms(host, cluster_domain)
+    )
 
 
 def _urls(value: Any) -> Iterator[str]:
@@ -38,9 +41,3 @@ def _host(url: str) -> str:
     except ValueError:  # a status may hold anything
         return ""
     return (parts.hostname or "").rstrip(".") if parts.scheme in ("http", "https") else ""
-
-
-def _names(host: str, cluster_domain: str) -> tuple[str, ...]:
-    """A host, and the short forms of one inside the cluster."""
-    base = host.removesuffix(f".svc.{cluster_domain}")
-    return (host,) if base == host else (host, f"{base}.svc", base)

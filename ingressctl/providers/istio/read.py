@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import naming
 from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
@@ -141,9 +142,7 @@ def _doors(entry: str, draft: _Draft) -> tuple[tuple[Door, Server], ...]:
 
 def _bind_mesh(ref: Ref, host: str, rules: list[TableRule], draft: _Draft) -> None:
     """A service's name holds under its short forms as well; the oldest object wins."""
-    suffix = f".svc.{draft.reads.settings.cluster_domain}"
-    short = host.removesuffix(suffix)
-    names = (host, f"{short}.svc", short) if short != host else (host,)
+    names = naming.with_short_forms(host, draft.reads.settings.cluster_domain)
     for name in names:
         holder = draft.holders.setdefault(name, ref)
         if holder == ref:  # short forms that it names itself add nothing

@@ -183,9 +183,14 @@ def _listed(
     namespace: str, reads: Reads, *, assumed: bool
 ) -> tuple[tuple[Runtime, ...], tuple[Runtime, ...]]:
     """The runtimes of the namespace, and those of the cluster."""
-    own, shared = reads.list(NAMESPACED, namespace), reads.list(CLUSTER, "")
-    found = tuple(map(parse, shared))
-    return tuple(map(parse, own)), found or (_shipped() if assumed else ())
+    own, shared = _all_of(NAMESPACED, namespace, reads), _all_of(CLUSTER, "", reads)
+    return own, shared or (_shipped() if assumed else ())
+
+
+def _all_of(kind: Kind, namespace: str, reads: Reads) -> tuple[Runtime, ...]:
+    return reads.derived(
+        ("runtimes", kind, namespace), lambda inner: tuple(map(parse, inner.list(kind, namespace)))
+    )
 
 
 def _parsed(ref: Ref, reads: Reads) -> Runtime:

@@ -8,7 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.picture import Picture
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.components import runtimes, shipped
 from ingressctl.sources.kserve.components.faults import ModelFault
@@ -169,3 +170,21 @@ def test_every_list_that_was_read_is_recorded_for_everybody() -> None:
     assert first.lookups == second.lookups
     kinds = {lookup.key[:2] for lookup in second.lookups if lookup.what == "list"}
     assert kinds == {runtimes.NAMESPACED, runtimes.CLUSTER}
+
+
+def test_namespaces_share_the_parsed_runtimes_of_the_cluster_and_hear_of_edits() -> None:
+    picture, settings = Picture(making.settings()), making.settings()
+    services = (SERVICE, SERVICE._replace(namespace="team-b"))
+
+    def candidates(service: Ref) -> tuple[runtimes.Runtime, ...]:
+        reads = Reads(picture, settings, providers={})
+        found = runtimes.candidates(PLAIN, service, reads)
+        picture.learn(service, reads.lookups)
+        return found
+
+    runtime = making.runtime("one", {"name": "sklearn", "autoSelect": True})
+    picture.change([(ref_of(runtime), runtime)])
+    (first,), (second,) = map(candidates, services)
+    assert first is second
+    assert picture.change([(ref_of(runtime), making.runtime("one"))]) == set(services)
+    assert not any(map(candidates, services))

@@ -406,3 +406,14 @@ def test_a_list_that_is_not_whole_in_one_namespace_hinders_only_who_looks_there(
     given = step(children=[child(new)], created=[new], deleted=[old], lookups=looked)
     plan = planned(given, old, bearings=Bearings(incomplete=frozenset({("", "Service", gap)})))
     assert (bool(plan.stages), bool(plan.deletes)) == (makes, deletes)
+
+
+def test_the_route_of_a_private_owner_is_changed_without_waiting_for_new_children() -> None:
+    """A child that is refused ends the plan after its stage, and the route would stay public."""
+    service, stored, new = obj("Service", "s"), obj("HTTPRoute", "r"), obj("HTTPRoute", "new")
+    given = step(
+        children=[child(service)], routes=[stored, new], created=[service, new], changed=[stored]
+    )
+    assert names(planned(given, stored)) == [{"s"}, {"r", "new"}]
+    private = replace(given, outcome=replace(given.outcome, keep=Keep(hidden=True)))
+    assert names(planned(private, stored)) == [{"s", "r"}, {"new"}]

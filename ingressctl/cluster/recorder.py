@@ -22,7 +22,7 @@ from ingressctl.core.outcome import Event
 QUEUE = 2000
 REMEMBERED = 20000
 AGAIN_AFTER = 600.0
-"""Seconds until the same event may be told again."""
+"""Seconds until the same event may be told again, unless another of its topic came between."""
 
 NOTE, REASON = 1024, 128
 """Bytes that the API allows."""
@@ -39,16 +39,17 @@ class Recorder:
         self._instance = instance
         self._may_write = may_write
         self._queue: asyncio.Queue[dict[str, Any]] = asyncio.Queue(QUEUE)
-        self._told: OrderedDict[tuple[Ref, str, str, str], float] = OrderedDict()
+        self._told: OrderedDict[tuple[Ref, str, str | Event], tuple[Event, float]] = OrderedDict()
         self.dropped = 0
 
     def tell(self, obj: Raw, event: Event, *, action: str = "Reconcile") -> None:
         """Have an event written about an object."""
-        key = (ref_of(obj), uid_of(obj), event.reason, event.message)
+        key = (ref_of(obj), uid_of(obj), event.topic or event)
         now = time.monotonic()
-        if self._told.get(key, -AGAIN_AFTER) > now - AGAIN_AFTER or not self._may_write():
+        last, when = self._told.get(key, (None, now))
+        if (last == event and now - when < AGAIN_AFTER) or not self._may_write():
             return
-        self._told[key] = now
+        self._told[key] = (event, now)
         self._told.move_to_end(key)
         if len(self._told) > REMEMBERED:
             self._told.popitem(last=False)

@@ -61,11 +61,12 @@ class Child(Value, frozen=True):
 
 
 class Event(Value, frozen=True):
-    """A Kubernetes event on the reconciled object."""
+    """A Kubernetes event on the reconciled object. Events of one `topic` revoke each other."""
 
     type: Literal["Normal", "Warning"]
     reason: str
     message: str
+    topic: str = ""
 
 
 @dataclass(frozen=True, slots=True)

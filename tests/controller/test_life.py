@@ -306,3 +306,18 @@ async def test_each_reconcile_has_an_id_of_its_own_in_the_log(
         await steps.ready(server)
     ids = [line.keys["reconcileID"] for line in caplog.records if line.message == "writing"]
     assert len(ids) == len(set(ids)) > 2
+
+
+async def test_ready_again_is_an_event_again(server: ApiServer, kubeconfig: Path) -> None:
+    def told(reason: str) -> int:
+        return sum(event["reason"] == reason for event in steps.all_of(server, "Event"))
+
+    server.put(made.service("iris"))
+    async with running_replica(kubeconfig):
+        async with robots.at_work(server):
+            await steps.ready(server)
+        down = {"availableReplicas": 0, "conditions": [{"type": "Available", "status": "False"}]}
+        server.patch("Deployment", "iris-predictor", {"status": down}, subresource="status")
+        await eventually("not ready", lambda: told("InferenceServiceNotReady"))
+        made.available(server, "iris-predictor")
+        await eventually("ready again", lambda: told("InferenceServiceReady") == 2)

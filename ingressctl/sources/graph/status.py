@@ -110,13 +110,12 @@ def events(graph: Graph, status: Mapping[str, Any]) -> tuple[Event, ...]:
     made: list[Event] = []
     was, ready = _is_true(before.get("Ready")), _is_true(now.get("Ready"))
     if ready and not was:
-        made.append(
-            Event("Normal", "InferenceGraphReady", f"InferenceGraph [{graph.name}] is Ready")
-        )
+        text = f"InferenceGraph [{graph.name}] is Ready"
+        made.append(Event("Normal", "InferenceGraphReady", text, topic="Ready"))
     if was and not ready:
         why = str(now.get("Ready", {}).get("message") or "")
         text = f"InferenceGraph [{graph.name}] is no longer Ready: {why}".rstrip(": ")
-        made.append(Event("Warning", "InferenceGraphNotReady", text))
+        made.append(Event("Warning", "InferenceGraphNotReady", text, topic="Ready"))
     return tuple(made)
 
 

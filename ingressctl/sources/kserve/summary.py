@@ -15,11 +15,11 @@ def events(service: InferenceService, conditions: Conditions) -> tuple[Event, ..
         return ()
     if ready:
         text = f"InferenceService [{service.name}] is Ready"
-        return (Event("Normal", "InferenceServiceReady", text),)
+        return (Event("Normal", "InferenceServiceReady", text, topic="Ready"),)
     bad = sorted(
         kind
         for kind, condition in conditions.by_type.items()
         if kind != "Ready" and condition.get("status") == "False"
     )
     text = f"InferenceService [{service.name}] is no longer Ready because of: {', '.join(bad)}"
-    return (Event("Warning", "InferenceServiceNotReady", text),)
+    return (Event("Warning", "InferenceServiceNotReady", text, topic="Ready"),)

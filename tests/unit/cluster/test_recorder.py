@@ -1,0 +1,39 @@
+"""Which events are written, and in which form."""
+
+from __future__ import annotations
+
+import asyncio
+
+from ingressctl.api.refs import Raw
+from ingressctl.cluster.client import Client
+from ingressctl.cluster.recorder import Recorder
+from ingressctl.core.outcome import Event
+from tests.apiserver import made
+from tests.apiserver.replica import eventually
+from tests.apiserver.server import ApiServer
+
+IRIS = made.service("iris", uid="1")
+FAILED = Event("Warning", "Failed", "failed")
+
+
+async def notes(server: ApiServer, client: Client, *told: tuple[Raw, Event]) -> list[str]:
+    """Of the events that arrive."""
+
+    def stored() -> list[str]:
+        return [event["note"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+
+    recorder = Recorder(client, controller="c", instance="i", may_write=lambda: True)
+    for obj, event in (*told, (IRIS, Event("Normal", "End", "end"))):
+        recorder.tell(obj, event)
+    writing = asyncio.create_task(recorder.run())
+    await eventually("the last one", lambda: "end" in stored())
+    writing.cancel()
+    return stored()[:-1]
+
+
+async def test_an_event_is_told_again_only_after_another_of_its_topic(
+    server: ApiServer, client: Client
+) -> None:
+    up, down = (Event("Normal", "Turned", text, topic="Ready") for text in ("up", "down"))
+    told = ((IRIS, event) for event in (up, FAILED, up, down, FAILED, up))
+    assert await notes(server, client, *told) == ["up", "failed", "down", "up"]

@@ -143,6 +143,11 @@ class Controller:
         if self.mirror.running:
             self.mirror.wake_all()
 
+    def take_over(self) -> None:
+        """Make up for what was not written while somebody else led, or nobody."""
+        self._telling.forget_events()
+        self.resync()
+
     def fall_silent(self) -> None:
         """Somebody else may lead: let go of all writes under way."""
         self._writer.fall_silent()

@@ -28,6 +28,7 @@ class Hearing:
         self._metrics = metrics
         self._recorder = recorder
         self._carrier = carrier
+        self._refusals: list[tuple[Raw, Event]] = []
         self._live: dict[Resource, dict[str, bool]] = {}
 
     def kind(self, resource: Resource, namespace: str, state: State, message: str) -> None:
@@ -56,7 +57,7 @@ class Hearing:
 
     def configuration(self, obj: Raw | None, refused: tuple[Finding, ...], *, kept: bool) -> None:
         """As mirror.Heard: what stays in force, and people are told."""
-        ref = self._config
+        ref, self._refusals = self._config, []
         self._metrics.routes.note(ref, (), not refused, refused)
         if obj is None:
             LOG.error(
@@ -74,7 +75,13 @@ class Hearing:
                 extra={"keys": {"object": str(ref), "path": finding.path, "error": text}},
             )
             note = f"{finding.path}: {text}; {means}"
-            self._recorder.tell(obj, Event("Warning", "ConfigurationRefused", note))
+            self._refusals.append((obj, Event("Warning", "ConfigurationRefused", note)))
+        self.tell_refusals()
+
+    def tell_refusals(self) -> None:
+        """The events about a configuration that is refused at present."""
+        for obj, event in self._refusals:
+            self._recorder.tell(obj, event)
 
     def moved(self, ref: Ref) -> None:
         """As mirror.Heard."""

@@ -91,6 +91,7 @@ class _Run:
             may_write=self._may_write,
         )
         self._recorder = recorder
+        self._hearing = Hearing(plan.settings, metrics, recorder, carrier)
         self._controller = Controller(
             client,
             as_followed(plan),
@@ -98,7 +99,7 @@ class _Run:
             sources=plan.sources,
             options=plan.options,
             metrics=metrics,
-            heard=Hearing(plan.settings, metrics, recorder, carrier),
+            heard=self._hearing,
             recorder=recorder,
             may_write=self._may_write,
             carrier=carrier,
@@ -237,7 +238,9 @@ class _Run:
         self._take_over()
 
     def _take_over(self) -> None:
-        self._controller.resync()
+        """A follower writes no events, and nobody may have led when they were due."""
+        self._hearing.tell_refusals()
+        self._controller.take_over()
 
     def _unready(self) -> Sequence[str]:
         proxies = self._carrier.unready if self._carrier is not None else ""

@@ -145,6 +145,11 @@ class Telling:
         """The object is gone."""
         self._told.pop(ref, None)
 
+    def forget_events(self) -> None:
+        """Findings that are events too count as new at the next look."""
+        for ref, told in self._told.items():
+            self._told[ref] = frozenset(item for item in told if item.code not in EVENTFUL)
+
     def _new(self, ref: Ref, obj: Raw, finding: Finding) -> None:
         level, text = findings.level(finding), findings.message(finding)
         LOG.log(

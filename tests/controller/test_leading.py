@@ -14,7 +14,8 @@ from ingressctl.plan import rights
 from tests.apiserver import made, robots
 from tests.apiserver.replica import FAST, TERMS, eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer, too_many
-from tests.controller.steps import PRIVATE, ready
+from tests.controller.steps import PRIVATE, all_of, ready
+from tests.controller.test_foreign import service as foreign_service
 
 SLOW = replace(TERMS, duration=2.0, deadline=1.0)
 
@@ -186,3 +187,22 @@ async def test_a_watch_that_cannot_catch_up_holds_a_new_leader_only_for_a_while(
         free = asyncio.get_running_loop().time()
         written = await eventually("written", lambda: server.written)
     assert written[0].at - free >= 0.5
+
+
+async def test_what_happened_while_nobody_led_is_told_by_the_next_leader(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    def told(words: str) -> bool:
+        return any(words in event["note"] for event in all_of(server, "Event"))
+
+    broken = made.config()
+    broken["data"]["ingress"] = "{not json"
+    server.put(made.service("iris"), foreign_service("iris-predictor"))
+    server.forbidden.add(("*", "leases"))
+    async with running_replica(kubeconfig):
+        await eventually("listed", lambda: server.counts["watch", "configmaps"] > 1)
+        server.put(broken)
+        await quiet(lambda: server.work)
+        server.forbidden.clear()
+        await eventually("the configuration", lambda: told("the last good one stays"))
+        await eventually("the finding", lambda: told("the route is not made"))

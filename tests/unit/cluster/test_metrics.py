@@ -109,12 +109,24 @@ async def test_ready_says_why_it_is_not(unused_tcp_port_factory: object) -> None
 
 @pytest.fixture
 def restored() -> object:
-    """The project's logger as it was: other tests listen to it."""
-    root = logging.getLogger("ingressctl")
-    before = (root.handlers[:], root.propagate, root.level)
+    """The loggers as they were: other tests listen to them."""
+    loggers = map(logging.getLogger, ("ingressctl", *logs.LIBRARIES))
+    before = [(logger, logger.handlers[:], logger.propagate, logger.level) for logger in loggers]
     yield
-    root.handlers[:], root.propagate = before[0], before[1]
-    root.setLevel(before[2])
+    for logger, handlers, propagate, level in before:
+        logger.handlers[:], logger.propagate = handlers, propagate
+        logger.setLevel(level)
+
+
+@pytest.mark.parametrize("name", ["aiohttp.client", "asyncio", "kubernetes.aio"])
+def test_of_libraries_only_warnings_are_logged_and_in_the_same_form(
+    capsys: pytest.CaptureFixture[str], restored: object, name: str
+) -> None:
+    logs.configure("json", "debug")
+    logging.getLogger(name).info("Bearer secret")
+    logging.getLogger(name).warning("odd")
+    line = json.loads(capsys.readouterr().err)
+    assert (line["logger"], line["level"], line["msg"]) == (name, "warning", "odd")
 
 
 def test_a_line_is_one_object_with_its_keys(

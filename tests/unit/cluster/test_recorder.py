@@ -37,3 +37,17 @@ async def test_an_event_is_told_again_only_after_another_of_its_topic(
     up, down = (Event("Normal", "Turned", text, topic="Ready") for text in ("up", "down"))
     told = ((IRIS, event) for event in (up, FAILED, up, down, FAILED, up))
     assert await notes(server, client, *told) == ["up", "failed", "down", "up"]
+
+
+async def test_an_object_that_is_made_again_gets_its_own_events(
+    server: ApiServer, client: Client
+) -> None:
+    told = ((obj, FAILED) for obj in (IRIS, IRIS, made.service("iris", uid="2")))
+    assert await notes(server, client, *told) == ["failed", "failed"]
+
+
+async def test_a_note_is_cut_by_bytes_and_between_letters(
+    server: ApiServer, client: Client
+) -> None:
+    long = Event("Warning", "Failed", "€" * 1024)
+    assert await notes(server, client, (IRIS, long)) == ["€" * (1024 // 3)]

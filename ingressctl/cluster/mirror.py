@@ -107,15 +107,8 @@ class Mirror:
         return self._states
 
     def knows_all(self, kinds: Container[Kind]) -> bool:
-        """Whether the lists of these kinds are whole, but for namespaces in which none of them may
-        be listed: so looks one that was deleted with its roles, and others must not wait for it."""
-        admitted = {
-            namespace or None
-            for (kind, namespace), state in self._states.items()
-            if kind in kinds and state not in ("forbidden", "absent")
-        }
-        lacking = {space[2] for space in self.incomplete if space[:2] in kinds}
-        return bool(admitted) and admitted.isdisjoint(lacking)
+        """Whether the lists of these kinds are whole in every namespace."""
+        return not any(space[:2] in kinds for space in self.incomplete)
 
     def expect(self, informer: Informer) -> None:
         """An informer that will tell."""

@@ -164,7 +164,7 @@ async def test_proxies_are_not_answered_from_a_list_that_is_forbidden(
         assert all((await eventually("answered", lambda: listener.at_first)).values())
 
 
-async def test_a_namespace_that_went_with_its_roles_does_not_stop_the_others(
+async def test_a_forbidden_namespace_stops_no_write_in_others_and_loses_no_route(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     listener, given = Listener(), replace(envoy(), namespaces=("team-a", "team-b"))
@@ -172,7 +172,9 @@ async def test_a_namespace_that_went_with_its_roles_does_not_stop_the_others(
     server.put(made.service("iris"))
     async with robots.at_work(server), running_replica(kubeconfig, given, listener):
         await ready(server)
-    assert listener.at_first is not None
+        assert listener.at_first is None, "its models may run on: proxies keep their routes"
+        server.closed.clear()
+        await eventually("answered", lambda: listener.at_first)
 
 
 async def test_a_service_that_is_made_again_at_once_inherits_no_routes(

@@ -363,13 +363,14 @@ async def test_a_kind_stays_absent_through_an_outage() -> None:
 @pytest.mark.parametrize(
     ("here", "there", "known"),
     [
-        ("live live", "forbidden forbidden", True),
+        ("live live", "live live", True),
+        ("live live", "forbidden forbidden", False),
         ("live live", "live forbidden", False),
         ("live live", "failing failing", False),
         ("forbidden forbidden", "forbidden forbidden", False),
     ],
 )
-def test_only_a_namespace_that_is_closed_beside_open_ones_is_not_waited_for(
+def test_all_is_known_only_when_every_namespace_is_listed(
     here: str, there: str, *, known: bool
 ) -> None:
     made_of = mirror(Seen())

@@ -23,7 +23,7 @@ from ingressctl.sources.kserve.components import (
     traffic,
 )
 from ingressctl.sources.kserve.components import workload as workloads
-from ingressctl.sources.kserve.components.faults import RefusedFault
+from ingressctl.sources.kserve.components.faults import ComponentFault, RefusedFault
 from ingressctl.sources.kserve.components.made import SERVICE, Made
 from ingressctl.sources.kserve.components.pods import Pod
 from ingressctl.sources.kserve.components.scope import Scope
@@ -54,6 +54,9 @@ def component(
 def canary(scope: Scope, made: Made, wanted: Canary, raw: Raw, stable: predictor.Selected) -> None:
     """A canary's Service and Deployment. Raises ComponentFault."""
     service, reads = scope.service, scope.reads
+    name = service.canary_name(wanted)
+    if reads.differs("R10") and observing.is_taken(scope, name):
+        raise ComponentFault(f"somebody else's Service or Deployment has the name {name}")
     selected = canaries.select(raw, stable, service, reads=reads)
     locations.check(scope, made, "predictor", selected.written)
     pod = predictor.pod(selected, service, reads=reads)
@@ -62,7 +65,7 @@ def canary(scope: Scope, made: Made, wanted: Canary, raw: Raw, stable: predictor
         "predictor",
         selected.written,
         pod,
-        name=service.canary_name(wanted),
+        name=name,
         added_labels={**made.labels, **selected.labels},
         config=scope.config,
         replicas=canaries.replicas(wanted, service, reads=reads),

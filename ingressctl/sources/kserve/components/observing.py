@@ -11,11 +11,12 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api.inferenceservices import Canary
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
 from ingressctl.core import knative_hosts, naming
 from ingressctl.core.kserve import hosts
 from ingressctl.sources.kserve import readiness
 from ingressctl.sources.kserve.components import next_revision, revisions, standard_status
+from ingressctl.sources.kserve.components.made import SERVICE
 from ingressctl.sources.kserve.components.scope import Scope
 from ingressctl.sources.kserve.components.standard_status import Readiness
 from ingressctl.sources.kserve.components.workload import Workload
@@ -193,9 +194,32 @@ def _update(scope: Scope, component: str, status: Mapping[str, Any]) -> None:
     scope.draft.fields["components"] = {**components, component: merged}
 
 
+def _backend(scope: Scope, name: str) -> list[Raw]:
+    """The Service and the Deployment of a name, as far as they exist."""
+    refs = (Ref(*kind, scope.service.namespace, name) for kind in (SERVICE, DEPLOYMENT))
+    return [obj for obj in map(scope.reads.get, refs) if obj is not None]
+
+
+def is_taken(scope: Scope, name: str) -> bool:
+    """Whether a cluster holds somebody else's Service or Deployment of a name. Where workloads
+    are not ours to write, one without a controller may well be meant."""
+    ours = "workloads" in scope.reads.settings.write
+    return any(
+        uid_of(obj) and (ours or controller_of(obj)) and not scope.service.owner.controls(obj)
+        for obj in _backend(scope, name)
+    )
+
+
+def is_ending(scope: Scope, name: str) -> bool:
+    """Whether the Service or the Deployment of a name is being deleted."""
+    return any(obj["metadata"].get("deletionTimestamp") for obj in _backend(scope, name))
+
+
 def canary_ready(scope: Scope, canary: Canary) -> bool:
     """Whether the canary's Deployment has a replica that is available."""
     name = scope.service.canary_name(canary)
+    if scope.reads.differs("R10") and (is_taken(scope, name) or is_ending(scope, name)):
+        return False
     obj = scope.reads.get(Ref(*DEPLOYMENT, scope.service.namespace, name))
     status = (obj or {}).get("status")
     if status:

@@ -119,6 +119,7 @@ class InferenceService:
         "canaries",
         "components",
         "entry",
+        "knows_canaries",
         "labels",
         "meta",
         "name",
@@ -149,6 +150,8 @@ class InferenceService:
         self.status: Mapping[str, Any] = _readable(raw.get("status"))
         self.components: tuple[tuple[str, Component], ...] = _components(self.spec)
         self.canaries: tuple[Canary, ...] = tuple(self.spec.canary or ())
+        self.knows_canaries = bool(self.canaries) or "canaryStatuses" in self.status
+        """Whether the spec has canaries, or the status still tells of some."""
         self.entry = "predictor" if self.spec.transformer is None else "transformer"
         """The component that requests reach first."""
         self.stopped = self.annotations.get(STOP_ANNOTATION, "").lower() == "true"

@@ -8,9 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Any, Literal
 
 Status = Literal["True", "False", "Unknown"]
+
+SETTLED = "TrafficSettled"
+"""The condition that tells what waits for the gateways."""
 
 
 @dataclass(slots=True)
@@ -123,6 +127,14 @@ def noted(
     conditions = Conditions.load((), status.get("conditions") or ())
     conditions.set(kind, value, reason, message)
     return {**status, "conditions": conditions.dump()}
+
+
+def waiting_since(stored: Mapping[str, Any]) -> datetime | None:
+    """When a stored status began to say that something waits to go."""
+    found = stored_condition(stored, SETTLED)
+    if not found or found.get("status") != "False" or not found.get("lastTransitionTime"):
+        return None
+    return datetime.fromisoformat(str(found["lastTransitionTime"]))
 
 
 def stored_status(stored: Mapping[str, Any], kind: str) -> str:

@@ -242,6 +242,12 @@ TABLE: tuple[Difference, ...] = (
         "It could never become ready.",
     ),
     Difference(
+        ("Q36",),
+        "What served before a promotion is deleted before routes move.",
+        "It keeps its share until the predictor has rolled out.",
+        "Traffic must meet neither the old version again nor too few pods.",
+    ),
+    Difference(
         ("Q38",),
         "A canary's ports are taken from the stable Service.",
         "They are read from its own.",

@@ -124,7 +124,8 @@ class Outcome(Value, frozen=True):
     `children` are workloads and other objects besides routes, `gone` objects to delete,
     `status` the whole new status (None: leave it), `again` seconds until another look.
     `answers_for` is the condition that turns False when an object cannot be written,
-    because somebody else's stands in its place.
+    because somebody else's stands in its place. `serving` are names among `gone` that routes
+    still lead to: those go later.
     """
 
     children: tuple[Child, ...] = ()
@@ -138,6 +139,7 @@ class Outcome(Value, frozen=True):
     again: float | None = None
     keep: Keep = Keep()
     answers_for: str = ""
+    serving: tuple[str, ...] = ()
 
 
 def unreadable(fault: ViewFault, keep: Keep) -> Outcome:

@@ -100,7 +100,7 @@ class Leaving:
 
     def _is_led_to(self, ref: Ref, bearings: Bearings, quiet_in: float) -> bool:
         """Whether traffic may still be sent to an object."""
-        held = (ref.namespace, ref.name) in bearings.held
+        held = (ref.namespace, ref.name) in bearings.held or ref.name in self._step.outcome.serving
         return quiet_in > 0 or held or settling.lead_to(self._left, ref.name)
 
     def _left_alone(self, obj: Raw, world: World, kinds: tuple[Kind, ...]) -> tuple[Raw, ...]:

@@ -21,9 +21,6 @@ from ingressctl.core.world import World
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.probing import Answer
 
-SETTLED = "TrafficSettled"
-"""The condition that tells what waits for the gateways."""
-
 
 class Bearings(Value, frozen=True):
     """What the controller knows beside the world.
@@ -66,23 +63,13 @@ def quiet_in(
         for ref in map(ref_of, step.emission.objects)
         if (stored := world.get(ref)) is not None and (when := managed.written_at(stored))
     ]
-    times += _waiting_since(obj)
+    if since := conditions.waiting_since(obj.get("status") or {}):
+        times.append(since)
     if not times:
         return 0.0
     # managedFields tell whole seconds only, so the last one may have begun late.
     due = max(times) + timedelta(seconds=bearings.settle + 1)
     return max(0.0, (due - now).total_seconds())
-
-
-def _waiting_since(obj: Raw) -> list[datetime]:
-    """When the owner's status began to say that something waits for gateways."""
-    found = (obj.get("status") or {}).get("conditions") or ()
-    return [
-        datetime.fromisoformat(str(item["lastTransitionTime"]))
-        for item in found
-        if item.get("type") == SETTLED and item.get("status") == "False"
-        if item.get("lastTransitionTime")
-    ]
 
 
 def waits(

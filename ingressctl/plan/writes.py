@@ -20,7 +20,7 @@ from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import external, rolling, settling
+from ingressctl.plan import external, settling
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.leaving import Delete, Leaving
 from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - part of a plan's call
@@ -28,7 +28,10 @@ from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - par
 _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")
 """What the API takes as an event's reason; some that KServe sets are sentences."""
 
-SETTLED = settling.SETTLED
+SETTLED = conditions.SETTLED
+
+AGAIN = 10.0
+"""Seconds between two looks at a hand-over, which time alone may end."""
 
 
 class Apply(Value, frozen=True):
@@ -97,18 +100,16 @@ def plan(
         events = (*_news(obj, step, None), *_events(obj, step, None))
         return Plan(events=events, findings=findings, answers_for=step.outcome.answers_for)
     idle = frozenset(paused)
-    later = rolling.postponed(step, world) if settings.compat.differs("F89") else frozenset()
     applies = [
         apply
         for apply in _applies(step, wanted, world, steered=external.is_external(obj))
-        if apply.ref not in {*idle, *later} and not _is_blind(apply, bearings)
+        if apply.ref not in idle and not _is_blind(apply, bearings)
     ]
     routed = _writes_routes(step, applies)
     leaving = Leaving(obj, step, world, settings, kinds)
     quiet = partial(settling.quiet_in, obj, step, world, bearings, now)
     going = leaving.routes(idle, bearings, quiet(routed=routed))
     quiet_in = quiet(routed=routed or bool(going))
-    quiet_in = max(quiet_in, rolling.AGAIN) if later else quiet_in
     deletes, waiting = leaving.sorted(going, idle, bearings, quiet_in)
     held = settling.waits(obj, step, settings, bearings, quiet_in, routed=routed)
     lags = settling.lags(obj, step, quiet_in)
@@ -123,13 +124,17 @@ def plan(
         events=(*_news(obj, step, status), *_events(obj, step, status)),
         findings=findings,
         waiting=waiting,
-        # What a reconcile waits for it has looked up, so that wakes it; only time does not.
-        again=quiet_in if quiet_in and (held or lags or moves or waiting) else None,
+        again=_again(step, quiet_in if held or lags or moves or waiting else 0.0),
         answers_for=step.outcome.answers_for,
         held=held,
         routed=routed,
         passing=not (deletes or waiting) and _is_passing(obj, status, step),
     )
+
+
+def _again(step: Step, seconds: float) -> float | None:
+    """What a reconcile waits for it has looked up, so that wakes it; only time does not."""
+    return seconds or (AGAIN if step.outcome.serving else None)
 
 
 def _is_at_rest(obj: Raw, step: Step) -> bool:

@@ -10,10 +10,15 @@ from ingressctl.sources.kserve.draft import Context
 
 
 def ready_canaries(context: Context) -> tuple[Canary, ...]:
-    """The canaries whose Deployment is available, in spec order."""
+    """The canaries whose Deployment is available, in spec order; then those that are leaving,
+    with as much of their shares as is left."""
     statuses = context.draft.fields.get("canaryStatuses") or ()
     ready = {str(item.get("name")) for item in statuses if item.get("ready")}
-    return tuple(canary for canary in context.service.canaries if canary.predictor.name in ready)
+    found = [canary for canary in context.service.canaries if canary.predictor.name in ready]
+    for canary in context.draft.leaving:
+        left = max(100 - sum(one.trafficPercent for one in found), 0)
+        found.append(replace(canary, trafficPercent=min(canary.trafficPercent, left)))
+    return tuple(found)
 
 
 def weigh(rules: tuple[Rule, ...], context: Context) -> tuple[Rule, ...]:
@@ -22,7 +27,7 @@ def weigh(rules: tuple[Rule, ...], context: Context) -> tuple[Rule, ...]:
     KServe splits every rule of the predictor and the top-level route; with Q11 only those
     that lead to the predictor.
     """
-    if not context.service.canaries:
+    if not (context.service.canaries or context.draft.leaving):
         return rules
     only_predictor = context.reads.differs("Q11")
     return tuple(

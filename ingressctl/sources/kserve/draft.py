@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.configmaps import IngressConfig
-from ingressctl.api.inferenceservices import InferenceService
+from ingressctl.api.inferenceservices import Canary, InferenceService
 from ingressctl.core.conditions import Conditions
 from ingressctl.core.kserve.configuration import Config
 from ingressctl.core.model import Route
@@ -22,10 +22,16 @@ DEPENDENTS = ("PredictorReady", "IngressReady")
 
 @dataclass(slots=True)
 class Draft:
-    """The status while it is being made: conditions apart from the other fields."""
+    """The status while it is being made: conditions apart from the other fields.
+
+    Beside it what serves although the spec has it no more: `leaving` canaries, and the Service
+    of a `former` predictor in the place of the present one (components/handover.py).
+    """
 
     conditions: Conditions
     fields: dict[str, Any]
+    leaving: tuple[Canary, ...] = ()
+    former: str = ""
 
     @classmethod
     def of(cls, service: InferenceService, reads: Reads) -> Draft:
@@ -81,6 +87,12 @@ class Context(Value, frozen=True):
     labels: Mapping[str, str]
     draft: Draft
     reads: Reads
+
+    def backend(self, component: str) -> str:
+        """The name of the Service that gets a component's traffic."""
+        if self.draft.former and component == "predictor":
+            return self.draft.former
+        return self.service.object_name(component)
 
 
 class Routing(Value, frozen=True):

@@ -14,7 +14,7 @@ from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import knative, standard, stop, summary, views
-from ingressctl.sources.kserve.components import phase, stopping
+from ingressctl.sources.kserve.components import handover, phase, stopping
 from ingressctl.sources.kserve.components.made import Made
 from ingressctl.sources.kserve.components.scope import Scope
 from ingressctl.sources.kserve.draft import Context, Draft, Routing
@@ -41,7 +41,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         if resolved == "Knative" and not initial_scale.holds(service, reads):
             service = service.without_annotation(initial_scale.ANNOTATION)
         scope = Scope(service, config, resolved, draft, reads)
-        return _outcome(scope, _components(scope))
+        return _outcome(scope, _components(scope, now))
     except ViewFault as fault:
         return unreadable(fault, _stays(obj, reads))
     except configmaps.ConfigFault as fault:
@@ -166,10 +166,12 @@ def _left_alone(
     return Outcome(routes=routing.routes, provider=name, keep=keep)
 
 
-def _components(scope: Scope) -> Made:
+def _components(scope: Scope, now: datetime) -> Made:
     """The components phase, and the condition that tells whether the service is stopped."""
     stopped = scope.service.stopped
     made = stopping.reconcile(scope) if stopped else phase.reconcile(scope)
+    if scope.service.knows_canaries and not stopped:
+        handover.reconcile(scope, made, now)
     if not made.faults:
         scope.draft.conditions.set("Stopped", "True" if stopped else "False")
     return made
@@ -182,6 +184,7 @@ def _outcome(scope: Scope, made: Made) -> Outcome:
     return Outcome(
         children=tuple(made.children),
         gone=made.gone,
+        serving=made.serving,
         routes=routing.routes,
         provider=provider,
         status=status,

@@ -99,7 +99,7 @@ def _shared(name: str) -> Host:
 def protocol_rules(context: Context, component: str) -> tuple[Rule, ...]:
     """A rule, or one for gRPC before one for REST when the Service has both ports."""
     service = context.service
-    found = ports.of_service(service.namespace, service.object_name(component), context.reads)
+    found = ports.of_service(service.namespace, context.backend(component), context.reads)
     if found.dual:
         return (
             _rule(context, f"{component}-grpc", component, _grpc_matches(context), found.grpc),
@@ -175,7 +175,7 @@ def _regex_path_rules(context: Context, path: str) -> tuple[Rule, ...]:
 
 def _port(context: Context, component: str) -> int:
     service = context.service
-    found = ports.of_service(service.namespace, service.object_name(component), context.reads)
+    found = ports.of_service(service.namespace, context.backend(component), context.reads)
     return found.single(existing=context.reads.differs("F25"))
 
 
@@ -183,7 +183,7 @@ def _rule(
     context: Context, name: str, component: str, matches: tuple[Match, ...], port: int
 ) -> Rule:
     service = context.service
-    target = Service(service.namespace, service.object_name(component))
+    target = Service(service.namespace, context.backend(component))
     return Rule(
         name=name,
         matches=matches,

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from ingressctl.api.refs import ref_of
+from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
-from tests.unit.plan.rollouts import STABLE, V2, Cluster
+from tests.unit.plan.rollouts import FIXED, IRIS, ROLLING, STABLE, V2, V3, Cluster, only, predictor
 
 EVERY_PROVIDER = pytest.mark.parametrize("provider", ["gateway_api", "istio", "envoy"])
 
@@ -30,3 +33,64 @@ def test_a_canary_that_is_being_deleted_gets_nothing(kind: str) -> None:
     assert cluster.apply(v2=30) == {STABLE: 70, V2: 30}
     cluster.get(kind, V2)["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
     assert cluster.run() == {STABLE: 100}
+
+
+def promoting(provider: str = "gateway_api") -> Cluster:
+    """The predictor is becoming what v2 is; v3 stays a canary."""
+    cluster = Cluster(provider)
+    cluster.apply(v2=50, v3=20)
+    cluster.held[STABLE] = ROLLING
+    assert cluster.apply(predictor("v2"), v3=20) == {STABLE: 30, V2: 50, V3: 20}
+    return cluster
+
+
+@EVERY_PROVIDER
+def test_a_promotion_waits_for_the_rollout(provider: str) -> None:
+    cluster = promoting(provider)
+    cluster.now += timedelta(hours=1)
+    assert cluster.run()[V2] == 50
+    assert cluster.hold(STABLE, {}) == {STABLE: 80, V3: 20}
+    assert not cluster.get("Deployment", V2)
+    assert [one["name"] for one in cluster.objects[IRIS]["status"]["canaryStatuses"]] == ["v3"]
+
+
+def test_a_deleted_route_comes_back_during_a_rollout() -> None:
+    cluster = promoting()
+    del cluster.objects[ref_of(cluster.route())]
+    assert cluster.run() == {STABLE: 30, V2: 50, V3: 20}
+
+
+@pytest.mark.parametrize("dead", [V2, V3])
+def test_a_canary_that_dies_during_a_rollout_loses_its_weight(dead: str) -> None:
+    assert promoting().hold(dead, only(0)).keys() == {STABLE, V2, V3} - {dead}
+
+
+def test_a_leaving_canary_gets_what_those_of_the_spec_leave() -> None:
+    assert promoting().apply(predictor("v2"), v3=70) == {V2: 30, V3: 70}
+
+
+def test_a_failed_pass_does_not_forget_a_leaving_canary() -> None:
+    cluster = promoting()
+    refused = {"rollingUpdate": {"maxSurge": "many"}}
+    cluster.apply(predictor("v2", deploymentStrategy=refused), v3=20)
+    assert "IC3001" in {finding.code for finding in cluster.plan.findings}
+    assert cluster.apply(predictor("v2"), v3=20)[V2] == 50
+
+
+@pytest.mark.parametrize(("name", "new", "old"), [(None, STABLE, V2), ("v2", V2, STABLE)])
+def test_what_only_drains_gets_no_traffic_back(name: str | None, new: str, old: str) -> None:
+    cluster = Cluster("envoy")
+    cluster.apply(v2=50)
+    cluster.bearings = Bearings(held=frozenset({("team-a", old)}))
+    assert cluster.apply(predictor("v2", name=name)) == {new: 100}
+    cluster.held[new] = ROLLING
+    assert cluster.apply(predictor("v3", name=name)) == {new: 100}
+    assert cluster.get("Deployment", old)
+
+
+def test_an_abort_ends_although_the_canary_has_the_last_gpu() -> None:
+    cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=4)
+    cluster.apply(stable, v2=25)
+    cluster.held[STABLE] = {"availableReplicas": 3}
+    assert cluster.apply(stable) == {STABLE: 100}
+    assert not cluster.get("Deployment", V2)

@@ -177,8 +177,9 @@ def test_it_goes_when_no_route_leads_to_it_any_more() -> None:
 
 def in_place(**told: Any) -> Plan:
     """A canary is taken out while this is told of the predictor's Deployment."""
+    canary = {"name": "next", "ready": True, "trafficPercent": 100}
     return planned(
-        served(**status(NEW)),
+        served(**status(NEW), canaryStatuses=[canary]),
         deployment("iris-predictor", making.service(SPEC), **told),
         making.owned("Deployment", "iris-next-predictor", making.AVAILABLE),
         making.owned("Service", "iris-next-predictor"),
@@ -186,6 +187,13 @@ def in_place(**told: Any) -> Plan:
         route("iris-predictor", "iris-next-predictor"),
         settle=0.0,
     )
+
+
+def led_to(plan: Plan) -> set[str]:
+    """The backends that have weight in the routes that are written."""
+    specs = [apply.body["spec"] for stage in plan.stages for apply in stage]
+    rules = [rule for spec in specs for rule in spec.get("rules", ())]
+    return {one["name"] for rule in rules for one in rule["backendRefs"] if one.get("weight", 1)}
 
 
 def written(plan: Plan) -> set[str]:
@@ -200,7 +208,7 @@ def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) ->
     """Also where gateways take no time. The next look is due by itself."""
     plan = in_place(**told)
     assert not plan.deletes
-    assert written(plan) == set()
+    assert led_to(plan) == {"iris-next-predictor"}
     assert plan.waiting
     assert plan.again
 
@@ -208,4 +216,5 @@ def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) ->
 def test_the_predictor_takes_over_when_it_has_rolled() -> None:
     plan = in_place()
     assert written(plan) == {"iris", "iris-predictor"}
+    assert led_to(plan) == {"iris-predictor"}
     assert {item.ref.name for item in plan.deletes} == {"iris-next-predictor"}

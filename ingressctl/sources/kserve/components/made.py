@@ -19,10 +19,12 @@ class Made:
     `labels` are those that the runtime adds to every route; `kept` are names whose objects
     stay although nobody wants them now; `stopped` objects go. `writes_status` is False where
     the reference ends before it writes one, `again` seconds until another look then.
+    `serving` are names among `gone` that still have traffic.
     """
 
     children: list[Child] = field(default_factory=list)
     gone: tuple[Ref, ...] = ()
+    serving: tuple[str, ...] = ()
     kept: set[str] = field(default_factory=set)
     stopped: list[Ref] = field(default_factory=list)
     labels: Mapping[str, str] = field(default_factory=dict)

@@ -237,19 +237,21 @@ def canaries(scope: Scope, ready: tuple[Canary, ...]) -> None:
         draft.fields.pop("canaryStatuses", None)
         draft.conditions.drop("CanaryPredictorReady")
         return
-    draft.fields["canaryStatuses"] = [
-        {
-            "name": canary.predictor.name,
-            "ready": canary in ready,
-            "trafficPercent": canary.trafficPercent,
-            "modelStatus": {"transitionStatus": ""},  # demanded by the schema, never filled
-        }
-        for canary in present
-    ]
+    draft.fields["canaryStatuses"] = [canary_status(one, ready=one in ready) for one in present]
     if len(ready) == len(present):
         draft.conditions.set("CanaryPredictorReady", "True", "AllCanariesReady")
     else:
         draft.conditions.set("CanaryPredictorReady", "False", "CanariesNotReady")
+
+
+def canary_status(canary: Canary, *, ready: bool) -> Raw:
+    """One entry of status.canaryStatuses."""
+    return {
+        "name": canary.predictor.name,
+        "ready": ready,
+        "trafficPercent": canary.trafficPercent,
+        "modelStatus": {"transitionStatus": ""},  # demanded by the schema, never filled
+    }
 
 
 def across_components(scope: Scope) -> None:

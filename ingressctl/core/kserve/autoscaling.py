@@ -27,6 +27,13 @@ def bounds(least: int | None, most: int | None, *, lowest: int = 1) -> tuple[int
     return fewest, max(most or 0, fewest)
 
 
+def fewest_pods(obj: Raw) -> int | None:
+    """What a Deployment or an autoscaler asks for at least; None where an object does not say."""
+    spec = obj.get("spec") or {}
+    said = map(spec.get, ("replicas", "minReplicas", "minReplicaCount"))
+    return next((count for count in said if isinstance(count, int)), None)
+
+
 def by_resource(metric: str | None, target: int | None) -> list[Metric]:
     """By processor unless said otherwise; what an HPA cannot scale by makes no metric."""
     metric = metric or "cpu"

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from ingressctl.api.refs import ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
 from tests.unit.plan.rollouts import FIXED, IRIS, ROLLING, STABLE, V2, V3, Cluster, only, predictor
@@ -94,3 +94,16 @@ def test_an_abort_ends_although_the_canary_has_the_last_gpu() -> None:
     cluster.held[STABLE] = {"availableReplicas": 3}
     assert cluster.apply(stable) == {STABLE: 100}
     assert not cluster.get("Deployment", V2)
+
+
+@EVERY_PROVIDER
+@pytest.mark.parametrize("notes", [FIXED, {}], ids=["fixed", "hpa"])
+def test_a_promotion_by_name_waits_for_all_pods(provider: str, notes: Raw) -> None:
+    cluster = Cluster(provider, notes)
+    cluster.apply(predictor("v1", minReplicas=10), v2=10)
+    cluster.held[V2] = {"availableReplicas": 1}
+    assert cluster.apply(predictor("v2", minReplicas=10, name="v2")) == {STABLE: 90, V2: 10}
+    assert cluster.hold(V2, only(5)) == {STABLE: 90, V2: 10}
+    assert cluster.hold(V2, {"availableReplicas": 10}) == {V2: 100}
+    assert not cluster.get("Deployment", STABLE)
+    assert "canaryStatuses" not in cluster.objects[IRIS]["status"]

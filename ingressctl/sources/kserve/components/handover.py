@@ -14,6 +14,7 @@ from datetime import datetime, timedelta
 from ingressctl.api.inferenceservices import Canary, Component
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of
 from ingressctl.core import conditions, managed, templates
+from ingressctl.core.kserve import autoscaling
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve import readiness
 from ingressctl.sources.kserve.components import observing
@@ -99,7 +100,7 @@ def _serves(scope: Scope, name: str) -> bool:
 def _is_whole(scope: Scope, made: Made) -> bool:
     """Whether the predictor is ready with all its pods."""
     ready = readiness.ready("predictor", scope.draft.conditions)
-    return ready and _new_pods(scope, made) >= _size(scope)
+    return ready and _new_pods(scope, made) >= _size(scope, made)
 
 
 def _has_enough(scope: Scope, made: Made, now: datetime) -> bool:
@@ -107,7 +108,7 @@ def _has_enough(scope: Scope, made: Made, now: datetime) -> bool:
     rolling update, or with those that it has got in time."""
     since = conditions.waiting_since(scope.service.status)
     is_late = since is not None and now - since >= PATIENCE
-    return _new_pods(scope, made) >= (1 if is_late else max(_size(scope) * 3 // 4, 1))
+    return _new_pods(scope, made) >= (1 if is_late else max(_size(scope, made) * 3 // 4, 1))
 
 
 def _new_pods(scope: Scope, made: Made) -> int:
@@ -126,10 +127,11 @@ def _new_pods(scope: Scope, made: Made) -> int:
     return _count(stored, "availableReplicas") if is_rolled else 0
 
 
-def _size(scope: Scope) -> int:
-    """The pods that the predictor is to have."""
-    stored = _stored(scope, scope.service.object_name("predictor"))
-    return int((stored.get("spec") or {}).get("replicas") or 1)
+def _size(scope: Scope, made: Made) -> int:
+    """The pods that the predictor is to have: an autoscaler tells its Deployment only later."""
+    name = scope.service.object_name("predictor")
+    wanted = (one.body for one in made.children if one.ref.name == name)
+    return max(autoscaling.fewest_pods(obj) or 1 for obj in (_stored(scope, name), *wanted))
 
 
 def _ref(scope: Scope, name: str) -> Ref:

@@ -248,6 +248,12 @@ TABLE: tuple[Difference, ...] = (
         "Traffic must meet neither the old version again nor too few pods.",
     ),
     Difference(
+        ("F90",),
+        "Canary weights stand still while a component is not ready.",
+        "They follow the spec and the canaries once it has been ready.",
+        "Traffic has to be moved most when something is broken.",
+    ),
+    Difference(
         ("Q38",),
         "A canary's ports are taken from the stable Service.",
         "They are read from its own.",

@@ -89,8 +89,10 @@ def _routes(context: Context) -> Routing:
     wanted: dict[str, Route] = {}
     waiting: list[str] = []
     parts = [name for name, _ in context.service.components]
+    awaited = _awaited(context, parts) if context.service.knows_canaries else parts
     for name in (*parts, TOP):
-        unready = readiness.first_unready(parts if name == TOP else (name,), conditions)
+        own = (name,) if name in awaited else ()
+        unready = readiness.first_unready(awaited if name == TOP else own, conditions)
         if unready:
             conditions.set("IngressReady", "False", readiness.not_created(unready))
             waiting.append(_object_name(context, name))
@@ -106,6 +108,14 @@ def _routes(context: Context) -> Routing:
         context.draft.fields["url"] = _public_url(context)
     keep = Keep(names=frozenset(waiting))
     return Routing(tuple(wanted.values()), keep, faults=faults, again=again)
+
+
+def _awaited(context: Context, parts: list[str]) -> list[str]:
+    """The components that routes with canaries wait for. Weights have to move also while one is
+    down (F90), so only those that have never been ready: they have no URL yet."""
+    if not context.reads.differs("F90"):
+        return parts
+    return [name for name in parts if not context.draft.component_url(name)]
 
 
 def _object_name(context: Context, name: str) -> str:

@@ -107,3 +107,39 @@ def test_a_promotion_by_name_waits_for_all_pods(provider: str, notes: Raw) -> No
     assert cluster.hold(V2, {"availableReplicas": 10}) == {V2: 100}
     assert not cluster.get("Deployment", STABLE)
     assert "canaryStatuses" not in cluster.objects[IRIS]["status"]
+
+
+@EVERY_PROVIDER
+def test_weights_move_while_the_stable_is_not_ready(provider: str) -> None:
+    cluster = Cluster(provider)
+    cluster.apply(v2=10)
+    cluster.hold(STABLE, only(0))
+    assert cluster.apply(v2=100) == {V2: 100}
+    assert cluster.hold(V2, only(0)) == {STABLE: 100}
+
+
+def test_kserve_leaves_weights_alone_while_the_stable_is_not_ready() -> None:
+    cluster = Cluster(compat="kserve")
+    cluster.apply(v2=10)
+    cluster.hold(STABLE, only(0))
+    assert cluster.apply(v2=100) == {STABLE: 90, V2: 10}
+
+
+def test_no_route_leads_to_a_predictor_that_has_never_been_ready() -> None:
+    cluster = Cluster()
+    cluster.held = {STABLE: only(0), V3: only(0)}
+    assert cluster.apply(v2=10) == {}
+    cluster.hold(STABLE, {})
+    assert cluster.apply(predictor("v3", name="v3"), v2=20) == {STABLE: 80, V2: 20}
+    assert cluster.hold(V3, {}) == {V3: 80, V2: 20}
+
+
+def test_an_abort_waits_for_a_small_stable_to_grow_but_not_for_ever() -> None:
+    cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
+    cluster.apply(stable, v2=90)
+    cluster.held[STABLE] = only(1)
+    assert cluster.apply(stable) == {STABLE: 10, V2: 90}
+    assert cluster.plan.again
+    cluster.now += timedelta(minutes=5)
+    assert cluster.run() == {STABLE: 100}
+    assert not cluster.get("Deployment", V2)

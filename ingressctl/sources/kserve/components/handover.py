@@ -38,7 +38,7 @@ def reconcile(scope: Scope, made: Made, now: datetime) -> None:
         return
     service, draft = scope.service, scope.draft
     promoted = [one for one in removed if one.predictor.name == service.spec.predictor.name]
-    if promoted and not _is_whole(scope, made):
+    if not _takes_over(scope, made, promoted=bool(promoted)):
         draft.former = _former(scope, made)
     told = [(one, observing.canary_ready(scope, one)) for one in promoted if draft.former]
     going = [one for one in removed if _ref(scope, service.canary_name(one)) in made.gone]
@@ -97,10 +97,11 @@ def _serves(scope: Scope, name: str) -> bool:
     )
 
 
-def _is_whole(scope: Scope, made: Made) -> bool:
-    """Whether the predictor is ready with all its pods."""
+def _takes_over(scope: Scope, made: Made, *, promoted: bool) -> bool:
+    """Whether a predictor of a new name can do without the former one. A `promoted` canary is
+    ready from the start, so there the pods are counted."""
     ready = readiness.ready("predictor", scope.draft.conditions)
-    return ready and _new_pods(scope, made) >= _size(scope, made)
+    return ready and (not promoted or _new_pods(scope, made) >= _size(scope, made))
 
 
 def _has_enough(scope: Scope, made: Made, now: datetime) -> bool:

@@ -254,6 +254,12 @@ TABLE: tuple[Difference, ...] = (
         "Traffic has to be moved most when something is broken.",
     ),
     Difference(
+        ("F7",),
+        "The stable predictor shrinks by all replicas of a canary as soon as one is available.",
+        "It shrinks by those that are available, and after gateways follow the weights.",
+        "Pods must not go while their traffic still comes.",
+    ),
+    Difference(
         ("Q38",),
         "A canary's ports are taken from the stable Service.",
         "They are read from its own.",

@@ -15,6 +15,7 @@ from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import conditions
+from ingressctl.core.kserve import autoscaling
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
@@ -29,6 +30,9 @@ _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")
 """What the API takes as an event's reason; some that KServe sets are sentences."""
 
 SETTLED = conditions.SETTLED
+
+SOON = 0.1
+"""Seconds until what waits for routes is written, where gateways take no time."""
 
 AGAIN = 10.0
 """Seconds between two looks at a hand-over, which time alone may end."""
@@ -110,6 +114,7 @@ def plan(
     quiet = partial(settling.quiet_in, obj, step, world, bearings, now)
     going = leaving.routes(idle, bearings, quiet(routed=routed))
     quiet_in = quiet(routed=routed or bool(going))
+    later = _shrinking(obj, applies, settings) if routed or quiet_in else ()
     deletes, waiting = leaving.sorted(going, idle, bearings, quiet_in)
     held = settling.waits(obj, step, settings, bearings, quiet_in, routed=routed)
     lags = settling.lags(obj, step, quiet_in)
@@ -117,14 +122,15 @@ def plan(
     said = _said(obj, step, bearings, held=held, lags=lags, moves=moves)
     goes = bool(deletes) or leaving.is_blind(bearings)
     status = _status(obj, said, waiting, bearings, now, goes=goes, anew=bool(going))
+    again = _again(step, quiet_in if held or lags or moves or waiting else 0.0)
     return Plan(
-        stages=tuple(_stages(step, applies)),
+        stages=tuple(_stages(step, (one for one in applies if one.ref not in later))),
         status=status,
         deletes=deletes,
         events=(*_news(obj, step, status), *_events(obj, step, status)),
         findings=findings,
         waiting=waiting,
-        again=_again(step, quiet_in if held or lags or moves or waiting else 0.0),
+        again=max(quiet_in, SOON) if later else again,
         answers_for=step.outcome.answers_for,
         held=held,
         routed=routed,
@@ -177,6 +183,19 @@ def _applies(
         if ref in wanted:
             version = version_of(obj) if ref in pinned else ""
             yield Apply(ref, wanted[ref], uid_of(obj), world.get(ref), obj, version)
+
+
+def _shrinking(obj: Raw, applies: Iterable[Apply], settings: Settings) -> tuple[Ref, ...]:
+    """What takes pods from an owner with canaries. Their traffic comes until gateways follow
+    the new weights (F7)."""
+    smaller = tuple(apply.ref for apply in applies if _shrinks(apply))
+    waits = smaller and obj["spec"].get("canary") and settings.compat.differs("F7")
+    return smaller if waits else ()
+
+
+def _shrinks(apply: Apply) -> bool:
+    new, old = map(autoscaling.fewest_pods, (apply.body, apply.stored or {}))
+    return new is not None and old is not None and new < old
 
 
 def _stages(step: Step, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:

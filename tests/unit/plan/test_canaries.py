@@ -143,3 +143,29 @@ def test_an_abort_waits_for_a_small_stable_to_grow_but_not_for_ever() -> None:
     cluster.now += timedelta(minutes=5)
     assert cluster.run() == {STABLE: 100}
     assert not cluster.get("Deployment", V2)
+
+
+@pytest.mark.parametrize(("compat", "left"), [("better", 7), ("kserve", 1)])
+def test_the_stable_shrinks_by_the_pods_that_a_canary_has(compat: str, left: int) -> None:
+    cluster = Cluster(notes=FIXED, compat=compat)
+    cluster.held[V2] = only(3)
+    cluster.apply(predictor("v1", minReplicas=10), v2=90)
+    assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == left
+
+
+@pytest.mark.parametrize(
+    ("notes", "kind", "field"),
+    [(FIXED, "Deployment", "replicas"), ({}, "HorizontalPodAutoscaler", "minReplicas")],
+)
+def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: str) -> None:
+    cluster, stable = Cluster(notes=notes), predictor("v1", minReplicas=10)
+    cluster.apply(stable, v2=10)
+    cluster.held[V2], cluster.refused = {"availableReplicas": 9}, {"HTTPRoute"}
+    assert cluster.apply(stable, v2=90) == {STABLE: 90, V2: 10}
+    cluster.refused, cluster.bearings = set(), Bearings(unacknowledged=frozenset({IRIS}))
+    assert cluster.run() == {STABLE: 10, V2: 90}
+    assert cluster.get(kind, STABLE)["spec"][field] == 9
+    assert cluster.plan.again
+    cluster.bearings = Bearings()
+    cluster.run()
+    assert cluster.get(kind, STABLE)["spec"][field] == 1

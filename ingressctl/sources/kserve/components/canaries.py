@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ingressctl.api.inferenceservices import Canary, InferenceService
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.components import merging, predictor, runtimes
 from ingressctl.sources.kserve.components.faults import ModelFault
@@ -94,5 +94,15 @@ def stable_replicas(
     own = service.spec.predictor.minReplicas
     if own is None:
         return None
-    taken = sum(replicas(canary, service, reads=reads) for canary in ready)
+    taken = sum(_pods(canary, service, reads) for canary in ready)
     return max(own - taken, 1) if taken else own
+
+
+def _pods(canary: Canary, service: InferenceService, reads: Reads) -> int:
+    """Its replicas; with F7 no more than are available, where its Deployment tells."""
+    wanted = replicas(canary, service, reads=reads)
+    stored = reads.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
+    status = (stored or {}).get("status")
+    if not status or not reads.differs("F7"):
+        return wanted
+    return min(wanted, int(status.get("availableReplicas") or 0))

@@ -250,7 +250,8 @@ TABLE: tuple[Difference, ...] = (
     Difference(
         ("F90",),
         "Canary weights stand still while a component is not ready.",
-        "They follow the spec and the canaries once it has been ready.",
+        "They follow the spec and the canaries once it has been ready; external weights outlast "
+        "a canary's passing failure.",
         "Traffic has to be moved most when something is broken.",
     ),
     Difference(

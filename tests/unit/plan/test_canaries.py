@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.plan import external
 from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
 from tests.unit.plan.rollouts import FIXED, IRIS, ROLLING, STABLE, V2, V3, Cluster, only, predictor
@@ -169,3 +170,40 @@ def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: s
     cluster.bearings = Bearings()
     cluster.run()
     assert cluster.get(kind, STABLE)["spec"][field] == 1
+
+
+def steered(provider: str = "gateway_api") -> Cluster:
+    cluster = Cluster(provider, {external.ANNOTATION: "external"})
+    cluster.apply(v2=40, v3=40)
+    steer(cluster, 70, 20, 10)
+    return cluster
+
+
+def steer(cluster: Cluster, *weights: int) -> None:
+    for backend, weight in zip(cluster.backends(), weights, strict=True):
+        backend["weight"] = weight
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "istio"])
+def test_steered_weights_outlast_failures_and_new_rules(provider: str) -> None:
+    cluster = steered(provider)
+    assert cluster.hold(V2, only(0)) == {STABLE: 90, V3: 10}
+    assert cluster.hold(V3, only(0)) == {STABLE: 100}
+    cluster.objects[IRIS]["spec"]["explainer"] = {"containers": [{"name": "x", "image": "x"}]}
+    assert cluster.hold(V2, {}) == {STABLE: 80, V2: 20}
+    assert "iris-explainer" in str(cluster.route())
+    assert cluster.hold(V3, {}) == {STABLE: 70, V2: 20, V3: 10}
+    assert external.NOTE not in str(cluster.route())
+
+
+def test_a_canary_that_comes_back_does_not_undo_later_steering() -> None:
+    cluster = steered()
+    cluster.hold(V2, only(0))
+    steer(cluster, 50, 50)
+    assert cluster.hold(V2, {}) == {STABLE: 50, V3: 50}
+
+
+def test_a_note_that_cannot_be_read_is_none() -> None:
+    cluster = steered()
+    cluster.route()["metadata"]["annotations"] = {external.NOTE: "[1"}
+    assert cluster.run() == {STABLE: 70, V2: 20, V3: 10}

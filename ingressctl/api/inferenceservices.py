@@ -178,9 +178,18 @@ def _is_mapping(value: Any) -> bool:
     return isinstance(value, MAPPINGS)
 
 
+def _is_canary_status(value: Any) -> bool:
+    return (
+        _is_mapping(value)
+        and isinstance(value.get("name") or "", str)
+        and isinstance(value.get("trafficPercent") or 0, int)
+    )
+
+
 _SHAPES: Mapping[str, Callable[[Any], bool]] = {
     "conditions": lambda value: isinstance(value, list) and all(map(_is_mapping, value)),
     "components": lambda value: _is_mapping(value) and all(map(_is_mapping, value.values())),
+    "canaryStatuses": lambda value: isinstance(value, list) and all(map(_is_canary_status, value)),
     "address": _is_mapping,
     "url": lambda value: isinstance(value, str),
 }

@@ -207,3 +207,14 @@ def test_a_note_that_cannot_be_read_is_none() -> None:
     cluster = steered()
     cluster.route()["metadata"]["annotations"] = {external.NOTE: "[1"}
     assert cluster.run() == {STABLE: 70, V2: 20, V3: 10}
+
+
+@pytest.mark.parametrize(
+    "junk", ["x", [None], {"a": 1}, [{"name": 3}], [{"name": "a", "trafficPercent": "x"}]], ids=str
+)
+def test_statuses_of_canaries_that_cannot_be_read_are_made_anew(junk: object) -> None:
+    cluster = Cluster()
+    cluster.apply()
+    cluster.objects[IRIS]["status"]["canaryStatuses"] = junk
+    assert cluster.apply(predictor("v9")) == {STABLE: 100}
+    assert "canaryStatuses" not in cluster.objects[IRIS]["status"]

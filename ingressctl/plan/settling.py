@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import conditions, managed
 from ingressctl.core.dependencies import Space
+from ingressctl.core.routed import names_service
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 from ingressctl.core.world import World
@@ -153,15 +154,7 @@ def _old_url(
 
 def lead_to(routes: Iterable[Raw], name: str) -> bool:
     """Whether some route has a backend of that name."""
-    return any(_mentions(route.get("spec"), name) for route in routes)
-
-
-def _mentions(value: Any, name: str) -> bool:
-    if isinstance(value, Mapping):
-        return any(_mentions(part, name) for part in value.values())
-    if isinstance(value, list | tuple):
-        return any(_mentions(part, name) for part in value)
-    return isinstance(value, str) and (value == name or value.startswith(f"{name}."))
+    return any(names_service(route.get("spec"), name) for route in routes)
 
 
 def held_back(status: Mapping[str, Any], step: Step, bearings: Bearings) -> Mapping[str, Any]:

@@ -218,3 +218,13 @@ def test_statuses_of_canaries_that_cannot_be_read_are_made_anew(junk: object) ->
     cluster.objects[IRIS]["status"]["canaryStatuses"] = junk
     assert cluster.apply(predictor("v9")) == {STABLE: 100}
     assert "canaryStatuses" not in cluster.objects[IRIS]["status"]
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "istio"])
+def test_a_leaving_canary_keeps_no_more_than_its_route_gave_it(provider: str) -> None:
+    cluster = Cluster(provider)
+    cluster.apply(v2=10)
+    cluster.refused = {"HTTPRoute", "VirtualService"}
+    cluster.apply(v2=90)
+    cluster.refused, cluster.held[STABLE] = set(), ROLLING
+    assert cluster.apply() == {STABLE: 90, V2: 10}

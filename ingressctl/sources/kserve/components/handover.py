@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 
 from ingressctl.api.inferenceservices import Canary, Component
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of
-from ingressctl.core import conditions, managed, templates
+from ingressctl.core import conditions, managed, routed, templates
 from ingressctl.core.kserve import autoscaling
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve import readiness
@@ -32,7 +32,7 @@ def reconcile(scope: Scope, made: Made, now: datetime) -> None:
     ours = "workloads" in scope.reads.settings.write
     if not (ours and scope.is_standard and scope.reads.differs("Q36")):
         return
-    removed = _removed(scope)
+    removed = [_as_routed(scope, one) for one in _removed(scope)]
     if made.faults:  # routes stay as they are, and so must what is known of them
         _tell(scope, [(one, _was_ready(scope, one)) for one in removed])
         return
@@ -59,6 +59,14 @@ def _removed(scope: Scope) -> list[Canary]:
         for item in scope.service.status.get("canaryStatuses") or ()
         if item.get("name") and item["name"] not in present
     ]
+
+
+def _as_routed(scope: Scope, canary: Canary) -> Canary:
+    """With no more than it has: the status tells what was asked for, and is written later."""
+    stored = routed.weight(scope.service.owner, scope.service.canary_name(canary), scope.reads)
+    if stored is None or stored >= canary.trafficPercent:
+        return canary
+    return replace(canary, trafficPercent=stored)
 
 
 def _was_ready(scope: Scope, canary: Canary) -> bool:

@@ -14,7 +14,7 @@ from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import knative, standard, stop, summary, views
-from ingressctl.sources.kserve.components import handover, phase, stopping
+from ingressctl.sources.kserve.components import phase, stopping
 from ingressctl.sources.kserve.components.made import Made
 from ingressctl.sources.kserve.components.scope import Scope
 from ingressctl.sources.kserve.draft import Context, Draft, Routing
@@ -169,9 +169,7 @@ def _left_alone(
 def _components(scope: Scope, now: datetime) -> Made:
     """The components phase, and the condition that tells whether the service is stopped."""
     stopped = scope.service.stopped
-    made = stopping.reconcile(scope) if stopped else phase.reconcile(scope)
-    if scope.service.knows_canaries and not stopped:
-        handover.reconcile(scope, made, now)
+    made = stopping.reconcile(scope) if stopped else phase.reconcile(scope, now)
     if not made.faults:
         scope.draft.conditions.set("Stopped", "True" if stopped else "False")
     return made

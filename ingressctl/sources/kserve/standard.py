@@ -173,7 +173,7 @@ def _left_alone(context: Context, name: str) -> Route:
 def _publish(context: Context, *, private: bool = False) -> tuple[Fault, ...]:
     """url, address and IngressReady True; a fault when the entry Service is missing."""
     service, reads = context.service, context.reads
-    name = service.object_name(service.entry)
+    name = context.backend(service.entry)
     backend = reads.get(Ref("", "Service", service.namespace, name))
     if backend is None and not reads.differs("Q16"):
         return (Fault(f"failed to get entry point service: {name} not found", "routes"),)

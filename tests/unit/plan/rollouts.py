@@ -42,6 +42,8 @@ class Cluster:
         self.bearings = writes.Bearings()
         self.now = making.NOW
         self.held: dict[str, Raw] = {}
+        self.others: Raw = {}
+        """Transformer and explainer of the next spec."""
         self.refused: set[str] = set()
         self._carried: tuple[Route, ...] = ()
 
@@ -51,7 +53,8 @@ class Cluster:
             {"trafficPercent": percent, "predictor": predictor(name, name=name)}
             for name, percent in percents.items()
         ]
-        self.objects[IRIS]["spec"] = {"predictor": stable or predictor("v1"), "canary": canaries}
+        spec = {"predictor": stable or predictor("v1"), "canary": canaries}
+        self.objects[IRIS]["spec"] = {**spec, **self.others}
         return self.run()
 
     def hold(self, name: str, status: Raw) -> dict[str, int]:

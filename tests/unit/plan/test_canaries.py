@@ -12,6 +12,7 @@ from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
 from tests.unit.plan.rollouts import FIXED, IRIS, ROLLING, STABLE, V2, V3, Cluster, only, predictor
 
+TRANSFORMER, CUSTOM = "iris-transformer", {"containers": [{"name": "x", "image": "x"}]}
 EVERY_PROVIDER = pytest.mark.parametrize("provider", ["gateway_api", "istio", "envoy"])
 
 
@@ -228,3 +229,55 @@ def test_a_leaving_canary_keeps_no_more_than_its_route_gave_it(provider: str) ->
     cluster.apply(v2=90)
     cluster.refused, cluster.held[STABLE] = set(), ROLLING
     assert cluster.apply() == {STABLE: 90, V2: 10}
+
+
+@pytest.mark.parametrize(("canaries", "pods"), [({}, 0), ({"v2": 10}, 1)])
+def test_a_transformer_always_calls_a_predictor_that_can_take_it(canaries: Raw, pods: int) -> None:
+    cluster = Cluster(notes=FIXED)
+    cluster.others = {"transformer": CUSTOM}
+    cluster.apply(predictor("v1", minReplicas=10), **canaries)
+    cluster.held[V2] = only(pods)
+    cluster.apply(predictor("v2", name="v2", minReplicas=10))
+    assert f"{STABLE}.team-a" in str(cluster.get("Deployment", TRANSFORMER))
+    cluster.held[TRANSFORMER] = ROLLING
+    cluster.hold(V2, {})
+    assert f"{V2}.team-a" in str(cluster.get("Deployment", TRANSFORMER))
+    assert cluster.get("Service", STABLE)
+    cluster.hold(TRANSFORMER, {})
+    assert not cluster.get("Service", STABLE)
+
+
+def test_a_former_predictor_gets_nothing_back_when_the_new_one_fails() -> None:
+    cluster = Cluster("envoy")
+    cluster.apply(v2=50, v3=10)
+    cluster.bearings = Bearings(held=frozenset({("team-a", STABLE)}))
+    cluster.apply(predictor("v2", name="v2"), v3=10)
+    assert cluster.hold(V2, only(5)) == {V2: 90, V3: 10}
+
+
+def test_a_promotion_by_name_ends_although_the_former_has_the_last_gpu() -> None:
+    cluster = Cluster(notes=FIXED)
+    cluster.apply(predictor("v1", minReplicas=10), v2=90)
+    cluster.held[V2] = {"availableReplicas": 9}
+    assert cluster.apply(predictor("v2", name="v2", minReplicas=10)) == {STABLE: 10, V2: 90}
+    cluster.now += timedelta(minutes=5)
+    assert cluster.run() == {V2: 100}
+
+
+@pytest.mark.parametrize("notes", [{}, {"serving.kserve.io/stop": "true"}], ids=["zero", "stopped"])
+def test_nobody_waits_for_a_predictor_that_is_to_have_no_pods(notes: Raw) -> None:
+    cluster = Cluster(notes={"serving.kserve.io/autoscalerClass": "external"})
+    cluster.apply(v2=100)
+    cluster.get("Deployment", STABLE)["spec"]["replicas"] = 1 if notes else 0
+    cluster.apply(predictor("v1", annotations=notes))
+    assert not cluster.get("Deployment", V2)
+
+
+def test_an_abort_ends_where_the_predictor_is_never_stored_as_it_is_wanted() -> None:
+    cluster = Cluster()
+    cluster.apply(v2=50)
+    cluster.get("Deployment", STABLE)["spec"]["template"]["spec"]["containers"][0]["image"] = "m/v1"
+    cluster.refused = {"Deployment"}
+    assert cluster.apply() == {STABLE: 50, V2: 50}
+    cluster.now += timedelta(minutes=5)
+    assert cluster.run() == {STABLE: 100}

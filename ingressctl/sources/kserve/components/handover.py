@@ -12,7 +12,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from ingressctl.api.inferenceservices import Canary, Component
-from ingressctl.api.refs import Raw, Ref, labels_of, owner_of
+from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import conditions, managed, routed, templates
 from ingressctl.core.kserve import autoscaling
 from ingressctl.core.values import replace
@@ -27,19 +27,44 @@ PATIENCE = timedelta(minutes=5)
 """How long a canary waits for the predictor to grow: it may itself hold the GPUs for that."""
 
 
+def former(scope: Scope, made: Made, now: datetime) -> str:
+    """The name that the predictor had before, while that serves in its place; else "". Of
+    several the youngest: older ones only wait for their last streams.
+
+    `made` has the predictor and its canaries, and not yet the components that call it.
+    """
+    service = scope.service
+    if not (service.knows_canaries or service.components[1:]) or not _applies(scope):
+        return ""  # routes that lead to nothing else simply stay until it is ready
+    found = [name for name in _formers(scope, made) if _serves(scope, name)]
+    if not found or _has_taken_over(scope) or _takes_over(scope, made, now):
+        return ""
+    return max(found, key=lambda name: (owner_of(_stored(scope, name)).created, name))
+
+
 def reconcile(scope: Scope, made: Made, now: datetime) -> None:
-    """Tell draft and `made` what still serves. For a service that has or had canaries."""
-    ours = "workloads" in scope.reads.settings.write
-    if not (ours and scope.is_standard and scope.reads.differs("Q36")):
+    """Tell draft and `made` what still serves, once all components are made."""
+    if not (made.gone or scope.service.knows_canaries) or not _applies(scope):
         return
+    _canaries(scope, made, now)
+    leaving = map(scope.service.canary_name, scope.draft.leaving)
+    called = _formers(scope, made) if made.gone and _callers_roll(scope, made, now) else ()
+    made.serving = tuple(filter(None, (scope.draft.former, *leaving, *called)))
+
+
+def _applies(scope: Scope) -> bool:
+    ours = "workloads" in scope.reads.settings.write
+    return ours and scope.is_standard and scope.reads.differs("Q36")
+
+
+def _canaries(scope: Scope, made: Made, now: datetime) -> None:
+    """Which of those that have left the spec keep their shares."""
     removed = [_as_routed(scope, one) for one in _removed(scope)]
     if made.faults:  # routes stay as they are, and so must what is known of them
         _tell(scope, [(one, _was_ready(scope, one)) for one in removed])
         return
     service, draft = scope.service, scope.draft
     promoted = [one for one in removed if one.predictor.name == service.spec.predictor.name]
-    if not _takes_over(scope, made, promoted=bool(promoted)):
-        draft.former = _former(scope, made)
     told = [(one, observing.canary_ready(scope, one)) for one in promoted if draft.former]
     going = [one for one in removed if _ref(scope, service.canary_name(one)) in made.gone]
     waits = bool(going) and not _has_enough(scope, made, now)
@@ -48,7 +73,6 @@ def reconcile(scope: Scope, made: Made, now: datetime) -> None:
         told.append((one if stays else replace(one, trafficPercent=0), stays))
     _tell(scope, told)
     draft.leaving = tuple(one for one, ready in told if ready)
-    made.serving = tuple(filter(None, (draft.former, *map(service.canary_name, draft.leaving))))
 
 
 def _removed(scope: Scope) -> list[Canary]:
@@ -82,18 +106,33 @@ def _tell(scope: Scope, canaries: list[tuple[Canary, bool]]) -> None:
             scope.draft.fields["canaryStatuses"] = [*told, new]
 
 
-def _former(scope: Scope, made: Made) -> str:
-    """The name that the predictor had before, if that still serves. Of several the youngest:
-    older ones only wait for their last streams."""
-    canaries = set(map(scope.service.canary_name, _removed(scope)))
-    names = {ref.name for ref in made.gone if ref[:2] == DEPLOYMENT} - canaries
-    found = [
-        (owner_of(obj).created, name)
-        for name in names
-        if labels_of(obj := _stored(scope, name)).get(COMPONENT_LABEL) == "predictor"
-        if _serves(scope, name)
+def _formers(scope: Scope, made: Made) -> list[str]:
+    """The names of predictors that are there, not wanted, and were no canaries."""
+    others = {*made.kept, *map(scope.service.canary_name, _removed(scope))}
+    decided = {*made.stopped, *(child.ref for child in made.children)}
+    return [
+        ref.name
+        for obj in scope.reads.owned(scope.service.owner, but=decided)
+        if (ref := ref_of(obj))[:2] == DEPLOYMENT and ref.name not in others
+        if labels_of(obj).get(COMPONENT_LABEL) == "predictor"
     ]
-    return max(found)[1] if found else ""
+
+
+def _callers(scope: Scope) -> list[str]:
+    """Transformer and explainer: their pods have the predictor's name as an argument."""
+    return [scope.service.object_name(name) for name, _ in scope.service.components[1:]]
+
+
+def _callers_roll(scope: Scope, made: Made, now: datetime) -> bool:
+    running = (name for name in _callers(scope) if _count(_stored(scope, name), "replicas"))
+    return not all(_is_rolled(scope, made, name, now) for name in running)
+
+
+def _has_taken_over(scope: Scope) -> bool:
+    """Whether callers have been sent to the present predictor: from there is no way back."""
+    address = str((scope.service.status.get("address") or {}).get("url")).partition("://")[2]
+    told = [address, *(_stored(scope, name).get("spec") for name in _callers(scope))]
+    return routed.names_service(told, scope.service.object_name("predictor"))
 
 
 def _serves(scope: Scope, name: str) -> bool:
@@ -105,35 +144,55 @@ def _serves(scope: Scope, name: str) -> bool:
     )
 
 
-def _takes_over(scope: Scope, made: Made, *, promoted: bool) -> bool:
-    """Whether a predictor of a new name can do without the former one. A `promoted` canary is
-    ready from the start, so there the pods are counted."""
+def _takes_over(scope: Scope, made: Made, now: datetime) -> bool:
+    """Whether a predictor of a new name can do without the former one. A promoted canary is
+    ready from the start, so there the pods are counted: all, or most once it is late."""
     ready = readiness.ready("predictor", scope.draft.conditions)
-    return ready and (not promoted or _new_pods(scope, made) >= _size(scope, made))
+    if not ready or scope.service.spec.predictor.name not in scope.stored_canaries:
+        return ready
+    size = _size(scope, made)
+    return _new_pods(scope, made, now) >= (_most(size) if _is_late(scope, now) else size)
 
 
 def _has_enough(scope: Scope, made: Made, now: datetime) -> bool:
-    """Whether the predictor can do without canaries: with three quarters of its pods, as in any
-    rolling update, or with those that it has got in time."""
+    """Whether the predictor can do without canaries: with most of its pods, or with those that
+    it has got in time. One that is stopped or scaled to zero gets none by being waited for."""
+    name = scope.service.object_name("predictor")
+    if _ref(scope, name) in made.stopped or autoscaling.fewest_pods(_stored(scope, name)) == 0:
+        return True
+    return _new_pods(scope, made, now) >= (1 if _is_late(scope, now) else _most(_size(scope, made)))
+
+
+def _most(pods: int) -> int:
+    """Three quarters, as in any rolling update."""
+    return max(pods * 3 // 4, 1)
+
+
+def _is_late(scope: Scope, now: datetime) -> bool:
     since = conditions.waiting_since(scope.service.status)
-    is_late = since is not None and now - since >= PATIENCE
-    return _new_pods(scope, made) >= (1 if is_late else max(_size(scope, made) * 3 // 4, 1))
+    return since is not None and now - since >= PATIENCE
 
 
-def _new_pods(scope: Scope, made: Made) -> int:
+def _new_pods(scope: Scope, made: Made, now: datetime) -> int:
     """The predictor's available pods; none count while one of an older template may be left."""
     name = scope.service.object_name("predictor")
+    available = _count(_stored(scope, name), "availableReplicas")
+    return available if _is_rolled(scope, made, name, now) else 0
+
+
+def _is_rolled(scope: Scope, made: Made, name: str, now: datetime) -> bool:
+    """Whether a Deployment has no old pod. Once it is late its own word counts, for a webhook may
+    see to it that it is never stored as it is wanted."""
     stored = _stored(scope, name)
     wanted = next((one.body for one in made.children if one.ref == _ref(scope, name)), None)
     if not stored or wanted is None:
-        return 0
-    is_rolled = (
-        templates.same_spec(wanted["spec"], stored.get("spec") or {})
-        and not managed.owns_more(stored, wanted)
+        return False
+    same = templates.same_spec(wanted["spec"], stored.get("spec") or {})
+    return (
+        ((same and not managed.owns_more(stored, wanted)) or _is_late(scope, now))
         and _count(stored, "observedGeneration") >= int(stored["metadata"].get("generation") or 0)
         and _count(stored, "replicas") <= _count(stored, "updatedReplicas")
     )
-    return _count(stored, "availableReplicas") if is_rolled else 0
 
 
 def _size(scope: Scope, made: Made) -> int:

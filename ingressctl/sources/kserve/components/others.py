@@ -9,17 +9,16 @@ from collections.abc import Mapping
 
 from ingressctl.api.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.components import art, pods
 from ingressctl.sources.kserve.components.pods import ISVC_NAME, MAIN, Pod
+from ingressctl.sources.kserve.components.scope import Scope
 
 
-def pod(
-    component: str, raw: Raw, typed: Component, service: InferenceService, *, reads: Reads
-) -> Pod:
+def pod(component: str, raw: Raw, typed: Component, scope: Scope) -> Pod:
     """The pod of that component. Raises configmaps.ConfigFault."""
+    service, reads = scope.service, scope.reads
     containers = tuple(raw.get("containers") or ()) or ({},)
-    wanted = _arguments(typed, service)
+    wanted = _arguments(typed, service, scope.draft.former or service.object_name("predictor"))
     if raw.get("art"):
         first = art.container(raw["art"], wanted, reads=reads)
     else:
@@ -41,10 +40,10 @@ def _with_arguments(
     return {**container, "args": args}
 
 
-def _arguments(typed: Component, service: InferenceService) -> Mapping[str, str]:
+def _arguments(typed: Component, service: InferenceService, predictor: str) -> Mapping[str, str]:
     wanted = {
         "--model_name": service.name,
-        "--predictor_host": f"{service.object_name('predictor')}.{service.namespace}",
+        "--predictor_host": f"{predictor}.{service.namespace}",
         "--http_port": "8080",
     }
     if typed.containerConcurrency:

@@ -6,6 +6,8 @@ say. The first fault ends the phase: nothing is deleted, routes stay as they are
 
 from __future__ import annotations
 
+from datetime import datetime
+
 from ingressctl.api.inferenceservices import MODE_ANNOTATION, Canary
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
@@ -15,6 +17,7 @@ from ingressctl.sources.kserve import readiness
 from ingressctl.sources.kserve.components import (
     canaries,
     choosing,
+    handover,
     locations,
     objects,
     observing,
@@ -36,7 +39,7 @@ PREDICTOR_WAIT = 3.0
 """Seconds until ModelMesh is asked again for the predictor's URL."""
 
 
-def reconcile(scope: Scope) -> Made:
+def reconcile(scope: Scope, now: datetime) -> Made:
     """All components of a service that runs; the draft gets their status.
 
     Raises configmaps.ConfigFault.
@@ -44,13 +47,14 @@ def reconcile(scope: Scope) -> Made:
     made = Made()
     try:
         _forget_removed(scope)
-        _components(scope, made)
+        _components(scope, made, now)
     except ComponentFault as fault:
         _failed(scope, made, fault)
     except naming.NameFault as fault:
         _failed(scope, made, ComponentFault(str(fault)))
     else:
         made.gone = _gone(scope, made)
+    handover.reconcile(scope, made, now)
     return made
 
 
@@ -67,7 +71,7 @@ def observe(scope: Scope) -> None:
         observing.across_components(scope)
 
 
-def _components(scope: Scope, made: Made) -> None:
+def _components(scope: Scope, made: Made, now: datetime) -> None:
     _check_mode(scope)
     if scope.mode == "ModelMesh":
         if not scope.draft.component_url("predictor"):
@@ -75,10 +79,11 @@ def _components(scope: Scope, made: Made) -> None:
             return
     else:
         _predictor(scope, made)
+        scope.draft.former = handover.former(scope, made, now)
     for name, typed in scope.service.components[1:]:
         raw = scope.component(name)
         locations.check(scope, made, name, raw)
-        pod = others.pod(name, raw, typed, scope.service, reads=scope.reads)
+        pod = others.pod(name, raw, typed, scope)
         objects.component(scope, made, name, pod, raw, replicas=typed.minReplicas)
     if scope.mode == "Knative":
         observing.across_components(scope)

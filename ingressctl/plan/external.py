@@ -73,9 +73,11 @@ def _kept(wanted: Raw, canaries: Collection[str], reads: Reads) -> Raw:
 
 
 def _take(rules: list[Weights], names: list[str]) -> Weights:
-    """Take out the next rule with the same stable backend: places shift when rules are added."""
-    place = next((place for place, rule in enumerate(rules) if names[0] in rule), None)
-    return {} if place is None else rules.pop(place)
+    """Take out the next rule with the same stable backend, else, as after its rename, with one
+    of the canaries: places shift when rules are added."""
+    places = (place for name in names for place, rule in enumerate(rules) if name in rule)
+    place = next(places, None)
+    return {} if place is None else {names[0]: 0, **rules.pop(place)}
 
 
 def _steered(

@@ -281,3 +281,8 @@ def test_an_abort_ends_where_the_predictor_is_never_stored_as_it_is_wanted() -> 
     assert cluster.apply() == {STABLE: 50, V2: 50}
     cluster.now += timedelta(minutes=5)
     assert cluster.run() == {STABLE: 100}
+
+
+def test_steered_weights_outlast_a_rename() -> None:
+    shares = steered().apply(predictor("v1", name="b"), v2=40, v3=40)
+    assert shares == {"iris-b-predictor": 70, V2: 20, V3: 10}

@@ -17,21 +17,16 @@ import msgspec
 
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.ports import Emission
+from ingressctl.core.steering import is_external
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import views
 
-ANNOTATION = "ingressctl.dev/weights"
 NOTE = "ingressctl.dev/steered-weights"
 
 Fields = Mapping[str, Any]
 Weights = dict[str, int | None]
 """Those of one rule, by backend: the name of its Service, a dot, and what else tells it apart."""
-
-
-def is_external(owner: Raw) -> bool:
-    """Whether somebody else steers the weights of the owner's routes."""
-    return annotations_of(owner).get(ANNOTATION, "") == "external"
 
 
 def with_live_weights(owner: Raw, emission: Emission, reads: Reads) -> Emission:

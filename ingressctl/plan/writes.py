@@ -14,14 +14,13 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
-from ingressctl.core import conditions
-from ingressctl.core.kserve import autoscaling
+from ingressctl.core import conditions, steering
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import external, settling
+from ingressctl.plan import settling, shrinking
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.leaving import Delete, Leaving
 from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - part of a plan's call
@@ -30,9 +29,6 @@ _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")
 """What the API takes as an event's reason; some that KServe sets are sentences."""
 
 SETTLED = conditions.SETTLED
-
-SOON = 0.1
-"""Seconds until what waits for routes is written, where gateways take no time."""
 
 AGAIN = 10.0
 """Seconds between two looks at a hand-over, which time alone may end."""
@@ -106,7 +102,7 @@ def plan(
     idle = frozenset(paused)
     applies = [
         apply
-        for apply in _applies(step, wanted, world, steered=external.is_external(obj))
+        for apply in _applies(step, wanted, world, steered=steering.is_external(obj))
         if apply.ref not in idle and not _is_blind(apply, bearings)
     ]
     routed = _writes_routes(step, applies)
@@ -114,7 +110,8 @@ def plan(
     quiet = partial(settling.quiet_in, obj, step, world, bearings, now)
     going = leaving.routes(idle, bearings, quiet(routed=routed))
     quiet_in = quiet(routed=routed or bool(going))
-    later = _shrinking(obj, applies, settings) if routed or quiet_in else ()
+    unmoved = routed or quiet_in or paused or step.faults or step.outcome.keep.names
+    due = list(_unshrunk(obj, applies, settings)) if unmoved else applies
     deletes, waiting = leaving.sorted(going, idle, bearings, quiet_in)
     held = settling.waits(obj, step, settings, bearings, quiet_in, routed=routed)
     lags = settling.lags(obj, step, quiet_in)
@@ -122,15 +119,14 @@ def plan(
     said = _said(obj, step, bearings, held=held, lags=lags, moves=moves)
     goes = bool(deletes) or leaving.is_blind(bearings)
     status = _status(obj, said, waiting, bearings, now, goes=goes, anew=bool(going))
-    again = _again(step, quiet_in if held or lags or moves or waiting else 0.0)
     return Plan(
-        stages=tuple(_stages(step, (one for one in applies if one.ref not in later))),
+        stages=tuple(_stages(step, due)),
         status=status,
         deletes=deletes,
         events=(*_news(obj, step, status), *_events(obj, step, status)),
         findings=findings,
         waiting=waiting,
-        again=max(quiet_in, SOON) if later else again,
+        again=_again(step, quiet_in if held or lags or moves or waiting or due != applies else 0.0),
         answers_for=step.outcome.answers_for,
         held=held,
         routed=routed,
@@ -185,17 +181,15 @@ def _applies(
             yield Apply(ref, wanted[ref], uid_of(obj), world.get(ref), obj, version)
 
 
-def _shrinking(obj: Raw, applies: Iterable[Apply], settings: Settings) -> tuple[Ref, ...]:
-    """What takes pods from an owner with canaries. Their traffic comes until gateways follow
-    the new weights (F7)."""
-    smaller = tuple(apply.ref for apply in applies if _shrinks(apply))
-    waits = smaller and obj["spec"].get("canary") and settings.compat.differs("F7")
-    return smaller if waits else ()
-
-
-def _shrinks(apply: Apply) -> bool:
-    new, old = map(autoscaling.fewest_pods, (apply.body, apply.stored or {}))
-    return new is not None and old is not None and new < old
+def _unshrunk(obj: Raw, applies: Iterable[Apply], settings: Settings) -> Iterator[Apply]:
+    """What is written while gateways may not have the wanted weights."""
+    for apply in applies:
+        stored = apply.stored or {}
+        waits = shrinking.shrinks(apply.body, stored) and obj["spec"].get("canary")
+        if not (waits and settings.compat.differs("F7")):
+            yield apply
+        elif body := shrinking.meanwhile(apply.body, stored):
+            yield replace(apply, body=body, whole=shrinking.meanwhile(apply.whole or body, stored))
 
 
 def _stages(step: Step, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import steering
 from ingressctl.plan import external
 from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
@@ -174,7 +175,7 @@ def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: s
 
 
 def steered(provider: str = "gateway_api") -> Cluster:
-    cluster = Cluster(provider, {external.ANNOTATION: "external"})
+    cluster = Cluster(provider, {steering.WEIGHTS: "external"})
     cluster.apply(v2=40, v3=40)
     steer(cluster, 70, 20, 10)
     return cluster
@@ -286,3 +287,32 @@ def test_an_abort_ends_where_the_predictor_is_never_stored_as_it_is_wanted() -> 
 def test_steered_weights_outlast_a_rename() -> None:
     shares = steered().apply(predictor("v1", name="b"), v2=40, v3=40)
     assert shares == {"iris-b-predictor": 70, V2: 20, V3: 10}
+
+
+@pytest.mark.parametrize("why", ["paused", "unready", "faulty"])
+def test_the_stable_does_not_shrink_while_its_route_stands_still(why: str) -> None:
+    cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
+    cluster.apply(stable, v2=10)
+    if why == "paused":
+        cluster.route()["metadata"]["annotations"] = {"ingressctl.dev/paused": "true"}
+    else:
+        strategy = {"rollingUpdate": {"maxSurge": "many" if why == "faulty" else 1}}
+        cluster.others = {"explainer": {**CUSTOM, "deploymentStrategy": strategy}}
+        cluster.held["iris-explainer"] = only(0)
+    assert cluster.apply(stable, v2=90) == {STABLE: 90, V2: 10}
+    assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == 9
+
+
+def test_a_stable_whose_weight_is_steered_keeps_its_size() -> None:
+    cluster = Cluster(notes={**FIXED, steering.WEIGHTS: "external"})
+    cluster.apply(predictor("v1", minReplicas=10), v2=90)
+    assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == 10
+
+
+def test_a_new_image_does_not_wait_with_the_shrinking() -> None:
+    cluster = Cluster("envoy", FIXED)
+    cluster.apply(predictor("v1", minReplicas=10), v2=10)
+    cluster.bearings = Bearings(unacknowledged=frozenset({IRIS}))
+    cluster.apply(predictor("hotfix", minReplicas=8), v2=10)
+    spec = cluster.get("Deployment", STABLE)["spec"]
+    assert (spec["replicas"], spec["template"]["spec"]["containers"][0]["image"]) == (9, "hotfix")

@@ -7,13 +7,14 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, owner_of
+from ingressctl.core import steering
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import external
 from tests.apiserver import made
 
-OWNER = made.service("iris", annotations={external.ANNOTATION: "external"})
+OWNER = made.service("iris", annotations={steering.WEIGHTS: "external"})
 
 
 def route(*backends: tuple[str, int | None], timeout: str = "60s") -> dict[str, Any]:

@@ -11,6 +11,7 @@ from typing import Any
 
 from ingressctl.api.inferenceservices import Canary, InferenceService
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import steering
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.components import merging, predictor, runtimes
 from ingressctl.sources.kserve.components.faults import ModelFault
@@ -99,7 +100,10 @@ def stable_replicas(
 
 
 def _pods(canary: Canary, service: InferenceService, reads: Reads) -> int:
-    """Its replicas; with F7 no more than are available, where its Deployment tells."""
+    """Its replicas; with F7 no more than are available, where its Deployment tells, and none
+    where the spec does not say who gets the traffic."""
+    if steering.is_external(service.raw) and reads.differs("F7"):
+        return 0
     wanted = replicas(canary, service, reads=reads)
     stored = reads.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
     status = (stored or {}).get("status")

@@ -14,7 +14,7 @@ from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import knative, standard, stop, summary, views
-from ingressctl.sources.kserve.components import phase, stopping
+from ingressctl.sources.kserve.components import handover, phase, stopping
 from ingressctl.sources.kserve.components.made import Made
 from ingressctl.sources.kserve.components.scope import Scope
 from ingressctl.sources.kserve.draft import Context, Draft, Routing
@@ -162,7 +162,9 @@ def _left_alone(
         return Outcome(keep=keep)
     if name not in reads.providers or reads.providers[name].kinds:
         return Outcome(keep=keep)
-    routing, _ = route(service, config, resolved, {}, Draft.of(service, reads), reads)
+    draft = Draft.of(service, reads)
+    draft.leaving = handover.as_stored(Scope(service, config, resolved, draft, reads))
+    routing, _ = route(service, config, resolved, {}, draft, reads)
     return Outcome(routes=routing.routes, provider=name, keep=keep)
 
 

@@ -45,7 +45,7 @@ class Cluster:
         self.others: Raw = {}
         """Transformer and explainer of the next spec."""
         self.refused: set[str] = set()
-        self._carried: tuple[Route, ...] = ()
+        self.carried: tuple[Route, ...] = ()
 
     def apply(self, stable: Raw | None = None, **percents: int) -> dict[str, int]:
         """The shares after an edit of the spec."""
@@ -93,7 +93,7 @@ class Cluster:
             ]
         return [
             (split.target.name, split.weight)
-            for route in self._carried
+            for route in self.carried
             for split in route.groups[0].rules[-1].splits
             if route.ref.name == "iris" and isinstance(split.target, Service)
         ]
@@ -111,7 +111,7 @@ class Cluster:
         self.plan = writes.plan(
             obj, step, world, self.settings, kinds=kinds, bearings=self.bearings, now=self.now
         )
-        self._carried = step.outcome.keep.among(self._carried, step.emission.routes)
+        self.carried = step.outcome.keep.among(self.carried, step.emission.routes)
         for one in (one for stage in self.plan.stages for one in stage):
             if one.ref.kind not in self.refused:
                 meta = {**one.body["metadata"], "uid": str(one.ref)}

@@ -316,3 +316,10 @@ def test_a_new_image_does_not_wait_with_the_shrinking() -> None:
     cluster.apply(predictor("hotfix", minReplicas=8), v2=10)
     spec = cluster.get("Deployment", STABLE)["spec"]
     assert (spec["replicas"], spec["template"]["spec"]["containers"][0]["image"]) == (9, "hotfix")
+
+
+def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() -> None:
+    cluster = promoting("envoy")
+    notes = {"serving.kserve.io/disable-auto-update": "true"}
+    cluster.objects[IRIS]["metadata"]["annotations"], cluster.carried = notes, ()
+    assert cluster.run() == {STABLE: 30, V2: 50, V3: 20}

@@ -52,6 +52,13 @@ def reconcile(scope: Scope, made: Made, now: datetime) -> None:
     made.serving = tuple(filter(None, (scope.draft.former, *leaving, *called)))
 
 
+def as_stored(scope: Scope) -> tuple[Canary, ...]:
+    """The leaving canaries of a service of which nothing is made anew."""
+    own = scope.service.spec.predictor.name
+    found = _removed(scope) if _applies(scope) else ()
+    return tuple(one for one in found if _was_ready(scope, one) and one.predictor.name != own)
+
+
 def _applies(scope: Scope) -> bool:
     ours = "workloads" in scope.reads.settings.write
     return ours and scope.is_standard and scope.reads.differs("Q36")

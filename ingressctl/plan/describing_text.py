@@ -104,7 +104,7 @@ def _percent(value: float | None) -> str:
 
 
 def _named(share: Share) -> str:
-    role = f" ({share.role})" if share.role == "canary" else ""
+    role = f" ({share.role})" if share.role in ("canary", "leaving") else ""
     tag = f" #{share.tag}" if share.tag else ""
     return f"{share.name}{role}{tag}"
 

@@ -8,7 +8,8 @@ import pytest
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import steering
-from ingressctl.plan import external
+from ingressctl.core.world import World
+from ingressctl.plan import describing, external, registry
 from ingressctl.plan.writes import Bearings
 from tests.unit.kserve.components import making
 from tests.unit.plan.rollouts import FIXED, IRIS, ROLLING, STABLE, V2, V3, Cluster, only, predictor
@@ -323,3 +324,17 @@ def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() 
     notes = {"serving.kserve.io/disable-auto-update": "true"}
     cluster.objects[IRIS]["metadata"]["annotations"], cluster.carried = notes, ()
     assert cluster.run() == {STABLE: 30, V2: 50, V3: 20}
+
+
+def test_describe_shows_what_a_leaving_canary_gets() -> None:
+    cluster = promoting()
+    world = World.of(cluster.objects.values())
+    told = describing.describe(
+        cluster.objects[IRIS],
+        world,
+        cluster.settings,
+        now=cluster.now,
+        providers=registry.providers(),
+    )
+    shares = [(one.role, one.wanted, one.served) for one in told.splittings[0].shares]
+    assert shares == [("stable", 80, 30), ("canary", 20, 20), ("leaving", 0, 50)]

@@ -8,6 +8,10 @@ field/first label of the rendered host over 63 characters:
 - "Q16: the case wants a condition; the reference sets none, by spec/kserve-ingress.md Q16"
 field/destinations and hosts in generated VirtualServices:
 - "Q1: only the predictor has a URL here; the reference makes no route before the transformer has one"
+field F7:
+- "Q36: the report is about promotions as well"
+field F89:
+- "Q36: what routes are to lead to is waited for as well"
 field F35:
 - "Q19: the report is about explain requests of models with unusual names as well"
 field F17:

@@ -226,3 +226,10 @@ def test_a_service_monitor_is_made_on_request() -> None:
         monitor["spec"]["selector"]["matchLabels"].items() <= service["metadata"]["labels"].items()
     )
     assert monitor["metadata"]["labels"]["release"] == "prometheus"
+
+
+def test_an_own_configuration_tells_commands_the_provider() -> None:
+    values = {**charts.SETS["own configuration"], "providers": ["istio"], "provider": "istio"}
+    data = charts.one(charts.rendered(values), "ConfigMap", "inferenceservice-config")["data"]
+    ingress = configmaps.parse_ingress(data["ingress"], gateway_optional=False)
+    assert ingress.provider == {"Standard": "istio", "Knative": "istio"}

@@ -12,6 +12,11 @@
   "memoryRequest" $resources.requests.memory
   "cpuLimit" $resources.limits.cpu
   "memoryLimit" $resources.limits.memory }}
+{{- $ingress := deepCopy .Values.configuration.ingress }}
+{{- /* Commands see the ConfigMap and not the controller's flags. */}}
+{{- with .Values.provider }}
+{{- $_ := set $ingress "provider" (dict "Standard" . "Knative" .) }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -21,6 +26,6 @@ metadata:
     {{- include "ingressctl.labels" (dict "root" . "component" "configuration") | nindent 4 }}
 data:
   deploy: {{ dict "defaultDeploymentMode" .Values.configuration.deploymentMode | toJson | quote }}
-  ingress: {{ .Values.configuration.ingress | toJson | quote }}
+  ingress: {{ $ingress | toJson | quote }}
   router: {{ $settings | toJson | quote }}
 {{- end }}

@@ -24,7 +24,8 @@ def _be_there(bed: Bed) -> None:
     for span in timing.spans:
         print(timing.line(*span))
     print(f"logs: {bed.logs}")
-    print("KUBECONFIG is set, kubectl and helm are on PATH; exit ends the cluster.")
+    print("KUBECONFIG is set, kubectl, helm and ingressctl are on PATH; exit ends the cluster.")
+    print("There is no node: pods stay Pending, and the controller is `ingressctl run --dev`.")
     print(f"GATEWAY={bed.gateway.address} is Envoy, once a Gateway has a listener at port 80.")
     sys.stdout.flush()
     kept = signal.signal(signal.SIGINT, signal.SIG_IGN)  # it is the shell's
@@ -36,6 +37,6 @@ def _be_there(bed: Bed) -> None:
 
 def _environment(bed: Bed) -> dict[str, str]:
     folders = [str(building.built(program).parent) for program in (programs.KUBECTL, programs.HELM)]
-    path = os.pathsep.join((*folders, os.environ.get("PATH", "")))
+    path = os.pathsep.join((*folders, os.path.dirname(sys.executable), os.environ.get("PATH", "")))
     told = {"PATH": path, "KUBECONFIG": str(bed.kubeconfig), "GATEWAY": bed.gateway.address}
     return {**os.environ, **told}

@@ -13,14 +13,14 @@ from typing import Any
 
 from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.inferenceservices import InferenceService, ViewFault
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.world import World
 from ingressctl.plan import states
 from ingressctl.plan.chain import Node
 from ingressctl.plan.kindnames import KNATIVE
 from ingressctl.plan.listing import Row
 from ingressctl.plan.states import State
-from ingressctl.sources.kserve.components.workload import COMPONENT_LABEL
+from ingressctl.sources.kserve.components import handover
 
 KNATIVE_SERVICE = (KNATIVE, "Service")
 REVISION = (KNATIVE, "Revision")
@@ -84,7 +84,8 @@ def _standard(service: InferenceService, rows: tuple[Row, ...], world: World) ->
     canaries = {service.canary_name(item): item.trafficPercent for item in service.canaries}
     stable = service.object_name("predictor")
     wanted = {stable: WHOLE - sum(canaries.values()), **canaries}
-    others = [name for name in _predictors(service, world) if name not in wanted]
+    running = handover.predictors(world.owned(service.owner))
+    others = [name for name in running if name not in wanted]
     served = _served((*wanted, *others), rows)
     wanted |= {name: 0 for name in others if served.get(name)}
     for name, percent in wanted.items():
@@ -92,13 +93,6 @@ def _standard(service: InferenceService, rows: tuple[Row, ...], world: World) ->
         state = states.of(deployment) if deployment is not None else states.SILENT
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
         yield Share(name, percent, served.get(name), state, role)
-
-
-def _predictors(service: InferenceService, world: World) -> Iterator[str]:
-    """The names of all that run, those that have left the spec too."""
-    for obj in world.owned(service.owner):
-        if ref_of(obj)[:2] == DEPLOYMENT and labels_of(obj).get(COMPONENT_LABEL) == "predictor":
-            yield ref_of(obj).name
 
 
 def _served(names: tuple[str, ...], rows: tuple[Row, ...]) -> Mapping[str, float]:

@@ -89,7 +89,7 @@ def _routes(context: Context) -> Routing:
     wanted: dict[str, Route] = {}
     waiting: list[str] = []
     parts = [name for name, _ in context.service.components]
-    awaited = _awaited(context, parts) if context.service.knows_canaries else parts
+    awaited = _awaited(context, parts)
     for name in (*parts, TOP):
         own = (name,) if name in awaited else ()
         unready = readiness.first_unready(awaited if name == TOP else own, conditions)
@@ -111,9 +111,9 @@ def _routes(context: Context) -> Routing:
 
 
 def _awaited(context: Context, parts: list[str]) -> list[str]:
-    """The components that routes with canaries wait for. Weights have to move also while one is
-    down (F90), so only those that have never been ready: they have no URL yet."""
-    if not context.reads.differs("F90"):
+    """The components that routes wait for. Weights of canaries have to move also while one is
+    down (F90), so there only those that have never been ready: they have no URL yet."""
+    if not (context.service.knows_canaries and context.reads.differs("F90")):
         return parts
     return [name for name in parts if not context.draft.component_url(name)]
 

@@ -9,6 +9,7 @@ never gets traffic back, and is not taken for a former predictor.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 
 from ingressctl.api.inferenceservices import Canary, Component
@@ -57,6 +58,13 @@ def as_stored(scope: Scope) -> tuple[Canary, ...]:
     own = scope.service.spec.predictor.name
     found = _removed(scope) if _applies(scope) else ()
     return tuple(one for one in found if _was_ready(scope, one) and one.predictor.name != own)
+
+
+def predictors(objects: Iterable[Raw]) -> Iterator[str]:
+    """The names of those that are Deployments of a predictor or a canary."""
+    for obj in objects:
+        if ref_of(obj)[:2] == DEPLOYMENT and labels_of(obj).get(COMPONENT_LABEL) == "predictor":
+            yield ref_of(obj).name
 
 
 def _applies(scope: Scope) -> bool:
@@ -117,12 +125,8 @@ def _formers(scope: Scope, made: Made) -> list[str]:
     """The names of predictors that are there, not wanted, and were no canaries."""
     others = {*made.kept, *map(scope.service.canary_name, _removed(scope))}
     decided = {*made.stopped, *(child.ref for child in made.children)}
-    return [
-        ref.name
-        for obj in scope.reads.owned(scope.service.owner, but=decided)
-        if (ref := ref_of(obj))[:2] == DEPLOYMENT and ref.name not in others
-        if labels_of(obj).get(COMPONENT_LABEL) == "predictor"
-    ]
+    found = predictors(scope.reads.owned(scope.service.owner, but=decided))
+    return [name for name in found if name not in others]
 
 
 def _callers(scope: Scope) -> list[str]:

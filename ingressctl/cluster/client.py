@@ -251,13 +251,10 @@ class Client:
             return True
 
 
-async def wait(seconds: float, ended: asyncio.Event) -> bool:
-    """Sleep, but not beyond `ended`; whether it is over."""
-    try:
+async def wait(seconds: float, ended: asyncio.Event) -> None:
+    """Sleep, but not beyond `ended`."""
+    with contextlib.suppress(TimeoutError):
         await asyncio.wait_for(ended.wait(), seconds)
-    except TimeoutError:
-        return False
-    return True
 
 
 @lru_cache(maxsize=64)

@@ -56,7 +56,7 @@ def test_the_project_is_built_as_in_the_makefile() -> None:
 
 def test_nothing_else_comes_from_an_index() -> None:
     installs = pip("install", of=TEXT)
-    assert [text.split()[-1] for text in installs] == ["hatchling", "ingressctl"]
+    assert [shlex.split(text)[-1] for text in installs] == ["hatchling", "ingressctl[speedups]"]
     assert all("--no-index --find-links /wheels" in text for text in installs)
 
 

@@ -1,0 +1,1 @@
+"""Installation on the supported platforms."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+import aiohttp
 import orjson
 
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, GONE = 401, 403, 404, 409, 410
@@ -51,6 +52,9 @@ def of(status: int, headers: Mapping[str, str], data: bytes, phrase: str) -> Ans
 
 def told(fault: BaseException) -> str:
     """Why no answer came, for people: the system's own words where there are some."""
+    if isinstance(fault, aiohttp.ClientResponseError):  # Its URL may contain a proxy password.
+        peer = "proxy" if isinstance(fault, aiohttp.ClientHttpProxyError) else "HTTP"
+        return f"{peer} error {fault.status}: {fault.message}"
     reason = getattr(fault, "os_error", None) or fault
     text = getattr(reason, "strerror", None) or str(reason) or type(reason).__name__
     return str(text)

@@ -1,6 +1,6 @@
 """Requests to an API server over the official client's session, decoded by orjson.
 
-The official package gives configuration, credentials and TLS; its typed calls cost twenty
+The kubeconfig package gives credentials and TLS. The official typed calls cost twenty
 times the CPU of the request itself (measured), so URLs and bodies are made here. Every
 failure is an `Answered`, or a `Lost` when no answer came.
 """
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import logging
 import time
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
 from datetime import UTC, datetime, timedelta
@@ -21,13 +22,19 @@ from urllib.parse import quote, urlencode
 import aiohttp
 import orjson
 from kubernetes.aio.client.api_client import ApiClient
-from kubernetes.aio.client.rest import RESTClientObject
-from kubernetes.aio.config.config_exception import ConfigException
 
 from ingressctl.api.refs import Raw
 from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
-from ingressctl.cluster.connection import Choice, Unusable, connect, way
+from ingressctl.cluster.connection import (
+    Choice,
+    build_auth_headers,
+    build_default_headers,
+    connect,
+    open_session,
+    reauthenticate,
+)
+from ingressctl.cluster.kubeconfig.errors import KubeconfigError
 
 PAGE = 500
 APPLY = "application/apply-patch+yaml"
@@ -40,6 +47,8 @@ CLOCK_EVERY = 30.0
 """Seconds between two looks at the server's clock."""
 
 T = TypeVar("T")
+
+_log = logging.getLogger(__name__)
 
 Observer = Callable[[str, str, int], None]
 """Told of every request: verb, path, and status (0: no answer)."""
@@ -74,16 +83,13 @@ class Client:
         self.namespace = ""
 
     async def __aenter__(self) -> Client:
-        connection = await connect(self._choice)
+        connection = await connect(self._choice, self._seconds.total)
         configuration = connection.configuration
-        # Proxy variables and netrc are read at every request otherwise: half of its CPU.
-        configuration.client_session_kwargs = {"trust_env": False}
-        configuration.connection_pool_maxsize = 0
         self.host, self.namespace = str(configuration.host), connection.namespace
-        self._way = way(configuration)
+        self._default_headers = build_default_headers(configuration.context, self._choice)
+        self._way = configuration.request_options
         self._api = ApiClient(configuration=configuration)
-        self._session = self._api.rest_client._create_pool_manager()
-        self._api.rest_client.pool_manager = self._session
+        self._session = open_session(self._api)
         return self
 
     async def __aexit__(
@@ -165,6 +171,7 @@ class Client:
         """
         timeout = aiohttp.ClientTimeout(total=None, sock_connect=10.0, sock_read=silence)
         url = self._url(path, {**query, "watch": "true"})
+        started = time.monotonic()
         headers = await self._headers("GET", path, "")
         try:
             async with self._session.get(
@@ -173,6 +180,8 @@ class Client:
                 self.observe("watch", path, answer.status)
                 if answer.status != 200:
                     data = await answer.read()
+                    if answer.status == answers.UNAUTHORIZED:
+                        await self._reload(started)
                     raise answers.of(answer.status, answer.headers, data, answer.reason or "")
                 opened()
                 async for line in decoding.lines(answer.content):
@@ -217,14 +226,13 @@ class Client:
             self._ahead = parsedate_to_datetime(date) - datetime.now(UTC)
 
     async def _headers(self, method: str, path: str, content_type: str) -> list[tuple[str, str]]:
-        headers: dict[str, str] = {"Accept": JSON, **self._choice.headers()}
+        try:
+            headers = await build_auth_headers(self._api, method, path)
+        except OSError as error:
+            raise Lost(str(error)) from None
         if content_type:
             headers["Content-Type"] = content_type
-        try:
-            await self._api.update_params_for_auth(headers, [], ["BearerToken"], path, method, None)
-        except (ConfigException, OSError) as fault:  # files are read again, maybe in their change
-            raise Lost(f"the credentials cannot be read: {fault}") from None
-        return [*headers.items(), *self._choice.group_headers()]
+        return [*headers.items(), *self._default_headers]
 
     async def _reload(self, asked: float) -> bool:
         """Read the credentials again, for they may have been rotated; not all the time.
@@ -237,17 +245,12 @@ class Client:
             if time.monotonic() - self._loaded < RELOAD_EVERY:
                 return False
             try:
-                async with asyncio.timeout(self._seconds.total):  # a plug-in may hang
-                    fresh = (await connect(self._choice)).configuration
-                if fresh.cert_file:  # connections of another context are not used again
-                    self._way["ssl"] = RESTClientObject(fresh).ssl_context
-            except (Unusable, OSError):
+                await reauthenticate(self._api.configuration, self._choice)
+            except KubeconfigError as error:
+                _log.warning("Cannot reload the credentials after a 401 response: %s", error)
                 return False
             finally:
                 self._loaded = time.monotonic()
-            configuration = self._api.configuration
-            configuration.api_key = fresh.api_key
-            configuration.api_key_prefix = fresh.api_key_prefix
             return True
 
 

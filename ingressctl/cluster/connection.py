@@ -5,17 +5,17 @@ Files are read, never written: a refreshed token stays in memory.
 
 from __future__ import annotations
 
-import copy
-import os
 from dataclasses import dataclass
-from pathlib import Path
-from typing import Any
+from urllib.parse import quote
 
-from kubernetes.aio.client.configuration import Configuration
-from kubernetes.aio.config import incluster_config, kube_config
-from kubernetes.aio.config.config_exception import ConfigException
+import aiohttp
+from kubernetes.aio.client.api_client import ApiClient
 
-DEFAULT_KUBECONFIG = "~/.kube/config"
+from ingressctl.cluster.kubeconfig import proxies
+from ingressctl.cluster.kubeconfig.configuration import ClientConfiguration
+from ingressctl.cluster.kubeconfig.errors import KubeconfigError
+from ingressctl.cluster.kubeconfig.exec_plugin import PluginOptions
+from ingressctl.cluster.kubeconfig.loader import ResolvedContext, load_context
 
 
 class Unusable(Exception):
@@ -32,6 +32,8 @@ class Choice:
     user: str = ""
     as_user: str = ""
     as_groups: tuple[str, ...] = ()
+    use_terminal: bool = True
+    """Whether an exec plugin may prompt and write to stderr."""
 
     def headers(self) -> dict[str, str]:
         """Impersonation of a user; groups go by `group_headers`, for there may be several."""
@@ -46,61 +48,74 @@ class Choice:
 class Connection:
     """A configured client, and the namespace that the context names."""
 
-    configuration: Configuration
+    configuration: ClientConfiguration
     namespace: str
 
 
-async def connect(choice: Choice) -> Connection:
-    """The configuration for a choice. Raises Unusable."""
-    paths = choice.kubeconfig or os.environ.get("KUBECONFIG") or DEFAULT_KUBECONFIG
-    if not any(Path(part).expanduser().is_file() for part in paths.split(os.pathsep) if part):
-        return _in_cluster(paths)
+async def connect(choice: Choice, seconds: float | None = 30.0) -> Connection:
+    """Load the kubeconfig and its credentials, giving a plugin `seconds`. Raises Unusable."""
     try:
-        return await _by_kubeconfig(paths, choice)
-    except ConfigException as fault:
-        raise Unusable(f"kubeconfig {paths}: {fault}") from None
-    except (OSError, ValueError, TypeError, KeyError) as fault:
-        raise Unusable(f"kubeconfig {paths} cannot be used: {fault}") from None
-
-
-def way(configuration: Configuration) -> dict[str, Any]:
-    """What each request over the package's session has to say itself, as aiohttp calls it."""
-    return {"proxy": configuration.proxy, "server_hostname": configuration.tls_server_name or None}
-
-
-def _in_cluster(paths: str) -> Connection:
-    configuration = Configuration()
+        context = load_context(choice.kubeconfig, choice.context, choice.cluster, choice.user)
+    except KubeconfigError as error:
+        raise Unusable(str(error)) from None
     try:
-        incluster_config.load_incluster_config(client_configuration=configuration)
-    except ConfigException:
-        raise Unusable(f"there is no kubeconfig {paths}") from None
-    namespace = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
-    return Connection(configuration, namespace.read_text() if namespace.is_file() else "")
+        configuration = ClientConfiguration(context, PluginOptions(seconds, choice.use_terminal))
+        await configuration.load_credentials()
+    except KubeconfigError as error:
+        raise Unusable(f"{context.source}: {error}") from None
+    return Connection(configuration, context.namespace)
 
 
-async def _by_kubeconfig(paths: str, choice: Choice) -> Connection:
-    config = kube_config.KubeConfigMerger(paths).config
-    if config is None:
-        raise Unusable(f"kubeconfig {paths} is empty")
-    name = choice.context or config.value.get("current-context")
-    if not name:
-        raise Unusable(f"kubeconfig {paths} has no current context: choose one with --context")
-    context = config["contexts"].get_with_name(name)
-    _override(context.value, choice)
-    loader = kube_config.KubeConfigLoader(config_dict=config, active_context=name)
-    configuration = Configuration()
-    await loader.load_and_set(configuration)
-    if "exec" in (loader._user or ()) and not (configuration.api_key or configuration.cert_file):
-        # The package only logs it, and would go on as nobody.
-        raise Unusable(f"kubeconfig {paths}: its exec plug-in gave no credentials")
-    return Connection(configuration, context.value["context"].get("namespace") or "")
+async def reauthenticate(configuration: ClientConfiguration, choice: Choice) -> None:
+    """Reload the context in use, even if current-context has changed. Raises KubeconfigError."""
+    name = configuration.context.name
+    context = load_context(choice.kubeconfig, name, choice.cluster, choice.user)
+    await configuration.reload_credentials(context)
 
 
-def _override(context: Any, choice: Choice) -> None:
-    """Another cluster or user than the context's own."""
-    chosen = copy.copy(context["context"])
-    if choice.cluster:
-        chosen["cluster"] = choice.cluster
-    if choice.user:
-        chosen["user"] = choice.user
-    context["context"] = chosen
+def open_session(client: ApiClient) -> aiohttp.ClientSession:
+    """Create the client's HTTP session, which is closed with the client."""
+    session = proxies.create_session(client.configuration.proxy_url)
+    client.rest_client.pool_manager = session
+    return session
+
+
+async def build_auth_headers(client: ApiClient, method: str, path: str) -> dict[str, str]:
+    """Return the Authorization header, renewing expired credentials. Raises ConnectionError."""
+    headers: dict[str, str] = {}
+    try:
+        await client.configuration.refresh_if_expired()
+    except KubeconfigError as error:
+        raise ConnectionError(f"cannot renew the credentials: {error}") from None
+    await client.update_params_for_auth(headers, [], ["BearerToken"], path, method, None)
+    return headers
+
+
+def build_default_headers(context: ResolvedContext, choice: Choice) -> list[tuple[str, str]]:
+    """Return the headers that are the same for every request. Raises Unusable."""
+    headers = [("Accept", "application/json"), *_build_impersonation_headers(context, choice)]
+    if context.cluster.disable_compression:
+        headers.append(("Accept-Encoding", "identity"))
+    return headers
+
+
+def _build_impersonation_headers(context: ResolvedContext, choice: Choice) -> list[tuple[str, str]]:
+    """Combine the flags with the kubeconfig. Each flag replaces only its own field."""
+    user = context.user
+    merged = Choice(
+        as_user=choice.as_user or user.as_user, as_groups=choice.as_groups or user.as_groups
+    )
+    headers = [*merged.headers().items(), *merged.group_headers()]
+    if user.as_uid:
+        headers.append(("Impersonate-Uid", user.as_uid))
+    for key, values in user.as_user_extra.items():
+        headers += [(f"Impersonate-Extra-{quote(key, safe='')}", value) for value in values]
+    if headers and not merged.as_user:
+        raise Unusable(
+            f"{context.source}: impersonating groups, a UID or extra fields requires a user; "
+            "set `as` or --as"
+        )
+    for name, value in headers:
+        if not value.isprintable():
+            raise Unusable(f"{context.source}: {name} {value!r} contains a control character")
+    return headers

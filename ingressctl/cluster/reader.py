@@ -15,7 +15,12 @@ from kubernetes.aio.client.api_client import ApiClient
 from ingressctl.api.refs import Raw
 from ingressctl.cluster import answers
 from ingressctl.cluster.answers import FORBIDDEN, GONE, Answered
-from ingressctl.cluster.connection import Choice, way
+from ingressctl.cluster.connection import (
+    Choice,
+    build_auth_headers,
+    build_default_headers,
+    open_session,
+)
 from ingressctl.plan.kinds import Resource
 
 PAGE = 500
@@ -33,9 +38,8 @@ class Reader:
 
     def __init__(self, client: ApiClient, choice: Choice) -> None:
         self._client = client
-        self._choice = choice
-        self._session = client.rest_client._create_pool_manager()
-        client.rest_client.pool_manager = self._session
+        self._default_headers = build_default_headers(client.configuration.context, choice)
+        self._session = open_session(client)
 
     async def served(self) -> Mapping[str, frozenset[str]] | None:
         """Versions by group; None if discovery is forbidden, which is rare."""
@@ -98,15 +102,16 @@ class Reader:
         self, path: str, query: Mapping[str, str], *, timeout: float | None = None
     ) -> AsyncIterator[aiohttp.ClientResponse]:
         """One GET whose body is still to be read. `timeout`: of each piece. Raises Answered."""
-        headers: dict[str, str] = {"Accept": "application/json", **self._choice.headers()}
-        await self._client.update_params_for_auth(headers, [], ["BearerToken"], path, "GET", None)
+        headers = await build_auth_headers(self._client, "GET", path)
         configuration = self._client.configuration
         url = f"{configuration.host}{path}{'?' if query else ''}{urlencode(query)}"
-        pairs = [*headers.items(), *self._choice.group_headers()]
+        pairs = [*headers.items(), *self._default_headers]
         limit = aiohttp.ClientTimeout(total=None, sock_read=timeout)
         async with self._session.get(
-            url, headers=pairs, timeout=limit, **way(configuration)
+            url, headers=pairs, timeout=limit, **configuration.request_options
         ) as answer:
+            if answer.status == answers.UNAUTHORIZED:
+                configuration.expire_credentials()
             if answer.status != 200:
                 data = await answer.read()
                 raise answers.of(answer.status, answer.headers, data, answer.reason or "")

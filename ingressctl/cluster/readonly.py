@@ -84,7 +84,7 @@ def read(
 async def _read(
     questions: tuple[Question, ...], choice: Choice, seconds: float | None, home: str
 ) -> Answer:
-    connection = await connect(choice)
+    connection = await connect(choice, seconds)
     try:
         async with asyncio.timeout(seconds):
             return await _ask(questions, choice, connection, home)

@@ -1,0 +1,1 @@
+"""Kubeconfig handling, tested against loopback servers."""

@@ -7,7 +7,6 @@ link that leads back) is refused.
 
 from __future__ import annotations
 
-import os
 import shutil
 import stat
 import subprocess
@@ -18,6 +17,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ingressctl.cli.problems import CommandFault, Problem
+from ingressctl.cluster.kubeconfig.paths import list_search_paths
 from ingressctl.plan import manifests
 from ingressctl.plan.manifests import Document, Note
 
@@ -235,6 +235,4 @@ def _kustomize_command() -> list[str]:
 
 def kubeconfig_exists() -> bool:
     """Whether a kubeconfig lies where kubectl would look for it."""
-    named = os.environ.get("KUBECONFIG", "")
-    paths = [Path(part) for part in named.split(os.pathsep) if part]
-    return any(path.is_file() for path in paths or [Path.home() / ".kube" / "config"])
+    return any(Path(path).is_file() or Path(path).is_fifo() for path in list_search_paths())

@@ -52,7 +52,9 @@ def _names(word: str, flags: Mapping[str, Any]) -> frozenset[str]:
         name: str(flags.get(name) or "")
         for name in ("kubeconfig", "context", "cluster", "user", "as_user")
     }
-    choice = connection.Choice(**chosen, as_groups=tuple(flags.get("as_group") or ()))
+    choice = connection.Choice(
+        **chosen, as_groups=tuple(flags.get("as_group") or ()), use_terminal=False
+    )
     questions = [
         readonly.Question(resource, (readonly.HOME,) if resource.namespaced else ())
         for resource in kindnames.named(word)

@@ -22,6 +22,7 @@ from ingressctl.core.outcome import Keep
 from ingressctl.core.world import World
 from ingressctl.providers.envoy import names, snapshot
 from ingressctl.providers.envoy.facts import WorldFacts
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.proxy.credentials import Credentials
 from ingressctl.proxy.elsewhere import Elsewhere
 from ingressctl.proxy.inheritance import Inheritance
@@ -50,6 +51,7 @@ class Listening:
     away: float = AWAY_SECONDS
     unasked: float = 0.0
     replicas: tuple[Place, ...] = ()
+    options: GatewayOptions = DEFAULTS
 
     @property
     def alone(self) -> bool:
@@ -81,7 +83,12 @@ class Proxies:
         self._wake: Callable[[Ref], None] = _nobody
         self._world = World({})
         self._facts = WorldFacts(self._world)
-        self._book = snapshot.Book(self._facts, listening.gateway_port, listening.gateway_address)
+        self._book = snapshot.Book(
+            self._facts,
+            listening.gateway_port,
+            listening.gateway_address,
+            options=listening.options,
+        )
         self._server: Server | None = None
         self._listens = False
         self._inheritance = Inheritance()

@@ -14,6 +14,7 @@ from ingressctl.core.model import External, Route, Service
 from ingressctl.core.table import Table
 from ingressctl.providers.envoy import reading, routes, snapshot
 from ingressctl.providers.envoy.facts import Address
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.proxy.envoy import claim_port
 from ingressctl.proxy.serving import Gateway
 from ingressctl.proxy.store import Refusal
@@ -45,13 +46,15 @@ class StubFacts:
 class Rig:
     """Envoy on a free port. `refusals` collects what it did not accept."""
 
-    def __init__(self, *, h2_ports: Iterable[int] = (8033,)) -> None:
+    def __init__(
+        self, *, h2_ports: Iterable[int] = (8033,), options: GatewayOptions = DEFAULTS
+    ) -> None:
         self.refusals: list[Refusal] = []
         self.port = claim_port(0)
         self.stubs = Stubs()
         self.gateway = Gateway(self.refusals.append, concurrency=1)
         self.facts = StubFacts(self.stubs, frozenset(h2_ports))
-        self.book = snapshot.Book(self.facts, port=self.port)
+        self.book = snapshot.Book(self.facts, port=self.port, options=options)
         self.base = f"http://127.0.0.1:{self.port}"
 
     async def __aenter__(self) -> Rig:

@@ -7,6 +7,7 @@ would fail a model server's clients for no reason of theirs.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from datetime import timedelta
 
 from envoy.config.cluster.v3 import circuit_breaker_pb2, cluster_pb2
 from envoy.config.core.v3 import address_pb2, base_pb2, config_source_pb2, protocol_pb2
@@ -15,8 +16,9 @@ from envoy.extensions.upstreams.http.v3 import http_protocol_options_pb2
 from google.protobuf import any_pb2
 
 from ingressctl.core.model import External
-from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy import load_balancing, names
 from ingressctl.providers.envoy.facts import Address
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 UNLIMITED = 1_000_000_000
 MAX_HEADERS_KB = 8192
@@ -26,14 +28,16 @@ CONNECT_SECONDS = 5
 _OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 
 
-def cluster(upstream: names.Upstream) -> cluster_pb2.Cluster:
+def cluster(upstream: names.Upstream, options: GatewayOptions = DEFAULTS) -> cluster_pb2.Cluster:
     """The cluster of one target's port; a hop through a gateway leads to our own listener."""
     if is_hop(upstream):
         result = _cluster(upstream.name, _same_protocol())
         result.type = cluster_pb2.Cluster.STATIC
         result.load_assignment.CopyFrom(_hop(upstream.name))
         return result
-    result = _cluster(upstream.name, _http2() if upstream.h2 else _http1())
+    protocol = _http2() if upstream.h2 else _http1(options.upstream_idle_timeout_seconds)
+    result = _cluster(upstream.name, protocol)
+    load_balancing.configure_cluster(result)
     result.type = cluster_pb2.Cluster.EDS
     result.eds_cluster_config.eds_config.CopyFrom(ads())
     return result
@@ -87,8 +91,9 @@ def _common() -> protocol_pb2.HttpProtocolOptions:
     )
 
 
-def _http1() -> http_protocol_options_pb2.HttpProtocolOptions:
+def _http1(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
     options = http_protocol_options_pb2.HttpProtocolOptions(common_http_protocol_options=_common())
+    options.common_http_protocol_options.idle_timeout.FromTimedelta(timedelta(seconds=idle_seconds))
     http1 = protocol_pb2.Http1ProtocolOptions(allow_chunked_length=True)
     options.explicit_http_config.http_protocol_options.CopyFrom(http1)
     return options

@@ -1,4 +1,4 @@
-"""The two listeners and their filters.
+"""The listeners and their filters.
 
 Tables are found by scope: the Host up to a colon, compared letter by letter. That is fast
 and leaves the Host as it is, but three kinds of request find no table so: Hosts with
@@ -16,6 +16,8 @@ headers by which Envoy takes orders (``x-envoy-*``) are dropped.
 
 from __future__ import annotations
 
+import ipaddress
+
 from envoy.config.common.mutation_rules.v3 import mutation_rules_pb2
 from envoy.config.core.v3 import address_pb2, base_pb2, extension_pb2, protocol_pb2
 from envoy.config.listener.v3 import listener_components_pb2, listener_pb2
@@ -27,7 +29,8 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
 from envoy.extensions.http.early_header_mutation.header_mutation.v3 import header_mutation_pb2
 from google.protobuf import any_pb2, message
 
-from ingressctl.providers.envoy import clusters, names
+from ingressctl.providers.envoy import clusters, downstream, names
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 EVERYWHERE = "::"
 NOBODY = "255.255.255.255"
@@ -72,31 +75,75 @@ end
 )
 
 
-def public(port: int, address: str = "127.0.0.1") -> listener_pb2.Listener:
-    """What clients reach. The port is never shared with another process; `::` takes clients
-    of both families."""
+def public(
+    port: int, address: str = "127.0.0.1", options: GatewayOptions = DEFAULTS
+) -> listener_pb2.Listener:
+    """Build the listener for external clients."""
+    trusted = _build_chain(names.PUBLIC, options, trusted_hops=options.trusted_hops)
+    for network in dict.fromkeys(map(ipaddress.ip_network, options.trusted_cidrs)):
+        trusted.filter_chain_match.source_prefix_ranges.add(
+            address_prefix=str(network.network_address), prefix_len={"value": network.prefixlen}
+        )
+    listener = _build_tcp_listener(names.PUBLIC, address, port, trusted, options)
+    if options.trusted_cidrs:
+        listener.default_filter_chain.CopyFrom(_build_chain(names.PUBLIC, options))
+    return listener
+
+
+def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
+    """Build the listener that serves cluster-local hosts to in-cluster clients."""
+    chain = _build_chain(names.INTERNAL, options)
+    return _build_tcp_listener(names.INTERNAL, address, options.internal_port, chain, options)
+
+
+def local(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
+    """Where hops of our own arrive: inside Envoy, out of reach for anybody else."""
+    chain = _build_chain(names.LOCAL, options)
+    listener = _build_listener(names.LOCAL, chain, options)
+    listener.internal_listener.SetInParent()
+    return listener
+
+
+def _build_tcp_listener(
+    name: str,
+    address: str,
+    port: int,
+    chain: listener_components_pb2.FilterChain,
+    options: GatewayOptions,
+) -> listener_pb2.Listener:
+    """The port is never shared with another process; `::` accepts IPv4 and IPv6."""
     socket = address_pb2.SocketAddress(
         address=address, port_value=port, ipv4_compat=address == EVERYWHERE
     )
-    listener = _listener(names.PUBLIC)
+    listener = _build_listener(name, chain, options)
     listener.address.socket_address.CopyFrom(socket)
     listener.enable_reuse_port.value = False
     return listener
 
 
-def local() -> listener_pb2.Listener:
-    """Where hops of our own arrive: inside Envoy, out of reach for anybody else."""
-    listener = _listener(names.LOCAL)
-    listener.internal_listener.SetInParent()
+def _build_listener(
+    name: str, chain: listener_components_pb2.FilterChain, options: GatewayOptions
+) -> listener_pb2.Listener:
+    listener = listener_pb2.Listener(name=name, filter_chains=[chain])
+    listener.per_connection_buffer_limit_bytes.value = options.buffer_mib << 20
     return listener
 
 
-def _listener(name: str) -> listener_pb2.Listener:
-    connections = _packed(_manager(name))
-    chain = listener_components_pb2.FilterChain(
-        filters=[listener_components_pb2.Filter(name="http", typed_config=connections)]
+def _build_chain(
+    name: str, options: GatewayOptions, *, trusted_hops: int = 0
+) -> listener_components_pb2.FilterChain:
+    http = _manager(name)
+    http.xff_num_trusted_hops = trusted_hops
+    http.http2_protocol_options.initial_stream_window_size.value = options.buffer_mib << 20
+    if name == names.LOCAL:
+        _lift_limits(http)  # the first hop has already enforced them
+    else:
+        downstream.apply_limits(http, options)
+    if options.access_log:
+        http.access_log.append(downstream.build_access_log(name))
+    return listener_components_pb2.FilterChain(
+        filters=[listener_components_pb2.Filter(name="http", typed_config=_packed(http))]
     )
-    return listener_pb2.Listener(name=name, filter_chains=[chain])
 
 
 def _manager(name: str) -> manager.HttpConnectionManager:
@@ -106,8 +153,8 @@ def _manager(name: str) -> manager.HttpConnectionManager:
         scoped_routes=_scoped_routes(name),
         http_filters=_filters(),
         # Only the first hop meets foreign clients.
-        use_remote_address={"value": name == names.PUBLIC},
-        skip_xff_append=name != names.PUBLIC,
+        use_remote_address={"value": name != names.LOCAL},
+        skip_xff_append=name == names.LOCAL,
         # An empty list would mean private networks and loopback; this address has no host.
         internal_address_config=http.InternalAddressConfig(
             cidr_ranges=[address_pb2.CidrRange(address_prefix=NOBODY, prefix_len={"value": 32})]
@@ -118,9 +165,8 @@ def _manager(name: str) -> manager.HttpConnectionManager:
         server_header_transformation=http.PASS_THROUGH,
         upgrade_configs=[http.UpgradeConfig(upgrade_type="websocket")],
     )
-    _lift_limits(result)
-    if name == names.LOCAL:
-        result.early_header_mutation_extensions.append(_mark(name))
+    if name != names.PUBLIC:
+        result.early_header_mutation_extensions.append(_mark(names.LOCAL))
     return result
 
 
@@ -139,7 +185,7 @@ def _scoped_routes(name: str) -> manager.ScopedRoutes:
     builder = manager.ScopedRoutes.ScopeKeyBuilder
     extractor = builder.FragmentBuilder.HeaderValueExtractor
     parts = [extractor(name=":authority", element_separator=":", index=0)]
-    if name == names.LOCAL:
+    if name != names.PUBLIC:
         parts.append(extractor(name=names.ENTRY_HEADER, element_separator=",", index=0))
     return manager.ScopedRoutes(
         name=name,
@@ -172,7 +218,7 @@ def _lua(code: str) -> lua_pb2.Lua:
 
 
 def _mark(name: str) -> extension_pb2.TypedExtensionConfig:
-    """All scopes reach both listeners; those of the local one are told apart by this header."""
+    """All scopes reach all listeners; those of the local one are told apart by this header."""
     option = base_pb2.HeaderValueOption(
         header=base_pb2.HeaderValue(key=names.ENTRY_HEADER, value=name),
         append_action=base_pb2.HeaderValueOption.OVERWRITE_IF_EXISTS_OR_ADD,

@@ -17,6 +17,9 @@ PUBLIC = "public"
 LOCAL = "local"
 """The two listeners: what clients reach, and what only other hops reach."""
 
+INTERNAL = "internal"
+"""The listener for in-cluster clients. It serves the route tables of LOCAL on a TCP port."""
+
 WILDCARDS = "*"
 """The scope that holds every host with a wildcard."""
 

@@ -26,7 +26,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
-from ingressctl.providers.envoy import durations, matches, names, rewrites
+from ingressctl.providers.envoy import durations, load_balancing, matches, names, rewrites
 from ingressctl.providers.envoy.facts import Facts
 from ingressctl.providers.envoy.places import Place, Tenant
 
@@ -161,9 +161,9 @@ def duration(text: str) -> duration_pb2.Duration:
 def _retries(rule: Rule) -> components.RetryPolicy:
     wanted = rule.retries
     if wanted is None or not wanted.attempts:
-        return components.RetryPolicy(retry_on=SAFE_RETRIES, num_retries={"value": 2})
+        return load_balancing.build_retry_policy(SAFE_RETRIES)
     reasons = ",".join(wanted.on) or SAFE_RETRIES
-    return components.RetryPolicy(retry_on=reasons, num_retries={"value": wanted.attempts})
+    return load_balancing.build_retry_policy(reasons, wanted.attempts)
 
 
 def _weighted(split: Split, rule: Rule, facts: Facts) -> components.WeightedCluster.ClusterWeight:

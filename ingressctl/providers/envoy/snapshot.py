@@ -15,6 +15,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
 from ingressctl.providers.envoy import clusters, listeners, names, places, routes
 from ingressctl.providers.envoy.facts import Address, Facts, Unknown
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.places import Place, Tenant
 
 Key = tuple[str, str]
@@ -45,6 +46,7 @@ class Book:
     address: str = "127.0.0.1"
     resources: Resources = field(default_factory=dict)
     asking: dict[Place, list[Tenant]] = field(default_factory=dict)
+    options: GatewayOptions = field(default=DEFAULTS, kw_only=True)
     _owned: dict[Ref, tuple[Route, ...]] = field(default_factory=dict)
     _uses: dict[Place, tuple[names.Upstream, ...]] = field(default_factory=dict)
     _users: dict[names.Upstream, int] = field(default_factory=dict)
@@ -207,7 +209,7 @@ class Book:
             yield load, None
             return
         if cluster not in self.resources:
-            yield cluster, _bytes(clusters.cluster(upstream))
+            yield cluster, _bytes(clusters.cluster(upstream, self.options))
         if clusters.is_hop(upstream):
             return
         addresses = self.facts.addresses(upstream.target, upstream.port)
@@ -221,13 +223,13 @@ class Book:
     def _listeners(
         self, touched: Iterable[Place], moved: Iterable[names.Upstream]
     ) -> Iterator[tuple[Key, bytes | None]]:
-        """The public listener always; the local one only while something is served there."""
+        """The TCP listeners always; the local one only while something is served there."""
         key = (names.LISTENER, names.PUBLIC)
         if key not in self.resources:
-            yield (
-                key,
-                listeners.public(self.port, self.address).SerializeToString(deterministic=True),
-            )
+            yield key, _bytes(listeners.public(self.port, self.address, self.options))
+        key = (names.LISTENER, names.INTERNAL)
+        if self.options.internal_port and key not in self.resources:
+            yield key, _bytes(listeners.internal(self.address, self.options))
         if not (any(map(_is_local, touched)) or any(map(clusters.is_hop, moved))):
             return
         wanted = any(map(_is_local, self.asking)) or any(map(clusters.is_hop, self._users))
@@ -235,7 +237,7 @@ class Book:
         if not wanted:
             yield key, None
         elif key not in self.resources:
-            yield key, _bytes(listeners.local())
+            yield key, _bytes(listeners.local(self.options))
 
     def _settle(self, changes: Mapping[Key, bytes | None]) -> Changes:
         """Only what differs from what there is."""

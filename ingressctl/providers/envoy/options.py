@@ -1,0 +1,39 @@
+"""Gateway settings that are delivered to Envoy over xDS."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class GatewayOptions:
+    """Listener and connection pool settings. A timeout of 0 is disabled."""
+
+    internal_port: int = 0
+    """Port that serves cluster-local hosts. Off by default, because only the operator knows
+    whether a second port on the proxies is private."""
+
+    buffer_mib: int = 1
+    """Buffer per HTTP/1.1 connection or HTTP/2 stream. Larger bodies may not be retryable."""
+
+    max_headers_kib: int = 128
+    max_header_count: int = 1000
+    header_timeout_seconds: float = 10
+
+    idle_timeout_seconds: float = 900
+    """Should exceed the load balancer's keep-alive timeout, so that the balancer closes first."""
+
+    stream_idle_timeout_seconds: float = 3600
+
+    upstream_idle_timeout_seconds: float = 1
+    """Must be below the model server's keep-alive timeout. A request that is sent while the
+    server closes the connection cannot be retried, because the server may have processed it."""
+
+    trusted_hops: int = 0
+    trusted_cidrs: tuple[str, ...] = ()
+    """Peers to which `trusted_hops` applies. Empty means all peers."""
+
+    access_log: bool = False
+
+
+DEFAULTS = GatewayOptions()

@@ -1,0 +1,53 @@
+"""A running Envoy accepts new listener and cluster settings without failing a request."""
+
+from __future__ import annotations
+
+import aiohttp
+
+from ingressctl.providers.envoy.options import GatewayOptions
+from ingressctl.proxy.envoy import claim_port
+from tests.envoy.backends import TokenStream, serve
+from tests.envoy.fleet import Replica, service, until
+from tests.envoy.test_cluster import Client, succeeding
+from tests.envoy.test_streams import HOST, INNER, through_hop
+
+
+async def test_a_controller_with_new_settings_takes_over_a_running_envoy(caplog):
+    public, internal, *xds = (claim_port(0) for _ in range(4))
+    options = GatewayOptions(
+        internal_port=internal,
+        buffer_mib=2,
+        access_log=True,
+        upstream_idle_timeout_seconds=2,
+        trusted_hops=1,
+        trusted_cidrs=("127.0.0.0/8",),
+    )
+    old, new = Replica(xds[0], public), Replica(xds[1], public, options=options)
+    model, routes, schemes = TokenStream(), through_hop(), []
+
+    async def handle(request):
+        schemes.append(request.headers["x-forwarded-proto"])
+        return await model.handle(request)
+
+    session = aiohttp.ClientSession(headers={"x-forwarded-proto": "https"})
+    async with session, serve(handle) as address:
+        for replica in (old, new):
+            replica.put(*service("m", address))
+            replica.carry(*routes)
+        client = Client(public, session)
+        async with succeeding(old, new, xds):
+            await client.answers("m.ns")
+            stream = await session.get(f"http://127.0.0.1:{public}/stream", headers={"Host": HOST})
+            session.headers["Connection"] = "close"  # only new connections get the new listener
+            async with stream, client.steadily("m.ns"):
+                await new.serve()
+                await old.end()
+                await until(lambda: schemes[-1] == "https")
+                await Client(internal, session).answers("m.ns", 404)
+                model.finish.set()
+                assert await stream.read() == b"first\nlast\n"
+            async with session.get(
+                f"http://127.0.0.1:{internal}", headers={"Host": INNER}
+            ) as reply:
+                assert reply.status == 200
+    assert not [record for record in caplog.records if record.levelname == "ERROR"]

@@ -11,6 +11,7 @@ from importlib import import_module
 from typing import Any
 
 from ingressctl.api.refs import Raw
+from ingressctl.core import alias_service
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
@@ -24,17 +25,18 @@ def _lazily(name: str) -> Any:
 
 
 class Envoy:
-    """Routes carried to Envoys by xDS; there are no Kubernetes objects."""
+    """Routes carried to Envoys by xDS; the only Kubernetes objects are alias Services."""
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
-    capabilities: frozenset[Capability] = EVERYTHING
+    capabilities: frozenset[Capability] = EVERYTHING - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
         """The routes themselves; xDS resources are made when all owners are merged."""
         if not routes:
             return nothing()
-        return Emission(routes[0].owner, routes=routes, findings=tuple(_losses(routes)))
+        aliases = tuple(alias_service.build(route) for route in routes if route.alias)
+        return Emission(routes[0].owner, aliases, routes=routes, findings=tuple(_losses(routes)))
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
         """One set of xDS resources, in their JSON form, of all owners' routes.

@@ -1,0 +1,29 @@
+"""With the envoy provider, the advertised cluster-local address resolves to the gateway."""
+
+from __future__ import annotations
+
+from ingressctl.core.settings import Settings
+from ingressctl.providers.envoy import provider
+from tests.apiserver import made
+from tests.apiserver.replica import eventually, plan, running_replica
+from tests.controller.test_carrying import Listener
+
+GATEWAY = "ingressctl-gateway-internal.ingressctl.svc.cluster.local"
+KNATIVE_MODE = {"serving.kserve.io/deploymentMode": "Knative"}
+
+
+async def test_the_alias_service_is_created_and_pruned(server, kubeconfig):
+    settings = Settings(write=frozenset({"routes", "workloads"}), provider="envoy")
+    server.put(made.config(localGatewayService=GATEWAY))
+    server.put(made.service("iris", annotations=KNATIVE_MODE))
+    envoy = plan("envoy", settings=settings, knative=True)
+    async with running_replica(kubeconfig, envoy, Listener()):
+        alias = await eventually("created", lambda: server.get("Service", "iris"))
+        assert (alias["spec"]["type"], alias["spec"]["externalName"]) == ("ExternalName", GATEWAY)
+        stopped = {**KNATIVE_MODE, "serving.kserve.io/stop": "true"}
+        server.put(made.service("iris", annotations=stopped))
+        await eventually("pruned", lambda: not server.get("Service", "iris"))
+
+
+def test_the_provider_does_not_claim_mesh_support():
+    assert provider.capabilities & {"mesh", "local-entry"} == {"local-entry"}

@@ -36,7 +36,7 @@ class Envoy:
         deployment = charts.one(objects, "Deployment", "ingressctl-gateway")
         (container,) = deployment["spec"]["template"]["spec"]["containers"]
         command = [envoy.binary(), *(self._here(word) for word in container["args"])]
-        command += ["--concurrency", "1", "--log-level", "warning"]
+        command += ["--log-level", "warning"]
         self._process = Process(self.name, command, log=bed.logs / "envoy.log")
 
     @property

@@ -101,7 +101,7 @@ def place(authority: Authority) -> Iterator[Place]:
 @contextlib.asynccontextmanager
 async def running(place: Place) -> AsyncIterator[None]:
     process = await asyncio.create_subprocess_exec(
-        envoy.binary(), *place.arguments(), "--concurrency", "1", "--log-level", "error"
+        envoy.binary(), *place.arguments(), "--log-level", "error"
     )
     try:
         yield

@@ -160,3 +160,41 @@ gateway:
     port: 80
     # -- Annotations, by which clouds take their orders.
     annotations: {}
+  # -- Envoy worker threads per pod. 0 starts one per CPU, which uses more memory on large nodes.
+  workers: 2
+  # -- Log each request to stdout as JSON.
+  accessLog: true
+  # -- Seconds before Envoy closes an idle HTTP/1.1 connection to a model server. Keep it below the
+  # server's keep-alive timeout. 0 disables the timeout.
+  upstreamIdleTimeoutSeconds: 1
+  internal:
+    # -- Serve cluster-local hosts on a separate port, behind a ClusterIP Service.
+    enabled: true
+  trustedProxies:
+    # -- Number of proxies in front of the gateway whose X-Forwarded-For and X-Forwarded-Proto
+    # headers are trusted.
+    hops: 0
+    # -- Trust those headers only from these networks. A non-empty list implies at least one hop.
+    cidrs: []
+  drain:
+    # -- Minimum seconds a terminating pod keeps serving, so that load balancers can remove it.
+    delaySeconds: 10
+    # -- Maximum seconds to wait for active requests after the delay.
+    timeoutSeconds: 300
+  limits:
+    # -- Buffer per request. Larger bodies are streamed and may not be retryable.
+    bufferMiB: 1
+    # -- Maximum total size of a request's headers.
+    maxHeadersKiB: 128
+    # -- Maximum number of request headers.
+    maxHeaderCount: 1000
+    # -- Seconds a client has to send its request headers. 0 disables the timeout.
+    headerTimeoutSeconds: 10
+    # -- Seconds before a client connection with no request is closed. 0 disables the timeout.
+    idleTimeoutSeconds: 900
+    # -- Seconds before a request that transfers no data is ended. 0 disables the timeout.
+    streamIdleTimeoutSeconds: 3600
+    # -- Maximum client connections per pod.
+    maxConnections: 20000
+    # -- Heap budget of Envoy's overload manager. 0 uses 80% of the container's memory limit.
+    maxHeapMiB: 0

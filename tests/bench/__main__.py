@@ -131,6 +131,19 @@ MEASURES = (
         runs=1,
     ),
     Measure(
+        "gateway",
+        ("-m", "tests.bench.envoy_gateway"),
+        (
+            ("failed", "one of two endpoints refuses connections: failures", "of 1,000", "0"),
+            ("slow", "share of a pod that is 100 times slower", "%", "<= 30"),
+            ("idle", "gateway memory: idle", "% of limit", ""),
+            ("oversized", "gateway memory: 10 unfinished 8 MB headers", "% of limit", "< 100"),
+            ("headers", "gateway memory: 12,000 unfinished headers", "% of limit", "< 100"),
+            ("bodies", "gateway memory: 1,500 unfinished uploads", "% of limit", "< 100"),
+        ),
+        runs=1,
+    ),
+    Measure(
         "first-pass",
         ("-m", "tests.bench.first_pass", "10000"),
         (

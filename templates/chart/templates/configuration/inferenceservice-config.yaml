@@ -17,6 +17,10 @@
 {{- with .Values.provider }}
 {{- $_ := set $ingress "provider" (dict "Standard" . "Knative" .) }}
 {{- end }}
+{{- $internal := include "ingressctl.gateway.internalHost" . }}
+{{- if and $internal (eq .Values.provider "envoy") }}
+{{- $_ := merge $ingress (dict "localGateway" "knative-serving/knative-local-gateway" "localGatewayService" $internal) }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -27,9 +27,14 @@ data:
         watched_directory: {path: /etc/ingressctl/certificates}
         match_typed_subject_alt_names:
         - {san_type: DNS, matcher: {exact: {{ $host }}}}
+  drain.yaml: |
+    {{- .Files.Get "files/drain.yaml" | trim | nindent 4 }}
   envoy.yaml: |
     admin:
       address: {pipe: {path: /tmp/admin.sock}}
+      ignore_global_conn_limit: true
+    overload_manager:
+      {{- include "ingressctl.gateway.overloadManager" . | nindent 6 }}
     cluster_manager:
       enable_deferred_cluster_creation: true
       # Asked only while something drains: how many requests are under way.
@@ -98,6 +103,9 @@ data:
       # Of the admin interface only these two answers leave the pod.
       listeners:
       - name: health
+        # Probes and metrics must keep working under overload.
+        ignore_global_conn_limit: true
+        bypass_overload_manager: true
         address:
           socket_address:
             address: {{ .Values.gateway.address | quote }}
@@ -111,6 +119,7 @@ data:
             typed_config:
               "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
               stat_prefix: health
+              request_headers_timeout: 10s
               http_filters:
               - name: envoy.filters.http.router
                 typed_config:

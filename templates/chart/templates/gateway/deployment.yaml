@@ -1,4 +1,5 @@
 {{- if .Values.gateway.enabled }}
+{{- include "ingressctl.gateway.applyDefaults" . }}
 {{- $mine := dict "root" . "component" "gateway" }}
 apiVersion: apps/v1
 kind: Deployment
@@ -21,6 +22,8 @@ spec:
         checksum/bootstrap: {{ include (print $.Template.BasePath "/gateway/bootstrap.yaml") . | sha256sum }}
     spec:
       automountServiceAccountToken: false
+      # The extra seconds cover starting the preStop hook and stopping Envoy.
+      terminationGracePeriodSeconds: {{ add .Values.gateway.drain.delaySeconds .Values.gateway.drain.timeoutSeconds 10 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -40,17 +43,41 @@ spec:
         - --service-node
         - $(POD_NAMESPACE).$(POD_NAME)
         - --disable-hot-restart
+        {{- with .Values.gateway.workers }}
+        - --concurrency
+        - {{ quote . }}
+        {{- end }}
+        # How long requests may continue on a listener that a settings change has replaced.
+        - --drain-time-s
+        - {{ max 600 .Values.gateway.drain.timeoutSeconds | quote }}
+        - --file-flush-interval-msec
+        - "1000"
         env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+        - {name: DRAIN_DELAY_SECONDS, value: {{ quote .Values.gateway.drain.delaySeconds }}}
+        - {name: DRAIN_TIMEOUT_SECONDS, value: {{ quote .Values.gateway.drain.timeoutSeconds }}}
         ports:
         - {name: http, containerPort: 8080}
         - {name: health, containerPort: 8081}
-        # Who has just been sent here should still be served while others hear that it ends.
+        {{- if .Values.gateway.internal.enabled }}
+        - {name: internal, containerPort: 8082}
+        {{- end }}
+        # Envoy exits immediately on SIGTERM, so drain it first. See files/drain.yaml.
         lifecycle:
-          preStop: {sleep: {seconds: 10}}
+          preStop:
+            exec:
+              command:
+              - envoy
+              - --config-path
+              - /etc/ingressctl/bootstrap/drain.yaml
+              - --disable-hot-restart
+              - --concurrency
+              - "1"
+              - --log-level
+              - error
         # Ready once the first configuration has come.
         readinessProbe:
           httpGet: {path: /ready, port: health}

@@ -16,4 +16,11 @@ spec:
   - ports:
     - port: http
     - port: health
+  {{- if include "ingressctl.gateway.internalHost" . }}
+  # Only pods may reach cluster-local hosts, even where pod IPs are routable from outside.
+  - ports:
+    - port: internal
+    from:
+    - namespaceSelector: {}
+  {{- end }}
 {{- end }}

@@ -1,0 +1,125 @@
+"""The chart's gateway values: draining, overload protection, the internal Service, upgrades."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import shutil
+
+import aiohttp
+import pytest
+import yaml
+
+from e2e import charts
+from e2e.bed import helm
+from e2e.gateway_pod import build_rig
+from e2e.test_chart_gateway import until
+from tests.envoy.backends import HOST, TokenStream, infer, route_to, serve
+
+RELEASED_KEYS = ("enabled", "image", "address", "replicas", "resources", "service")
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _require_helm():
+    charts.need_helm()
+
+
+def render(**gateway):
+    values = {"providers": ["envoy"], "provider": "envoy", "gateway": {"enabled": True, **gateway}}
+    return charts.rendered({**charts.SETS["own configuration"], **values})
+
+
+def get_pod(objects, name):
+    return charts.one(objects, "Deployment", name)["spec"]["template"]["spec"]
+
+
+async def has_readiness(rig, status):
+    async with rig.client.get(f"http://127.0.0.1:{rig.gateway.envoy.health_port}/ready") as reply:
+        return reply.status == status
+
+
+async def test_a_token_stream_survives_pod_termination():
+    model = TokenStream()
+    async with build_rig(drain={"delaySeconds": 0}) as rig, serve(model.handle) as address:
+        await route_to(rig, address)
+        await until(lambda: has_readiness(rig, 200))
+        async with rig.client.get(f"{rig.base}/stream", headers={"Host": HOST}) as stream:
+            terminating = asyncio.create_task(rig.gateway.envoy.terminate())
+            await until(lambda: has_readiness(rig, 503))
+            await asyncio.sleep(1.5)
+            model.finish.set()
+            await asyncio.wait_for(terminating, 60)
+            assert await stream.read() == b"first\nlast\n"
+
+
+async def test_an_overloaded_pod_sheds_clients_but_answers_probes_and_terminates():
+    async with build_rig(limits={"maxHeapMiB": 1}, drain={"delaySeconds": 0}) as rig:
+
+        async def is_shedding():
+            try:
+                return await infer(rig) != 404
+            except aiohttp.ClientConnectionError:
+                return True
+
+        await until(lambda: has_readiness(rig, 200))
+        await until(is_shedding)
+        assert await has_readiness(rig, 200)
+        await asyncio.wait_for(rig.gateway.envoy.terminate(), 60)
+
+
+@pytest.mark.parametrize(
+    ("memory", "heap"),
+    [("2.5Gi", [2 << 30]), ("400M", [3.2e8]), (4_000_000_000, [3.2e9]), (None, [])],
+)
+def test_the_heap_budget_follows_the_memory_limit(memory, heap):
+    objects = render(resources={"limits": {"memory": memory}})
+    text = charts.one(objects, "ConfigMap", "ingressctl-gateway")["data"]["envoy.yaml"]
+    _, *monitors = yaml.safe_load(text)["overload_manager"]["resource_monitors"]
+    assert [monitor["typed_config"]["max_heap_size_bytes"] for monitor in monitors] == heap
+
+
+def test_a_heap_budget_above_the_memory_limit_is_rejected():
+    with pytest.raises(helm.Refused, match="maxHeapMiB must be below"):
+        render(limits={"maxHeapMiB": 2048})
+
+
+def test_only_a_cluster_ip_service_targets_the_internal_port():
+    objects = render()
+    public = charts.one(objects, "Service", "ingressctl-gateway")["spec"]
+    internal = charts.one(objects, "Service", "ingressctl-gateway-internal")["spec"]
+    assert [port["targetPort"] for port in public["ports"]] == ["http"]
+    assert (internal["type"], internal["ports"][0]["targetPort"]) == ("ClusterIP", "internal")
+    config = charts.one(objects, "ConfigMap", "inferenceservice-config")["data"]
+    assert json.loads(config["ingress"])["localGatewayService"] == (
+        f"ingressctl-gateway-internal.{charts.NAMESPACE}.svc.cluster.local"
+    )
+
+
+def test_values_override_defaults_even_when_zero_or_false():
+    objects = render(
+        workers=8,
+        accessLog=False,
+        internal={"enabled": False},
+        limits={"idleTimeoutSeconds": 0},
+        trustedProxies={"cidrs": ["10.0.0.0/8"]},
+        drain={"delaySeconds": 0, "timeoutSeconds": 900},
+    )
+    args = set(get_pod(objects, "ingressctl")["containers"][0]["args"])
+    assert {"--gateway-idle-timeout-seconds=0", "--gateway-trusted-cidr=10.0.0.0/8"} <= args
+    assert "--gateway-access-log" not in args
+    assert "gateway-internal" not in json.dumps(objects)
+    pod = get_pod(objects, "ingressctl-gateway")
+    assert "--concurrency 8" in " ".join(pod["containers"][0]["args"])
+    assert pod["terminationGracePeriodSeconds"] > 900
+
+
+@pytest.mark.parametrize("overrides", [{}, {"drain": {"timeoutSeconds": 60}, "accessLog": False}])
+def test_an_upgrade_with_reused_values_gets_the_defaults(tmp_path, monkeypatch, overrides):
+    """--reuse-values replaces the chart's values.yaml with that of the installed release."""
+    expected = render(**overrides)
+    chart = shutil.copytree(helm.CHART, tmp_path / "chart")
+    values = yaml.safe_load((chart / "values.yaml").read_text())
+    values["gateway"] = {key: values["gateway"][key] for key in RELEASED_KEYS}
+    (chart / "values.yaml").write_text(yaml.safe_dump(values))
+    monkeypatch.setattr(helm, "CHART", chart)
+    assert render(**overrides) == expected

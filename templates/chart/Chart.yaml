@@ -1,6 +1,6 @@
 apiVersion: v2
 name: ingressctl
-description: Routes of InferenceServices, made in the cluster
+description: Traffic-routing controller for KServe InferenceServices
 type: application
 version: 0.1.0
 appVersion: 0.1.0

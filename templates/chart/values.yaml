@@ -1,164 +1,166 @@
-# Values of the chart. values.schema.json refuses a key that is not here.
+# Default values. values.schema.json rejects unknown keys.
 
-# -- Which ways of routing the controller may use: each brings one ClusterRole. Of istio,
-# ingress, gateway_api, envoy, openshift, traefik.
+# -- Routing providers the controller may use: istio, ingress, gateway_api, envoy, openshift,
+# traefik. Each adds a ClusterRole.
 providers: [istio]
 
-# -- The one way of routing that overrides KServe's configuration for both deployment modes;
-# empty leaves the choice to the configuration. Must be among the providers.
+# -- Provider for both deployment modes, overriding KServe's configuration. Must be listed in
+# providers. If empty, the configuration decides.
 provider: ""
 
-# -- What is ours to write: routes, workloads, or both. Workloads only where no KServe makes them.
+# -- What the controller manages: routes, workloads, or both. Include workloads only if KServe does
+# not manage them.
 write: [routes]
 
-# -- "kserve" where KServe makes the workloads: its own switches for routing are not obeyed.
-# Empty where none runs.
+# -- Set to "kserve" if KServe manages the workloads; ingressctl then ignores the settings that
+# disable KServe's routing. Set to "" if KServe is not running.
 beside: kserve
 
-# -- Derive everything and write nothing: the roles then hold no right to write either.
+# -- Reconcile without writing to the cluster. The roles grant no write permissions.
 dryRun: false
 
-# -- Where KServe's ConfigMap inferenceservice-config lies. The namespace must exist.
+# -- Namespace of KServe's inferenceservice-config ConfigMap. It must already exist.
 configNamespace: kserve
 
-# KServe's ConfigMap inferenceservice-config, where no KServe brings one.
+# The inferenceservice-config ConfigMap, for clusters without KServe.
 configuration:
-  # -- Whether to make it, in configNamespace. Never beside a KServe, which has made its own.
+  # -- Create the ConfigMap in configNamespace. Leave disabled if KServe is installed.
   create: false
-  # -- Standard or Knative: how models and graphs run that do not say it themselves.
+  # -- Default deployment mode for InferenceServices and InferenceGraphs: Standard or Knative.
   deploymentMode: Standard
-  # -- Key `ingress` as KServe has it: domain, gateways, templates.
+  # -- The ConfigMap's `ingress` key in KServe's format: domain, gateways and templates.
   ingress: {ingressDomain: example.com, ingressGateway: istio-system/gateway}
   router:
-    # -- Image of the routers of InferenceGraphs. Empty: the controller's own.
+    # -- InferenceGraph router image. Defaults to the controller image.
     image: ""
-    # -- ConfigMap mounts a graph, so that a change of it rolls no pods; Argument is KServe's way.
+    # -- How routers receive their graph. ConfigMap mounts it, so changes do not restart pods.
+    # Argument passes it on the command line, as KServe does.
     graphSource: ConfigMap
-    # -- Requests and limits of each router.
+    # -- Resource requests and limits for each router.
     resources:
       requests: {cpu: 100m, memory: 100Mi}
       limits: {cpu: "1", memory: 1Gi}
 
 knative:
-  # -- Whether the cluster has Knative: its Services are watched, and the ConfigMaps of
-  # knative-serving, which must exist.
+  # -- Watch Knative Services and the ConfigMaps in the knative-serving namespace, which must exist.
+  # Disable if Knative is not installed.
   enabled: true
 
-# -- Namespaces of models to stay within: Roles there instead of ClusterRoles. Empty: every
-# namespace.
+# -- Namespaces to watch, using Roles instead of ClusterRoles. Empty means all namespaces.
 namespaces: []
 
-# -- Whether kinds outside of namespaces (ClusterServingRuntimes, ClusterStorageContainers,
-# IngressClasses) may be read, by a ClusterRole, although the run stays within namespaces.
+# -- When namespaces is set, still grant a ClusterRole to read ClusterServingRuntimes,
+# ClusterStorageContainers and IngressClasses.
 clusterScopedReads: true
 
-# -- Kinds whose controllers run; a leading dash leaves one out. Empty: all.
+# -- Kinds to reconcile. Prefix a kind with "-" to exclude it. Empty means all kinds.
 controllers: []
 
-# -- Only objects with these labels, as in "team=a,stage=live". Empty: all.
+# -- Label selector for the objects to reconcile, such as "team=a,stage=live". Empty means all.
 selector: ""
 
-# -- Where to follow KServe exactly: better, kserve, or either with ids, as in "better,-Q4".
+# -- KServe compatibility mode: better or kserve, optionally with switches, such as "better,-Q4".
 compat: better
 
-# -- Seconds that a gateway may take to follow a route: so long wait the first Ready, and the end of
-# what a route led to. Null: the program's own.
+# -- Seconds to wait for a route change to reach the gateway before first reporting Ready or
+# deleting old backends. Null uses the controller's default.
 settleSeconds: null
 
-# -- Gateways that are asked for a route's host before the first Ready: NAMESPACE/NAME, with the
-# address of the Gateway's status, or NAMESPACE/NAME=HOST:PORT.
+# -- Gateways to probe for a route's host before first reporting Ready. Use NAMESPACE/NAME for the
+# address in the Gateway's status, or NAMESPACE/NAME=HOST:PORT.
 probeGateways: []
 
 log:
-  # -- json or text.
+  # -- Log format: json or text.
   format: json
-  # -- debug, info, warning or error.
+  # -- Log level: debug, info, warning or error.
   level: info
 
 image:
-  # -- Image of the controller, built from the Containerfile of the source tree. None is published:
-  # name the registry that yours is pushed to.
+  # -- Controller image repository. No image is published: build the Containerfile and push it to
+  # your own registry.
   repository: ingressctl
-  # -- Empty: the chart's appVersion.
+  # -- Image tag. Defaults to the chart's appVersion.
   tag: ""
-  # -- Always, IfNotPresent or Never.
+  # -- Image pull policy: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
 
-# -- Names of Secrets for pulling images.
+# -- Names of image pull Secrets.
 imagePullSecrets: []
 
-# -- Pods of the controller: one leads and writes, all serve xDS.
+# -- Number of controller replicas. Only the leader writes; all replicas serve xDS.
 replicas: 2
 
-# -- Whether replicas elect who writes. Without it there may be one replica only.
+# -- Enable leader election. Required for more than one replica.
 leaderElection: true
 
-# -- Requests and limits of the controller's container.
+# -- Resource requests and limits for the controller container.
 resources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}
 
-# -- Labels that nodes must have.
+# -- Node selector for controller and gateway pods.
 nodeSelector: {}
 
-# -- Taints of nodes that are tolerated.
+# -- Tolerations for controller and gateway pods.
 tolerations: []
 
-# -- Priority class of the controller's pods.
+# -- PriorityClass for controller pods.
 priorityClassName: ""
 
-# -- Further labels of the controller's pods.
+# -- Additional labels for controller pods.
 podLabels: {}
 
-# -- Further annotations of the controller's pods.
+# -- Additional annotations for controller pods.
 podAnnotations: {}
 
 serviceAccount:
-  # -- Whether to make it; without it the named one must exist.
+  # -- Create the ServiceAccount. If false, it must already exist.
   create: true
-  # -- Empty: the release's own name.
+  # -- ServiceAccount name. Defaults to the release's full name.
   name: ""
-  # -- Annotations of the ServiceAccount.
+  # -- Annotations for the ServiceAccount.
   annotations: {}
 
 podDisruptionBudget:
-  # -- Whether to keep all but one replica during drains; made from two replicas on.
+  # -- Create a PodDisruptionBudget (maxUnavailable: 1) for each Deployment with two or more
+  # replicas.
   enabled: true
 
 networkPolicy:
-  # -- Whether to admit to the pods only what their ports are for.
+  # -- Create NetworkPolicies that allow ingress only to the pods' declared ports.
   enabled: true
-  # -- Who may read metrics, as `from` of a NetworkPolicy. Empty: everybody in the cluster.
+  # -- NetworkPolicy peers (`from`) that may scrape controller metrics. Empty allows all sources.
   metricsFrom: []
 
 serviceMonitor:
-  # -- Whether to make a ServiceMonitor; its CRD must exist.
+  # -- Create a ServiceMonitor. Its CRD must be installed.
   enabled: false
-  # -- How often metrics are read.
+  # -- Scrape interval.
   interval: 30s
-  # -- Labels by which a Prometheus selects it.
+  # -- Labels that Prometheus uses to select the ServiceMonitor.
   labels: {}
 
-# An Envoy that serves the routes of provider envoy: its whole configuration comes by xDS.
+# The gateway for the envoy provider, configured over xDS. See docs/envoy-gateway.md.
 gateway:
-  # -- Whether to run it. Needs envoy among the providers.
+  # -- Deploy the gateway. Requires envoy in providers.
   enabled: false
-  # -- Image of Envoy.
+  # -- Envoy image.
   image: envoyproxy/envoy:distroless-v1.40.0
-  # -- Where Envoy listens: "::" is IPv4 and IPv6, "0.0.0.0" for nodes without IPv6.
+  # -- Listen address: "::" for IPv4 and IPv6, or "0.0.0.0" on nodes without IPv6.
   address: "::"
-  # -- Pods of Envoy.
+  # -- Number of gateway replicas.
   replicas: 2
-  # -- Requests and limits of Envoy's container.
+  # -- Resource requests and limits for the Envoy container.
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 1Gi}
   service:
-    # -- LoadBalancer, NodePort or ClusterIP.
+    # -- Type of the public Service: LoadBalancer, NodePort or ClusterIP.
     type: LoadBalancer
-    # -- Port that clients use.
+    # -- Port of the public Service.
     port: 80
-    # -- Annotations, by which clouds take their orders.
+    # -- Annotations for the public Service, such as cloud load balancer settings.
     annotations: {}
   # -- Envoy worker threads per pod. 0 starts one per CPU, which uses more memory on large nodes.
   workers: 2

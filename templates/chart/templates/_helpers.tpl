@@ -1,4 +1,4 @@
-{{/* Names and labels, and the choice of rights by what an installation does. */}}
+{{/* Shared names, labels, RBAC rule selection and validation. */}}
 
 {{- define "ingressctl.fullname" -}}
 {{- if contains .Chart.Name .Release.Name -}}
@@ -8,7 +8,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* What lies outside of the release's namespace carries that namespace in its name. */}}
+{{/* Name for objects outside the release namespace, prefixed with it to avoid collisions. */}}
 {{- define "ingressctl.outsideName" -}}
 {{- printf "%s-%s" .Release.Namespace (include "ingressctl.fullname" .) -}}
 {{- end -}}
@@ -17,7 +17,7 @@
 {{- .Values.serviceAccount.name | default (include "ingressctl.fullname" .) -}}
 {{- end -}}
 
-{{/* The controller's certificate is for this name, so it is the same in every release. */}}
+{{/* Fixed across releases because the controller's certificate is issued for this name. */}}
 {{- define "ingressctl.xdsService" -}}ingressctl-xds{{- end -}}
 {{- define "ingressctl.xdsReplicas" -}}ingressctl-xds-replicas{{- end -}}
 
@@ -35,7 +35,7 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end -}}
 
-{{/* The features of rights.yaml that are on, separated by spaces. */}}
+{{/* Space-separated list of the enabled features, as named in rights.yaml. */}}
 {{- define "ingressctl.features" -}}
 {{- $on := .Values.write -}}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
@@ -45,7 +45,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- join " " $on -}}
 {{- end -}}
 
-{{/* "true" if all of `wanted` are among `on`. */}}
+{{/* Return "true" if `on` contains every feature in `wanted`. */}}
 {{- define "ingressctl.covers" -}}
 {{- $on := .on -}}
 {{- $missing := "" -}}
@@ -53,7 +53,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- if not $missing }}true{{ end -}}
 {{- end -}}
 
-{{/* Rules of `role` that the features `on` need, of the scopes `scopes`. */}}
+{{/* Render the rules of `role` that the enabled features (`on`) require, limited to `scopes`. */}}
 {{- define "ingressctl.rules" -}}
 {{- $given := . -}}
 {{- range .role.blocks }}
@@ -63,26 +63,26 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end }}
 {{- end -}}
 
-{{/* Which settings contradict each other. */}}
+{{/* Reject conflicting values. */}}
 {{- define "ingressctl.check" -}}
 {{- if and .Values.provider (not (has .Values.provider .Values.providers)) -}}
-{{- fail (printf "provider %s is not among providers: add it there, so that it gets its rights" .Values.provider) -}}
+{{- fail (printf "provider %s is not among providers: add it to that list to grant its RBAC permissions" .Values.provider) -}}
 {{- end -}}
 {{- if and .Values.gateway.enabled (not (has "envoy" .Values.providers)) -}}
-{{- fail "gateway.enabled needs envoy among providers: add it there, or leave the gateway out" -}}
+{{- fail "gateway.enabled needs envoy among providers: add envoy to that list, or set gateway.enabled to false" -}}
 {{- end -}}
 {{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection) -}}
-{{- fail "without leaderElection two replicas would write at once: set replicas to 1" -}}
+{{- fail "multiple replicas require leader election: enable leaderElection, or set replicas to 1" -}}
 {{- end -}}
 {{- if and (eq .Values.beside "kserve") .Values.configuration.create -}}
-{{- fail "beside kserve leaves inferenceservice-config to KServe: set configuration.create to false, or beside to \"\"" -}}
+{{- fail "KServe manages inferenceservice-config when beside=kserve: set configuration.create to false, or beside to \"\"" -}}
 {{- end -}}
 {{- if and (eq .Values.beside "kserve") (has "workloads" .Values.write) -}}
-{{- fail "beside kserve leaves the workloads to KServe, write has workloads: set beside to \"\" or leave workloads out" -}}
+{{- fail "KServe manages the workloads when beside=kserve: set beside to \"\" or leave workloads out of the write list" -}}
 {{- end -}}
 {{- end -}}
 
-{{/* What the restricted level of pod security asks of a pod, and of a container. */}}
+{{/* Security contexts that satisfy the restricted Pod Security Standard. */}}
 {{- define "ingressctl.podSecurity" -}}
 runAsNonRoot: true
 runAsUser: 65532
@@ -97,7 +97,7 @@ readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
 {{- end -}}
 
-{{/* Replicas on different nodes where that is possible, each generation for itself. */}}
+{{/* Spread the pods of each ReplicaSet across nodes where possible. */}}
 {{- define "ingressctl.spread" -}}
 - maxSkew: 1
   topologyKey: kubernetes.io/hostname

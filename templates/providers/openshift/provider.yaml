@@ -1,6 +1,6 @@
-# OpenShift Routes: one object a host and path. A router takes a path as a prefix by
-# element, splits between a Service and up to three alternates, rewrites prefixes and sets
-# headers by field or annotation. It knows neither header matches nor expressions.
+# Generates one OpenShift Route per host and path. The router matches path prefixes by segment,
+# splits traffic between a Service and up to three alternate backends, and rewrites prefixes and
+# sets headers through fields or annotations. It does not support header or regex matches.
 name: openshift
 kinds:
 - group: route.openshift.io

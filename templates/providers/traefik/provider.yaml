@@ -1,6 +1,6 @@
-# Traefik IngressRoutes: one object a group of hosts, with a Middleware for what a rule
-# does to a request. Limits of time live in ServersTransports, which a template cannot
-# hang on one rule, so timeouts are a loss.
+# Generates one Traefik IngressRoute per host group, plus Middlewares for rules that modify
+# requests. Timeouts are unsupported: Traefik sets them in a ServersTransport, which these templates
+# cannot attach to a single rule.
 name: traefik
 kinds:
 - group: traefik.io

@@ -1,4 +1,4 @@
-{{- /* What KServe's kinds are served by, where no KServe brings its ConfigMap. */}}
+{{- /* KServe's ConfigMap, for clusters without KServe. */}}
 {{- if .Values.configuration.create }}
 {{- $own := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
 {{- $resources := .Values.configuration.router.resources }}
@@ -13,7 +13,7 @@
   "cpuLimit" $resources.limits.cpu
   "memoryLimit" $resources.limits.memory }}
 {{- $ingress := deepCopy .Values.configuration.ingress }}
-{{- /* Commands see the ConfigMap and not the controller's flags. */}}
+{{- /* Record the provider here too: CLI commands cannot see the controller's flags. */}}
 {{- with .Values.provider }}
 {{- $_ := set $ingress "provider" (dict "Standard" . "Knative" .) }}
 {{- end }}

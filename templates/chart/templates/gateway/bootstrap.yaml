@@ -9,7 +9,7 @@ metadata:
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
 data:
-  # Certificates come from files that are watched, for the leader renews them.
+  # Envoy watches the certificate files because the controller rotates them.
   client.yaml: |
     resources:
     - "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret
@@ -37,7 +37,7 @@ data:
       {{- include "ingressctl.gateway.overloadManager" . | nindent 6 }}
     cluster_manager:
       enable_deferred_cluster_creation: true
-      # Asked only while something drains: how many requests are under way.
+      # Reports active requests, which the controller asks for only while a backend drains.
       load_stats_config:
         api_type: GRPC
         transport_api_version: V3
@@ -51,9 +51,9 @@ data:
         grpc_services:
         - envoy_grpc:
             cluster_name: xds
-            # The controller waits some seconds for those that it has not heard of.
+            # Reconnect quickly: a restarted controller waits only briefly for proxies.
             retry_policy: {retry_back_off: {base_interval: 0.5s, max_interval: 5s}}
-      # Without a limit of time: an Envoy that was given nothing would call itself ready.
+      # Wait indefinitely, or Envoy would become ready without any configuration.
       cds_config: {resource_api_version: V3, ads: {}, initial_fetch_timeout: 0s}
       lds_config: {resource_api_version: V3, ads: {}, initial_fetch_timeout: 0s}
     bootstrap_extensions:
@@ -100,7 +100,7 @@ data:
           endpoints:
           - lb_endpoints:
             - endpoint: {address: {pipe: {path: /tmp/admin.sock}}}
-      # Of the admin interface only these two answers leave the pod.
+      # Expose only /ready and /stats/prometheus from the admin interface.
       listeners:
       - name: health
         # Probes and metrics must keep working under overload.

@@ -18,7 +18,7 @@ spec:
       labels:
         {{- include "ingressctl.labels" $mine | nindent 8 }}
       annotations:
-        # An Envoy reads its bootstrap once: another one is another generation of pods.
+        # Envoy reads its bootstrap only at startup, so a change must roll the pods.
         checksum/bootstrap: {{ include (print $.Template.BasePath "/gateway/bootstrap.yaml") . | sha256sum }}
     spec:
       automountServiceAccountToken: false
@@ -78,7 +78,7 @@ spec:
               - "1"
               - --log-level
               - error
-        # Ready once the first configuration has come.
+        # The pod is ready once Envoy has received its initial configuration.
         readinessProbe:
           httpGet: {path: /ready, port: health}
           periodSeconds: 5
@@ -94,7 +94,7 @@ spec:
       - name: bootstrap
         configMap:
           name: {{ include "ingressctl.fullname" . }}-gateway
-      # The leader writes the Secret; of it the pods see only what a client needs.
+      # The controller writes this Secret. Mount only the CA certificate and client credentials.
       - name: certificates
         secret:
           secretName: ingressctl-xds-certificates

@@ -22,7 +22,7 @@ spec:
       {{- toYaml . | nindent 4 }}
     {{- end }}
   {{- if has "envoy" .Values.providers }}
-  # Who has no certificate of ours is refused there.
+  # Open to all sources because the xDS server requires a client certificate.
   - ports:
     - port: xds
   {{- end }}

@@ -8,9 +8,9 @@ metadata:
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
 spec:
-  # Its name has the address of each replica: they ask each other what their Envoys have taken.
+  # Headless, so that replicas can query each other for what their proxies have acknowledged.
   clusterIP: None
-  # One that is not ready may still serve Envoys.
+  # A replica that is not ready may still have proxies connected.
   publishNotReadyAddresses: true
   selector:
     {{- include "ingressctl.selector" $mine | nindent 4 }}

@@ -31,6 +31,7 @@ class GatewayPod(envoy.Envoy):
         (directory / "envoy.yaml").write_text(yaml.safe_dump(config))
 
     async def start(self):
+        """Start the container process."""
         self._process = await self._spawn(self._container["args"])
 
     async def terminate(self):

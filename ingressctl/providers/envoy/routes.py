@@ -74,7 +74,9 @@ def scope(place: Place) -> scoped_route_pb2.ScopedRouteConfiguration:
 def _virtual_host(
     name: str, domain: str, tenants: tuple[Tenant, ...], facts: Facts
 ) -> components.VirtualHost:
-    entries = dict.fromkeys(entry.name for tenant in tenants for entry in tenant.group.entries)
+    entries = dict.fromkeys(
+        entry.name for tenant in tenants for entry in tenant.group.entries if entry.kind != "mesh"
+    )
     host = components.VirtualHost(
         name=name,
         domains=[domain],

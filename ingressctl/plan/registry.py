@@ -7,6 +7,7 @@ from functools import cache
 from importlib import metadata
 from types import MappingProxyType
 
+from ingressctl.core import alias_service
 from ingressctl.core.ports import Provider
 from ingressctl.core.world import Kind
 
@@ -22,4 +23,5 @@ def providers() -> Mapping[str, Provider]:
 
 def routing_kinds(given: Mapping[str, Provider]) -> tuple[Kind, ...]:
     """All kinds that some of these providers writes: what pruning looks through."""
-    return tuple({kind: None for provider in given.values() for kind in provider.kinds})
+    written = (alias_service.list_written_kinds(provider.kinds) for provider in given.values())
+    return tuple({kind: None for kinds in written for kind in kinds})

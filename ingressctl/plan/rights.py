@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Literal, Protocol
 
+from ingressctl.core import alias_service
 from ingressctl.core.settings import Part
 from ingressctl.core.world import Kind
 from ingressctl.plan import kinds
@@ -190,7 +191,9 @@ def of_provider(provider: Writer) -> Role:
 
     Raises KeyError for a kind that is not in the table of kinds.
     """
-    written = [rule for kind in provider.kinds for rule in _writing(kind)]
+    written = [
+        rule for kind in alias_service.list_written_kinds(provider.kinds) for rule in _writing(kind)
+    ]
     looked_at = (*provider.kinds, *LOOKED_AT.get(provider.name, ()))
     read = [_read(kind) for kind in looked_at if kind != _SERVICE]  # the base reads Services
     return Role(

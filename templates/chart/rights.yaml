@@ -107,6 +107,12 @@ roles:
     - apiGroups: [discovery.k8s.io]
       resources: [endpointslices]
       verbs: [get, list, watch]
+  - when: [writes, routes]
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [services]
+      verbs: [create, patch, delete]
 - name: provider-gateway-api
   place: everywhere
   when: ['provider:gateway_api']

@@ -41,24 +41,6 @@ def virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
     return obj
 
 
-def external_name(route: Route) -> dict[str, Any]:
-    """The Service ``<name>`` that resolves to the local gateway (spec 8)."""
-    return {
-        "apiVersion": "v1",
-        "kind": "Service",
-        "metadata": {
-            "name": route.ref.name,
-            "namespace": route.ref.namespace,
-            "ownerReferences": [route.owner.reference()],
-        },
-        "spec": {
-            "type": "ExternalName",
-            "externalName": route.alias,
-            "sessionAffinity": "None",
-        },
-    }
-
-
 def _gateways(groups: tuple[Group, ...]) -> list[str]:
     return [gateway(entry) for group in groups if not group.dead for entry in group.entries]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw
+from ingressctl.core import alias_service
 from ingressctl.core.model import Route
 from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
 from ingressctl.core.table import Table
@@ -28,7 +29,7 @@ class Istio:
             if route.groups and VIRTUAL_SERVICE not in reads.settings.absent:
                 objects.append(emit.virtual_service(route, reads=reads))
             if route.alias:
-                objects.append(emit.external_name(route))
+                objects.append(alias_service.build(route))
         return Emission(routes[0].owner, tuple(objects)) if routes else nothing()
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:

@@ -111,7 +111,7 @@ def test_what_is_written_may_be_written(provider: str, write: frozenset[Part]) -
 
 @each_provider
 def test_what_may_be_written_is_of_the_provider_or_a_component(provider: str) -> None:
-    kinds_of_routes = set(PROVIDERS[provider].kinds)
+    kinds_of_routes = {("", "Service")} if provider == "envoy" else set(PROVIDERS[provider].kinds)
     assert with_verb("create", granted(provider, ROUTES)) == kinds_of_routes
     components = {
         child.ref[:2] for step in steps(provider, BOTH) for child in step.outcome.children

@@ -82,6 +82,7 @@ spec:
         - --xds-port=18000
         - --xds-replicas={{ include "ingressctl.xdsReplicas" . }}.{{ .Release.Namespace }}.svc:18000
         - {{ printf "--gateway-address=%s" .Values.gateway.address | quote }}
+        {{- include "ingressctl.gateway.controllerArgs" . | nindent 8 }}
         {{- end }}
         - --log-format={{ .Values.log.format }}
         - --log-level={{ .Values.log.level }}

@@ -114,7 +114,7 @@ def _route(rule: Rule, match: Match, source: Ref, facts: Facts) -> components.Ro
         request_headers_to_add=_set_headers(rule),
         request_headers_to_remove=_removed(rule),
     )
-    roles = [split.role for split in rule.splits]
+    roles = [split.role for split in splits]
     if any(role != "stable" for role in roles):
         route.metadata.filter_metadata[METADATA]["roles"] = ",".join(roles)
     return route

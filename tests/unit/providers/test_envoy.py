@@ -219,3 +219,12 @@ def test_every_route_names_its_source() -> None:
         snapshot.resources([makers.route("m", makers.group("m.org", makers.to("m")))])
     )
     assert table.hosts[0].rules[0].source == Ref("serving.kserve.io", "InferenceService", "ns", "m")
+
+
+def test_a_canary_with_all_traffic_keeps_its_role() -> None:
+    rule = makers.rule("r", makers.split("m", 0), makers.split("m-blue", 100, role="canary"))
+    route = makers.route("m", makers.group("m.example.com", rule))
+    merged = envoy.provider.merge([envoy.provider.emit((route,), reads=READS)])
+    table = envoy.provider.read(merged.objects, reads=READS)
+    rules = [item.rule for host in table.virtual_hosts for item in host.rules]
+    assert {split.role for rule in rules for split in rule.splits} == {"canary"}

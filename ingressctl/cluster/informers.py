@@ -38,10 +38,6 @@ BROKEN_AFTER = 5
 ABSENT_AGAIN = 10.0
 """Seconds until a kind that is not served is looked for again."""
 
-LULL, FEW = 0.1, 10
-"""A watch has caught up when so many seconds bring fewer lines than that. What was missed comes
-in one rush, whose end no server marks; and a busy kind is never silent."""
-
 
 class Listener(Protocol):
     """What an informer tells."""
@@ -102,8 +98,8 @@ class Informer:
         self._version = self._last = ""
         self._path = ""
         self._waiting: asyncio.Timeout | None = None
-        self._is_open = False
-        self._lines = self._errors = 0
+        self._errors = 0
+        self._fresh = asyncio.Event()
         self._packer = Packer(resource.api_version(resource.versions[0]), resource.kind)
 
     @property
@@ -114,29 +110,47 @@ class Informer:
     async def run(self, ended: asyncio.Event) -> None:
         """List, watch, and again."""
         while not ended.is_set():
-            try:
-                await self._list()
-                await self._follow(ended)
-                delay = 0.0
-            except Answered as answered:
-                delay = self._answered(answered)
-            except Lost as lost:
-                self._tell("failing", str(lost))
-                delay = self._backoff.next()
             async with self._until_cut():
-                await wait(delay, ended)
+                await wait(await self._list_and_watch(ended), ended)
+
+    async def _list_and_watch(self, ended: asyncio.Event) -> float:
+        """Run one list and the watches that follow it; return the delay before the next list."""
+        fresh = self._fresh  # a list proves nothing to a `catch_up` that began after it
+        try:
+            await self._list()
+            fresh.set()
+            await self._follow(ended)
+            return 0.0
+        except Answered as answered:
+            delay = self._answered(answered)
+        except Lost as lost:
+            self._tell("failing", str(lost))
+            delay = self._backoff.next()
+        if not fresh.is_set() and self._has_nothing_stale():
+            fresh.set()
+        return delay
+
+    def _has_nothing_stale(self) -> bool:
+        """After a failed list: the kind is not served, or is empty and marked as incomplete."""
+        if self.now in ("forbidden", "failing"):
+            return not self._listener.known(self.resource, self.namespace, self._label)
+        return self.now == "absent"
+
+    @property
+    def is_fresh(self) -> bool:
+        """Whether the cache is at least as new as the last call of `catch_up`."""
+        return self._fresh.is_set()
 
     async def catch_up(self) -> None:
-        """Watch anew from the version that is reached, and return when what was missed is told:
-        a stream that has stalled looks like one with nothing to tell."""
-        self._is_open = False
+        """List again, and return once the cache is at least as new as this call.
+
+        A list without a resourceVersion is a consistent read. A watch gives no such proof,
+        because a stalled stream looks the same as an idle one.
+        """
+        self._fresh = asyncio.Event()
         if self._waiting is not None and not self._waiting.expired():
             self._waiting.reschedule(0.0)
-        while self.now not in ("absent", "forbidden"):
-            was_open, before = self._is_open, self._lines
-            await asyncio.sleep(LULL)
-            if was_open and self._is_open and self._lines - before < FEW:
-                return
+        await self._fresh.wait()
 
     @contextlib.asynccontextmanager
     async def _until_cut(self) -> AsyncIterator[None]:
@@ -184,9 +198,8 @@ class Informer:
         """Watch after watch from the version that is reached, until it has expired."""
         self._errors = 0
         while not ended.is_set():
-            async with self._until_cut():
-                if delay := await self._watch():
-                    await wait(delay, ended)
+            if delay := await self._watch():
+                await wait(delay, ended)
 
     async def _watch(self) -> float:
         """One stream to its end; seconds until the next."""
@@ -197,9 +210,7 @@ class Informer:
             "allowWatchBookmarks": "true",
             "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),
         }
-        lines = self._client.watch(
-            self._path, query, silence=self._timing.silence, opened=self._opened
-        )
+        lines = self._client.watch(self._path, query, silence=self._timing.silence)
         try:
             async with contextlib.aclosing(lines):
                 async for line in lines:
@@ -211,13 +222,8 @@ class Informer:
             return self._backoff.next(answered.retry_after)
         except Lost:
             return self._backoff.next()
-        finally:
-            self._is_open = False
         # An end at once, again and again, is no progress.
         return self._backoff.next() if self._version == before else 0.0
-
-    def _opened(self) -> None:
-        self._is_open = True
 
     def _line(self, line: bytes) -> None:
         """One event. Raises Answered for one that ends the watch, Lost for half of one."""
@@ -230,7 +236,6 @@ class Informer:
         # A list alone is no progress: where watches are refused it would be the next hot loop.
         self._backoff.reset()
         self._errors = 0
-        self._lines += 1
         ref, version, _ = packing.identity(item)
         self._version = version or self._version
         if kind == "DELETED":

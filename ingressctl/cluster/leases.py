@@ -62,7 +62,8 @@ class Election:
         self._failure = ""
         self._lapse: asyncio.TimerHandle | None = None
         self._seen = ("", "", 0.0)
-        self.is_first_attempt = True
+        self.attempted = asyncio.Event()
+        """Set once the first attempt to acquire the lease has ended."""
 
     @property
     def leading(self) -> bool:
@@ -80,7 +81,7 @@ class Election:
                     attempt.cancel()  # a slow server must not hold up the end
                     break
                 attempt.result()
-                self.is_first_attempt = False
+                self.attempted.set()
                 await wait(self._terms.period, ended)
             await self._give_up()
         finally:

@@ -138,7 +138,7 @@ class _Run:
             LOG.info("ended", extra={"keys": {"identity": self._identity}})
 
     def _parts(self) -> Iterator[Coroutine[Any, Any, None]]:
-        yield from (informer.run(self._ended) for informer in self._informers)
+        yield from map(self._run_informer, self._informers)
         yield self._recorder.run()
         yield self._reconcile()
         if self._carrier is not None:
@@ -146,6 +146,12 @@ class _Run:
             yield self._keeper(self._carrier).run()
         if self._plan.resync:
             yield self._resync()
+
+    async def _run_informer(self, informer: Informer) -> None:
+        """List after the first election attempt, so that its winner need not list twice."""
+        if self._electing:
+            await self._election.attempted.wait()
+        await informer.run(self._ended)
 
     async def _reconcile(self) -> None:
         """Once there is a whole picture and a configuration."""
@@ -221,19 +227,22 @@ class _Run:
             self._catching_up.cancel()
         if not leading:
             self._controller.fall_silent()
-        elif self._election.is_first_attempt:  # its lists are as new as the lease
+        elif not self._election.attempted.is_set():  # nothing has been listed yet
             self._take_over()
         else:
             self._catching_up = asyncio.create_task(self._catch_up())
 
     async def _catch_up(self) -> None:
-        """Before the first write: an old picture would undo what the last leader did. One kind
-        that cannot be watched must not stop all writing, though."""
-        try:
-            async with asyncio.timeout(self._plan.timing.catching_up):
-                await asyncio.gather(*(informer.catch_up() for informer in self._informers))
-        except TimeoutError:
-            LOG.warning("some watches have not caught up, writing by what is known")
+        """Refresh every cache before the first write: stale data would undo the previous
+        leader's work, and could publish a service that has become private."""
+        async with asyncio.TaskGroup() as group:
+            lists = [group.create_task(informer.catch_up()) for informer in self._informers]
+            while (await asyncio.wait(lists, timeout=self._plan.timing.catching_up))[1]:
+                stale = {one.resource.plural for one in self._informers if not one.is_fresh}
+                LOG.warning(
+                    "the new leader does not write until these resources have been listed",
+                    extra={"keys": {"resources": sorted(stale)}},
+                )
         self._catching_up = None
         self._take_over()
 

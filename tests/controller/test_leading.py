@@ -7,8 +7,9 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
+
 from ingressctl.cluster.controller import Options
-from ingressctl.cluster.informers import Timing
 from ingressctl.cluster.leases import Terms
 from ingressctl.plan import rights
 from tests.apiserver import made, robots
@@ -143,14 +144,17 @@ async def test_the_lease_is_given_up_although_a_late_renewal_comes_between(
     assert holder(server) == ""
 
 
+@pytest.mark.parametrize("refused", [(), ("watch",), ("watch", "list")], ids=str)
 async def test_a_new_leader_catches_up_before_it_writes(
-    server: ApiServer, kubeconfig: Path, tmp_path: Path
+    server: ApiServer, kubeconfig: Path, tmp_path: Path, caplog, refused
 ) -> None:
     """Its watch has stalled, so it has not heard that the service is private by now."""
     other = server.kubeconfig(tmp_path / "other", token="other")
     server.put(made.service("iris"))
     server.forbidden.add(("*", "leases"))
-    async with robots.at_work(server), running_replica(other, plan(timing=Timing())):
+    timing = replace(FAST, silence=90.0, catching_up=0.2)
+    failing = {(verb, "inferenceservices") for verb in refused}
+    async with robots.at_work(server), running_replica(other, plan(timing=timing)):
         await eventually("watch", lambda: server.counts["watch", "inferenceservices"])
         async with running_replica(
             kubeconfig, plan(elect=False, timing=replace(FAST, silence=0.3))
@@ -161,10 +165,14 @@ async def test_a_new_leader_catches_up_before_it_writes(
             await eventually("private", lambda: not server.get("HTTPRoute", "iris"))
         server.log.clear()
         server.put(made.service("rose", labels=PRIVATE))
+        server.faults.append(lambda *asked: too_many() if asked in failing else None)
         server.forbidden.clear()
-        await eventually("handed over", lambda: server.get("Deployment", "rose-predictor"), 5)
+        if "list" in refused:
+            await eventually("warned", lambda: caplog.text.count("does not write until") > 1)
+            assert not server.written
+            failing.clear()
+        await eventually("handed over", lambda: server.get("Deployment", "rose-predictor"))
     assert not server.counts["patch", "httproutes"]
-    assert not [asked for asked in server.log if asked.verb == "list"]
 
 
 async def test_who_leads_from_its_start_opens_no_watch_twice(
@@ -175,18 +183,15 @@ async def test_who_leads_from_its_start_opens_no_watch_twice(
     assert server.counts["watch", "services"] == 1
 
 
-async def test_a_watch_that_cannot_catch_up_holds_a_new_leader_only_for_a_while(
+async def test_a_kind_that_was_never_readable_does_not_block_a_new_leader(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     server.put(made.service("iris"))
-    server.forbidden.add(("*", "leases"))
-    server.faults.append(lambda *asked: too_many() if asked == ("watch", "httproutes") else None)
-    async with running_replica(kubeconfig, plan(timing=replace(FAST, catching_up=0.5))):
-        await eventually("follows", lambda: server.refused("get", "leases"))
-        server.forbidden.clear()
-        free = asyncio.get_running_loop().time()
-        written = await eventually("written", lambda: server.written)
-    assert written[0].at - free >= 0.5
+    server.forbidden |= {("*", "leases"), ("*", "inferencegraphs")}
+    async with running_replica(kubeconfig):
+        await eventually("follows", lambda: server.refused("list", "inferencegraphs"))
+        server.forbidden.remove(("*", "leases"))
+        await eventually("written", lambda: server.get("Deployment", "iris-predictor"))
 
 
 async def test_what_happened_while_nobody_led_is_told_by_the_next_leader(

@@ -119,6 +119,7 @@ async def start(bed: Bed, size: int, figures: dict[str, float]) -> None:
     if controller.value("controller_runtime_reconcile_total") < size:
         raise RuntimeError("the controller fell idle before the end of its first pass")
     figures["read_cpu"] = (await asyncio.to_thread(floor, bed))["cpu"]
+    figures["start_cpu_to_reads"] = figures["start_cpu"] / figures["read_cpu"]
     figures["start_writes"] = controller.value("ingressctl_writes_total")
     say("a resync")
     requests = controller.value("rest_client_requests_total")
@@ -161,6 +162,7 @@ async def cold(bed: Bed, client: Client, size: int, figures: dict[str, float]) -
     file.write_text("".join(json.dumps(body) + "\n" for body in bodies))
     loop = await asyncio.to_thread(floor, bed, file)
     figures["loop_wall"], figures["loop_cpu"] = loop["seconds"], loop["cpu"]
+    figures["cold_cpu_to_writes"] = figures["cold_cpu"] / figures["loop_cpu"]
     figures["cold_to_loop"] = figures["cold_wall"] / figures["loop_wall"]
 
 
@@ -171,7 +173,8 @@ async def edits(bed: Bed, client: Client, size: int, figures: dict[str, float]) 
         [await both_writes(client, number, 50 + number % 49) for number in range(rounds)]
     )
     figures["both_writes_ms"] = written[rounds // 2] * 1000
-    controller = await asyncio.to_thread(controllers.started, bed, *FLAGS, values=VALUES)
+    flags = (*FLAGS, "--no-mass-change-guard")  # the domain of every service changes below
+    controller = await asyncio.to_thread(controllers.started, bed, *flags, values=VALUES)
     await idle(controller)
     say("edits")
     before = processes.cpu(controller.pid)

@@ -41,6 +41,7 @@ CALM_SECONDS = 90
 QUIET_SECONDS = 10
 VALUES = {"providers": ["gateway_api"], "write": ["routes", "workloads"], "beside": ""}
 FLAGS = (
+    "--no-mass-change-guard",
     "--config-namespace=kserve",
     "--write=routes,workloads",
     "--providers=gateway_api",

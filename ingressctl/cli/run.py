@@ -112,6 +112,33 @@ class Process:
             "it (repeat) [default address: that of a Gateway's status].",
         ),
     ] = field(default_factory=list)
+    mass_change_guard: Annotated[
+        bool,
+        typer.Option(
+            "--mass-change-guard/--no-mass-change-guard",
+            help="Require approval before a configuration change, flag change or upgrade removes "
+            "served hosts from many services.",
+        ),
+    ] = True
+    mass_change_percent: Annotated[
+        int,
+        typer.Option(
+            "--mass-change-percent",
+            metavar="PERCENT",
+            min=0,
+            max=100,
+            help="Hold a change that removes hosts from more than this share of services.",
+        ),
+    ] = 20
+    mass_change_min_services: Annotated[
+        int,
+        typer.Option(
+            "--mass-change-min-services",
+            metavar="N",
+            min=1,
+            help="Never hold a change that removes hosts from fewer services than this.",
+        ),
+    ] = 5
     resync_seconds: Annotated[
         float,
         typer.Option(
@@ -180,6 +207,7 @@ def _plan(
 ) -> Plan:
     """What the flags mean. Raises CommandFault."""
     from ingressctl.cluster.controller import Options  # noqa: PLC0415 - half a second
+    from ingressctl.cluster.guard import GuardOptions  # noqa: PLC0415
     from ingressctl.cluster.informers import Timing  # noqa: PLC0415
     from ingressctl.cluster.installation import Plan  # noqa: PLC0415
 
@@ -194,6 +222,11 @@ def _plan(
             workers=process.workers,
             dry_run=process.dry_run,
             probes=_probes(process.probe_gateway),
+            guard=GuardOptions(
+                enabled=process.mass_change_guard,
+                percent=process.mass_change_percent,
+                minimum=process.mass_change_min_services,
+            ),
         ),
         namespaces=tuple(dict.fromkeys(scope.namespace)),
         knative=scope.knative,

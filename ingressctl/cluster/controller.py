@@ -14,9 +14,12 @@ from dataclasses import dataclass, field
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster import timed
 from ingressctl.cluster.answers import Answered
+from ingressctl.cluster.baseline_store import BaselineStore
 from ingressctl.cluster.carrying import Carrier, Carrying
 from ingressctl.cluster.client import Client, Lost
 from ingressctl.cluster.gateway_probe import Prober
+from ingressctl.cluster.guard import GuardOptions, MassChangeGuard
+from ingressctl.cluster.guard_reporter import GuardReporter
 from ingressctl.cluster.metrics import Metrics
 from ingressctl.cluster.mirror import Heard, Mirror
 from ingressctl.cluster.patience import Patience
@@ -55,6 +58,7 @@ class Options:
     workers: int = WORKERS
     dry_run: bool = False
     probes: Mapping[str, str] = field(default_factory=dict)
+    guard: GuardOptions = field(default_factory=GuardOptions)
 
 
 class Controller:
@@ -101,6 +105,16 @@ class Controller:
             usable=self._can_tell_proxies,
             hosts=self._hosts,
         )
+        self._guard = MassChangeGuard(
+            options.guard,
+            self.mirror,
+            BaselineStore(client, self.mirror, options.guard.installation),
+            GuardReporter(recorder, metrics),
+            providers=self._providers,
+            sources=sources,
+            enqueue=lambda ref: self.queue.add(ref, Urgency.BULK),
+            may_write=may_write,
+        )
         self._may_write = may_write
         self._now = client.now
         self._contests = Contests()
@@ -121,6 +135,7 @@ class Controller:
         self._carrying.expect(self.queue.waiting)
         try:
             async with asyncio.TaskGroup() as group:
+                group.create_task(self._guard.run())
                 for _ in range(self._options.workers):
                     group.create_task(self._work())
                 group.create_task(self._carrying.mended(self.resync, lambda: self.queue.idle))
@@ -146,6 +161,7 @@ class Controller:
     def take_over(self) -> None:
         """Make up for what was not written while somebody else led, or nobody."""
         self._telling.forget_events()
+        self._guard.take_over()
         self.resync()
 
     def fall_silent(self) -> None:
@@ -182,6 +198,7 @@ class Controller:
             delay = self._failed(ref, at_least)
             self._telling.failed(ref, fault, delay)
         except Exception as defect:
+            self._guard.skip(ref)
             delay = self._failed(ref)
             self._telling.defect(ref, defect, delay)
 
@@ -257,6 +274,7 @@ class Controller:
             now=self._now(),
             providers=self._providers,
         )
+        step = self._guard.protect(obj, step, reconcile, self._now())
         mirror.picture.learn(ref, (*step.lookups, Lookup("get", ref, True)))
         return step
 
@@ -304,6 +322,7 @@ class Controller:
         self._telling.forget(ref)
         self._prober.forget(ref)
         self._carrying.forget(ref)
+        self._guard.forget(ref)
 
     def _is_ours(self, obj: Raw) -> bool:
         return self.mirror.settings.selector.selects(labels_of(obj))

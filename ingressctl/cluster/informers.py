@@ -120,12 +120,13 @@ class Informer:
             await self._list()
             fresh.set()
             await self._follow(ended)
-            return 0.0
         except Answered as answered:
             delay = self._answered(answered)
         except Lost as lost:
             self._tell("failing", str(lost))
             delay = self._backoff.next()
+        else:
+            return 0.0
         if not fresh.is_set() and self._has_nothing_stale():
             fresh.set()
         return delay

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
@@ -79,6 +79,23 @@ def as_followed(plan: Plan) -> Settings:
     if any(resource.identity == KNATIVE_SERVICE for resource, _, _ in watched(plan)):
         return plan.settings
     return replace(plan.settings, absent=plan.settings.absent | {KNATIVE_SERVICE})
+
+
+def build_options(plan: Plan, namespace: str) -> Options:
+    """Return the controller's options, with the guard bound to the installation in `namespace`."""
+    parts: dict[str, Iterable[str]] = {
+        "write": plan.settings.write,
+        "namespaces": plan.namespaces,
+        "selector": (
+            str((term.key, term.denied, sorted(term.values or ())))
+            for term in plan.settings.selector.terms
+        ),
+        "providers": plan.providers,
+        "controllers": (kind for _, kind in plan.sources),
+    }
+    scope = " ".join(f"{name}={','.join(sorted(values))}" for name, values in parts.items())
+    guard = replace(plan.options.guard, installation=namespace, scope=scope)
+    return replace(plan.options, guard=guard)
 
 
 def watched(plan: Plan) -> Iterator[tuple[Resource, str, str]]:

@@ -74,6 +74,11 @@ class Metrics:
         self.lists = self._gauge(
             "ingressctl_list_complete", "1 while the list of a kind is whole.", ("group", "kind")
         )
+        self.held_services = self._gauge(
+            "ingressctl_mass_change_held_services",
+            "Services that would lose hosts by a change that awaits approval.",
+            (),
+        )
         self.routes = _Routes()
         self.registry.register(self.routes)
 

@@ -23,7 +23,7 @@ from ingressctl.cluster.connection import Choice
 from ingressctl.cluster.controller import Controller
 from ingressctl.cluster.hearing import Hearing
 from ingressctl.cluster.informers import Informer
-from ingressctl.cluster.installation import Follower, Plan, as_followed, watched
+from ingressctl.cluster.installation import Follower, Plan, as_followed, build_options, watched
 from ingressctl.cluster.leases import Election
 from ingressctl.cluster.metrics import Metrics
 from ingressctl.cluster.probes import Probes
@@ -97,7 +97,7 @@ class _Run:
             as_followed(plan),
             providers=plan.providers,
             sources=plan.sources,
-            options=plan.options,
+            options=build_options(plan, self._namespace),
             metrics=metrics,
             heard=self._hearing,
             recorder=recorder,

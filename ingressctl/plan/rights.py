@@ -30,6 +30,7 @@ READ = ("get", "list", "watch")
 WRITE = ("create", "patch", "delete")
 
 LEASE = "ingressctl-controller"
+BASELINE = "ingressctl-routing-baseline"
 CERTIFICATES = "ingressctl-xds-certificates"
 XDS_SERVICE = "ingressctl-xds"
 """The Service that proxies connect to; the certificate of our side is for its name."""
@@ -157,7 +158,15 @@ COMPONENTS = Role(
 """The components of services and the routers of graphs, where no KServe makes them."""
 
 CONFIGURATION = (
-    Role("configuration", "config", (_read(_CONFIG_MAP),)),
+    Role(
+        "configuration",
+        "config",
+        (
+            _read(_CONFIG_MAP),
+            # Server-side apply names the object, so even its creation can be limited by name.
+            Rule("", "configmaps", ("create", "patch"), (WRITES, ROUTES), names=(BASELINE,)),
+        ),
+    ),
     Role("knative-configuration", "knative", (_read(_CONFIG_MAP),), (KNATIVE,)),
 )
 """Configuration is read in these two namespaces and nowhere else."""

@@ -224,6 +224,13 @@ roles:
     - apiGroups: ['']
       resources: [configmaps]
       verbs: [get, list, watch]
+  - when: [writes, routes]
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [configmaps]
+      resourceNames: [ingressctl-routing-baseline]
+      verbs: [create, patch]
 - name: knative-configuration
   place: knative
   when: [knative]

@@ -15,6 +15,7 @@ from typing import Any
 
 import pytest
 
+from ingressctl.cluster.guard import GuardOptions
 from tests.apiserver import made, robots
 from tests.apiserver.replica import FAST, TERMS, eventually, plan, quiet, running_replica
 from tests.apiserver.server import ApiServer
@@ -29,6 +30,7 @@ renamed host waits twice, and a busy machine is late."""
 
 SHORT = Timing(delay=0.3, life=0.5, retry_after=1)
 GIVEN = plan(
+    options=replace(plan().options, guard=GuardOptions(enabled=False)),
     timing=replace(FAST, silence=0.6),
     terms=replace(TERMS, duration=4.0, deadline=3.0),
     request_seconds=1.0,

@@ -74,7 +74,9 @@ def granted(
 
 def with_verb(verb: str, given: tuple[rights.Role, ...]) -> set[Kind]:
     rules = (rule for role in given if role.place != "own" for rule in role.rules)
-    plurals = ((rule.group, rule.resource) for rule in rules if verb in rule.verbs)
+    plurals = (
+        (rule.group, rule.resource) for rule in rules if verb in rule.verbs and not rule.names
+    )
     return {BY_PLURAL[plural] for plural in plurals if plural in BY_PLURAL}
 
 

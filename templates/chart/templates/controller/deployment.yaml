@@ -73,6 +73,11 @@ spec:
         {{- if not (kindIs "invalid" .Values.settleSeconds) }}
         - --settle-seconds={{ .Values.settleSeconds }}
         {{- end }}
+        {{- if hasKey .Values "massChangeGuard" }}
+        - --{{ if not .Values.massChangeGuard.enabled }}no-{{ end }}mass-change-guard
+        - --mass-change-percent={{ int .Values.massChangeGuard.percent }}
+        - --mass-change-min-services={{ int .Values.massChangeGuard.minServices }}
+        {{- end }}
         {{- range .Values.probeGateways }}
         - {{ printf "--probe-gateway=%s" . | quote }}
         {{- end }}

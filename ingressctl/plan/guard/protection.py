@@ -1,0 +1,183 @@
+"""Turn a reconcile that would remove served hosts into one that keeps them.
+
+The service is reconciled under the baseline where that reproduces the hosts, so that weights and
+backends stay current. Otherwise, as after an upgrade, the affected routes are left unchanged.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from ingressctl.api.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core.kserve import visibility
+from ingressctl.core.outcome import Keep
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.values import Value, replace
+from ingressctl.core.world import World
+from ingressctl.plan import cascade
+from ingressctl.plan.cascade import Reconcile, Step
+from ingressctl.plan.guard import hosts, provisional
+from ingressctl.plan.guard.baseline import RoutingInputs
+from ingressctl.plan.guard.hosts import HostReader, Served
+from ingressctl.plan.guard.replay import Replay
+
+
+class Protection(Value, frozen=True):
+    """The step to carry out instead, and the hosts that it is known to save."""
+
+    step: Step
+    hosts: frozenset[str]
+
+
+class Protector:
+    """Protects services from the change between `accepted` (None: unknown) and `current`."""
+
+    def __init__(
+        self,
+        cache: World,
+        settings: Settings,
+        providers: Mapping[str, Provider],
+        *,
+        accepted: RoutingInputs | None,
+        current: RoutingInputs,
+    ) -> None:
+        self._settings = settings
+        self._providers = providers
+        self._reader = HostReader(cache, settings, providers)
+        self._xds_providers = {name for name, one in providers.items() if not one.kinds}
+        self._has_baseline = accepted is not None
+        self._is_upgrade = accepted is None or accepted.version != current.version
+        # Without a baseline, routes that exist were written before routing was disabled.
+        previous = accepted or current.with_routing_enabled()
+        predict = previous.knative != current.knative
+        differs = replace(previous, version=current.version, scope=current.scope) != current
+        self._before = Replay(cache, settings, previous, predict_urls=predict) if differs else None
+        self._after = Replay(cache, settings, current, predict_urls=True) if predict else None
+
+    def protect(
+        self, obj: Raw, step: Step, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
+        """Return what to do instead of `step`, or None if it removes no protected host."""
+        if not self._may_remove_hosts(step) or _is_shutting_down(obj):
+            return None
+        old = self._replay(obj, reconcile, now)
+        served = self._find_served(obj, step, old)
+        final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
+        removed = self._reader.find_removed(served, final)
+        if visibility.asks_to_be_private(obj) and self._has_public_hosts(step, served, old):
+            return self._protect_private(step, old, served, removed)
+        removed -= _find_hosts_of_dropped_components(obj, removed)
+        unexplained = removed & self._reader.find_removed(served, old) if old else removed
+        held = step
+        if old and (unexplained != removed or self._keeps_unknown_routes(old)):
+            held = self._add_new_hosts(obj, old, step, now)
+        if unexplained:
+            held = _freeze(obj, held, served, unexplained)
+        return None if held is step else Protection(held, frozenset(removed))
+
+    def _may_remove_hosts(self, step: Step) -> bool:
+        """The fast path of an ordinary start: most services need no second reconcile."""
+        if self._after or (self._xds_providers and (self._before or self._is_upgrade)):
+            return True
+        if step.settlement.changed or step.settlement.deleted:
+            return True
+        return self._before is not None and bool(
+            hosts.list_hosts(step.outcome.routes, expiring=True)
+        )
+
+    def _replay(self, obj: Raw, reconcile: Reconcile, now: datetime) -> Step | None:
+        if self._before is None:
+            return None
+        old = self._before.reconcile(obj, reconcile, self._providers, now)
+        # No object shows that these xDS routes were served, and a guess must not publish them.
+        return None if old.emission.routes and not self._has_baseline else old
+
+    def _find_served(self, obj: Raw, step: Step, old: Step | None) -> Served:
+        served = Served(self._reader.read_stored(obj), old.emission.routes if old else ())
+        upgraded = self._is_upgrade and not served.objects and self._may_use_xds(step)
+        if not (upgraded or (old and self._keeps_unknown_routes(old))):
+            return served
+        reported = hosts.read_reported_host(obj)
+        return replace(served, reported=frozenset(self._select_public(step, set(reported))))
+
+    def _may_use_xds(self, step: Step) -> bool:
+        return (step.outcome.provider or self._settings.provider) in self._xds_providers
+
+    def _keeps_unknown_routes(self, old: Step) -> bool:
+        """Whether Envoy may have routes that cannot be built now, as for an unready service."""
+        return old.outcome.keep.holds_any and self._may_use_xds(old)
+
+    def _select_public(self, step: Step, names: set[str]) -> set[str]:
+        domain = self._settings.cluster_domain
+        return {name for name in names if not hosts.is_cluster_local(name, step.ref, domain)}
+
+    def _has_public_hosts(self, step: Step, served: Served, old: Step | None) -> bool:
+        names = hosts.list_hosts(old.outcome.routes if old else ())
+        return bool(
+            self._select_public(step, names.union(served.reported, *served.objects.values()))
+        )
+
+    def _protect_private(
+        self, step: Step, old: Step | None, served: Served, removed: set[str]
+    ) -> Protection | None:
+        """Keep the in-cluster hosts of a service that is becoming private, but only if the
+        baseline removes its public hosts as well."""
+        local = removed - self._select_public(step, removed)
+        if old and old.outcome.keep.hidden and local - self._reader.find_removed(served, old):
+            return Protection(old, frozenset(local))
+        return None
+
+    def _add_new_hosts(self, obj: Raw, old: Step, new: Step, now: datetime) -> Step:
+        """Serve the new hosts too, provided that a revert can remove them again."""
+        before = self._before
+        prunes = all(map(self._settings.compat.differs, ("Q4", "Q7")))
+        if before is None or not prunes or before.settings != self._settings:
+            return old
+        names = {
+            name
+            for name in hosts.list_hosts(new.outcome.routes) - hosts.list_hosts(old.outcome.routes)
+            if not before.claims(name, settings=before.settings, claimants=cascade.CLAIMANTS)
+        }
+        if not names or old.outcome.provider != new.outcome.provider:
+            return old
+        routes = provisional.add_hosts(old.outcome.routes, new.outcome.routes, names)
+        outcome = replace(old.outcome, routes=routes)
+        both = before.reconcile(obj, lambda *_, **__: outcome, self._providers, now)
+        served = self._reader.read(both.emission.objects)
+        written = (one for one in both.emission.objects if names & served.get(ref_of(one), set()))
+        is_marked = all(hosts.PROVISIONAL in annotations_of(route) for route in written)
+        if both.emission.failure or both.settlement.blocked or not is_marked:
+            return old
+        return replace(both, lookups=(*old.lookups, *both.lookups))
+
+
+def _is_shutting_down(obj: Raw) -> bool:
+    stopped = annotations_of(obj).get(STOP_ANNOTATION, "").lower() == "true"
+    return stopped or bool(obj["metadata"].get("deletionTimestamp"))
+
+
+def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:
+    """Removing a component from the spec is the user's own edit of one service."""
+    spec, service = obj.get("spec") or {}, ref_of(obj).name
+    dropped = [f"{service}-{part}" for part in ("transformer", "explainer") if not spec.get(part)]
+    return {name for name in names if any(component in name for component in dropped)}
+
+
+def _freeze(obj: Raw, step: Step, served: Served, names: set[str]) -> Step:
+    """Leave the routes with these hosts and the URL unchanged, and delete no backend."""
+    frozen = {ref for ref, stored in served.objects.items() if stored & names}
+    changed = tuple(new for new in step.settlement.changed if ref_of(new) not in frozen)
+    kept_names = step.outcome.keep.names | {ref.name for ref in frozen}
+    hidden = step.outcome.keep.hidden and visibility.asks_to_be_private(obj)
+    keep = Keep(everything=True, names=kept_names, hidden=hidden, frozen=step.outcome.keep.frozen)
+    status = step.outcome.status
+    if status is not None and hosts.read_reported_host(obj) & names:
+        status = {**status, "url": hosts.read_reported_url(obj)}
+    return replace(
+        step,
+        outcome=replace(step.outcome, keep=keep, status=status),
+        settlement=replace(step.settlement, changed=changed, deleted=()),
+    )

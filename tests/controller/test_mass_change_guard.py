@@ -1,0 +1,261 @@
+"""A change that removes served hosts from many services waits for approval."""
+
+from __future__ import annotations
+
+import json
+import logging
+import re
+from dataclasses import replace
+
+import pytest
+import pytest_asyncio
+
+from ingressctl.api.refs import ref_of
+from ingressctl.cluster.guard import GuardOptions
+from ingressctl.cluster.guard_reporter import APPROVAL
+from ingressctl.cluster.leases import Terms
+from ingressctl.plan import rights
+from ingressctl.plan.guard import baseline
+from ingressctl.plan.guard.hosts import PROVISIONAL
+from tests.apiserver import made, robots
+from tests.apiserver.replica import eventually, plan, running_replica
+from tests.controller.steps import GRAPH, PRIVATE, SERVICE, all_of, annotate, ready
+from tests.controller.test_foreign import ROUTER, graph
+from tests.controller.test_knative import KSVC, SERVED
+from tests.controller.test_staying import proxies, traefik
+
+NAMES = [f"m{number}" for number in range(5)]
+OLD, TYPO = "example.com", "exmaple.com"
+ROUTE_KINDS = ("HTTPRoute", "Ingress", "VirtualService", "IngressRoute")
+
+
+class Cluster:
+    def __init__(self, server, kubeconfig, caplog):
+        self.server, self.kubeconfig, self.caplog = server, kubeconfig, caplog
+        self.xds = None
+
+    def run(self, provider="gateway_api", *, beside=False, **options):
+        base = traefik() if provider == "traefik" else plan(provider, knative=True)
+        settings = replace(base.settings, provider=provider)
+        if beside:
+            settings = replace(settings, beside_kserve=True, write=frozenset({"routes"}))
+        options = replace(base.options, settle=0, **options)
+        self.xds = proxies() if provider == "envoy" else None
+        self.caplog.clear()
+        given = replace(base, settings=settings, options=options, terms=Terms(period=0.05))
+        return running_replica(self.kubeconfig, given, self.xds)
+
+    def configure(self, **ingress):
+        self.patch_config({"data": made.config(**ingress)["data"]})
+
+    def approve(self, change_id):
+        self.patch_config({"metadata": {"annotations": {APPROVAL: change_id}}})
+
+    def patch_config(self, patch):
+        self.server.patch("ConfigMap", "inferenceservice-config", patch, namespace="kserve")
+
+    def routes(self):
+        return [obj for kind in ROUTE_KINDS for obj in all_of(self.server, kind)]
+
+    def served(self, domain):
+        routes = [route["spec"] for route in self.routes()]
+        if self.xds:
+            routes = [self.xds._book.routes(ref_of(made.service(name))) for name in NAMES]
+        return sorted(set(re.findall(rf"(m\d)[-.]team-a\.{domain}", str(routes))))
+
+    def baseline(self):
+        stored = self.server.get("ConfigMap", rights.BASELINE, "kserve")
+        return json.loads(stored["data"]["kserve"]) if stored else {}
+
+    async def serves(self, domain, names=NAMES):
+        await eventually(f"{names} at {domain}", lambda: self.served(domain) == names)
+
+    async def deploy(self, build=made.service, kind=SERVICE):
+        self.server.put(*map(build, NAMES))
+        for name in NAMES:
+            await ready(self.server, name, kind)
+        await eventually("baseline", self.baseline)
+
+    async def held(self):
+        found = await eventually("hold", lambda: re.search(rf"{APPROVAL}=(\w+)", self.caplog.text))
+        assert "please report" not in self.caplog.text
+        self.caplog.clear()
+        return found[1]
+
+
+@pytest_asyncio.fixture
+async def cluster(server, kubeconfig, caplog):
+    caplog.set_level(logging.INFO, "ingressctl")
+    async with robots.at_work(server):
+        yield Cluster(server, kubeconfig, caplog)
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "ingress", "istio", "traefik", "envoy"])
+async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, provider):
+    async with cluster.run(provider):
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        change_id = await cluster.held()
+        await cluster.serves(TYPO)
+        assert cluster.served(OLD) == NAMES
+        await eventually("Event", lambda: change_id in str(all_of(cluster.server, "Event")))
+    async with cluster.run(provider):
+        assert await cluster.held() == change_id
+        assert cluster.served(OLD) == NAMES
+        cluster.approve(change_id)
+        await cluster.serves(OLD, [])
+        assert cluster.served(TYPO) == NAMES
+        await eventually("unmarked", lambda: PROVISIONAL not in str(cluster.routes()))
+
+
+async def test_reverting_clears_the_hold_while_running_or_stopped(cluster):
+    async with cluster.run():
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        await cluster.held()
+        await cluster.serves(TYPO)
+        cluster.configure()
+        await cluster.serves(TYPO, [])
+        cluster.configure(ingressDomain=TYPO)
+        await cluster.serves(TYPO)
+    cluster.configure()
+    async with cluster.run():
+        await cluster.serves(TYPO, [])
+        assert cluster.served(OLD) == NAMES
+
+
+async def test_approval_covers_one_change_once(cluster):
+    async with cluster.run():
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        first = await cluster.held()
+        cluster.configure(disableIngressCreation=True)
+        cluster.approve(first)
+        second = await cluster.held()
+        assert cluster.served(OLD) == NAMES
+        cluster.approve(second)
+        await cluster.serves(OLD, [])
+        await eventually("stored", lambda: cluster.baseline()["approved_at"])
+        cluster.configure()
+        await cluster.serves(OLD)
+        await eventually("accepted", lambda: not cluster.baseline()["approved_at"])
+        cluster.configure(disableIngressCreation=True)
+        assert await cluster.held() not in (first, second)
+        assert cluster.served(OLD) == NAMES
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
+async def test_private_stopped_and_deleted_services_are_not_held(cluster, server, provider):
+    async with cluster.run(provider):
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        change_id = await cluster.held()
+        await eventually("stored", lambda: cluster.baseline()["held"])
+        server.put(made.service("m0", labels=PRIVATE))
+        annotate(server, "serving.kserve.io/stop", "true", "m1")
+        server.delete(SERVICE, "m2")
+        await cluster.serves(OLD, NAMES[3:])
+        await cluster.serves(TYPO, NAMES[3:])
+    async with cluster.run(provider):
+        assert await cluster.held() == change_id
+        assert cluster.served(OLD) == NAMES[3:]
+
+
+async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server):
+    async with cluster.run():
+        await cluster.deploy()
+    cluster.configure(disableIngressCreation=True)
+    async with cluster.run(beside=True):
+        await eventually("accepted", lambda: cluster.baseline()["revision"] == 2)
+    server.log.clear()
+    async with cluster.run(dry_run=True):
+        change_id = await cluster.held()
+    assert not server.written
+    async with cluster.run():
+        assert await cluster.held() == change_id
+        predictor = {"name": "next", **made.service("m0")["spec"]["predictor"]}
+        canary = {"trafficPercent": 37, "predictor": predictor}
+        server.patch(SERVICE, "m0", {"spec": {"canary": [canary]}})
+        await eventually("weight", lambda: "'weight': 37" in str(server.get("HTTPRoute", "m0")))
+    assert not [request for request in server.written if request.verb == "delete"]
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
+async def test_hosts_are_kept_without_a_baseline(cluster, server, provider, monkeypatch):
+    async with cluster.run(provider):
+        await cluster.deploy()
+    server.delete("ConfigMap", rights.BASELINE, "kserve")
+    cluster.configure(ingressDomain=TYPO)
+    async with cluster.run(provider):
+        first = await cluster.held()
+    monkeypatch.setattr(baseline, "__version__", "99.0")
+    cluster.approve(first)
+    async with cluster.run(provider):
+        second = await cluster.held()
+        assert cluster.served(OLD) == NAMES
+        cluster.approve(second)
+        await cluster.serves(OLD, [])
+
+
+async def test_follower_keeps_serving_xds_and_holds_after_takeover(cluster, server):
+    async with cluster.run("envoy"):
+        await cluster.deploy()
+    cluster.configure(disableIngressCreation=True)
+    server.forbidden.add(("*", "leases"))
+    async with cluster.run("envoy"):
+        change_id = await cluster.held()
+        assert cluster.served(OLD) == NAMES
+        server.forbidden.clear()
+        await eventually("leads", lambda: cluster.baseline()["held"] == change_id)
+        assert cluster.served(OLD) == NAMES
+
+
+async def test_graphs_are_protected(cluster):
+    cluster.patch_config({"data": {"router": json.dumps({"image": "r:1", **ROUTER})}})
+    async with cluster.run():
+        await cluster.deploy(graph, GRAPH)
+        cluster.configure(disableIngressCreation=True)
+        change_id = await cluster.held()
+        assert cluster.served(OLD) == NAMES
+        cluster.approve(change_id)
+        await cluster.serves(OLD, [])
+
+
+async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
+    async def move_to(domain):
+        metadata = {"name": "config-domain", "namespace": "knative-serving"}
+        server.put({**made.config(), "metadata": metadata, "data": {domain: ""}})
+        change_id = await cluster.held() if domain != OLD else ""
+        for name in NAMES:
+            status = json.loads(json.dumps(SERVED).replace("iris", name).replace(OLD, domain))
+            server.patch(KSVC, f"{name}-predictor", {"status": status}, subresource="status")
+        await cluster.serves(domain)
+        return change_id
+
+    mode = {"serving.kserve.io/deploymentMode": "Knative"}
+    server.put(made.namespace("knative-serving"))
+    server.put(*(made.service(name, annotations=mode) for name in NAMES))
+    async with cluster.run("istio"):
+        await eventually("created", lambda: all(server.get(KSVC, f"{n}-predictor") for n in NAMES))
+        await move_to(OLD)
+        await eventually("baseline", lambda: "config-domain" in str(cluster.baseline()))
+        await move_to(TYPO)
+        assert cluster.served(OLD) == NAMES
+        cluster.configure(disableIstioVirtualHost=True)
+        await cluster.held()
+        server.put(made.service("m0", annotations=mode, labels=PRIVATE))
+        await cluster.serves(OLD, NAMES[1:])
+        await cluster.serves("svc.cluster.local")
+    assert not [request for request in server.written if request.verb == "delete"]
+
+
+@pytest.mark.parametrize(
+    "guard", [GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=50)]
+)
+async def test_change_within_the_limits_is_applied(cluster, server, guard):
+    server.put(*(made.service(f"private-{name}", labels=PRIVATE) for name in NAMES))
+    server.put(*map(made.service, NAMES))
+    async with cluster.run(guard=guard):
+        await cluster.serves(OLD)
+        cluster.configure(disableIngressCreation=True)
+        await cluster.serves(OLD, [])

@@ -41,7 +41,7 @@ def plan(*providers: str, **changes: Any) -> Plan:
         health_port=0,
         metrics_port=0,
         timing=FAST,
-        terms=TERMS,
+        terms=Terms(period=TERMS.period),  # a short lease would keep lapsing on a busy machine
         request_seconds=5.0,
     )
     return replace(made, **changes)

@@ -94,6 +94,7 @@ async def test_two_replicas_never_write_at_a_time(
                 server.put(made.service(f"s-{number}"))
                 await asyncio.sleep(0.02)
                 if number == 5:
+                    await eventually("the first has written", lambda: server.written)
                     first.cancel()
                     await asyncio.wait([first])
                     assert holder(server) in ("", "b")

@@ -13,7 +13,6 @@ import pytest_asyncio
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.guard import GuardOptions
 from ingressctl.cluster.guard_reporter import APPROVAL
-from ingressctl.cluster.leases import Terms
 from ingressctl.plan import rights
 from ingressctl.plan.guard import baseline
 from ingressctl.plan.guard.hosts import PROVISIONAL
@@ -42,7 +41,7 @@ class Cluster:
         options = replace(base.options, settle=0, **options)
         self.xds = proxies() if provider == "envoy" else None
         self.caplog.clear()
-        given = replace(base, settings=settings, options=options, terms=Terms(period=0.05))
+        given = replace(base, settings=settings, options=options)
         return running_replica(self.kubeconfig, given, self.xds)
 
     def configure(self, **ingress):

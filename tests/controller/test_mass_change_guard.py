@@ -26,6 +26,15 @@ from tests.controller.test_staying import proxies, traefik
 NAMES = [f"m{number}" for number in range(5)]
 OLD, TYPO = "example.com", "exmaple.com"
 ROUTE_KINDS = ("HTTPRoute", "Ingress", "VirtualService", "IngressRoute")
+RUNTIME = {
+    "apiVersion": "serving.kserve.io/v1alpha1",
+    "kind": "ClusterServingRuntime",
+    "metadata": {"name": "stub"},
+    "spec": {
+        "supportedModelFormats": [{"name": "stub", "autoSelect": True}],
+        **made.service("stub")["spec"]["predictor"],
+    },
+}
 
 
 class Cluster:
@@ -172,9 +181,11 @@ async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server
     assert not server.written
     async with cluster.run():
         assert await cluster.held() == change_id
-        predictor = {"name": "next", **made.service("m0")["spec"]["predictor"]}
-        canary = {"trafficPercent": 37, "predictor": predictor}
-        server.patch(SERVICE, "m0", {"spec": {"canary": [canary]}})
+        model = {"modelFormat": {"name": "stub"}, "storageUri": "s3://models/m0"}
+        canary = {"trafficPercent": 37, "predictor": {"name": "next", "model": model}}
+        spec = {"predictor": {"containers": None, "model": model}, "canary": [canary]}
+        server.put(RUNTIME)
+        server.patch(SERVICE, "m0", {"spec": spec})
         await eventually("weight", lambda: "'weight': 37" in str(server.get("HTTPRoute", "m0")))
     assert not [request for request in server.written if request.verb == "delete"]
 

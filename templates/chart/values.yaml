@@ -66,6 +66,15 @@ compat: better
 # deleting old backends. Null uses the controller's default.
 settleSeconds: null
 
+massChangeGuard:
+  # -- Require approval before a configuration change, flag change or upgrade removes served hosts
+  # from many services.
+  enabled: true
+  # -- Hold a change that removes hosts from more than this percentage of services.
+  percent: 20
+  # -- Never hold a change that removes hosts from fewer services than this.
+  minServices: 5
+
 # -- Gateways to probe for a route's host before first reporting Ready. Use NAMESPACE/NAME for the
 # address in the Gateway's status, or NAMESPACE/NAME=HOST:PORT.
 probeGateways: []

@@ -12,6 +12,7 @@ from ingressctl.cli import clusters, names, options, problems, scene, targets, t
 from ingressctl.cli.output import Printer
 from ingressctl.cli.problems import CommandFault, Problem
 from ingressctl.cli.scene import Scene
+from ingressctl.core.kserve import autoscaling
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import describing, kindnames, waiting, written
 from ingressctl.plan.waiting import Outlook, Wish
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 
 FOLLOWED: frozenset[Kind] = frozenset(
     (
+        ("", "Service"),
         ("apps", "Deployment"),
         ("serving.kserve.io", "InferenceService"),
         ("serving.kserve.io", "InferenceGraph"),
@@ -117,6 +119,9 @@ class _Waiter:
         self._outlook = Outlook(False)
         self._ref = Ref("", "", "", "")
         self._made = written.Derived(shown.laid.world, ())
+        self._followed = set(FOLLOWED)
+        if "workloads" in shown.settings.write:
+            self._followed |= {("", "ConfigMap"), *autoscaling.KINDS}
 
     @property
     def is_over(self) -> bool:
@@ -157,7 +162,7 @@ class _Waiter:
         return tuple(
             Question(resource, (HOME,) if resource.namespaced else ())
             for resource in kindnames.EVERY
-            if resource.identity in FOLLOWED or resource.identity == self._ref[:2]
+            if resource.identity in self._followed or resource.identity == self._ref[:2]
         )
 
     def _see(self, seen: Seen) -> bool:
@@ -168,7 +173,7 @@ class _Waiter:
         blind = {item.resource.identity for item in seen.refused if item.verb == "list"}
         present = tuple(clusters.readable(seen.objects))
         refs = {ref_of(obj) for obj in present}
-        followed = {*FOLLOWED, self._ref[:2]} - blind
+        followed = {*self._followed, self._ref[:2]} - blind
         before = self._shown.laid.world
         gone = [
             ref

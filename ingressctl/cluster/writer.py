@@ -14,16 +14,17 @@ import time
 from collections.abc import Callable, Coroutine, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
+from http import HTTPStatus
 from typing import Any
 
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of
 from ingressctl.cluster import answers, decoding
 from ingressctl.cluster.answers import Answered
 from ingressctl.cluster.client import APPLY, MERGE, Client, decoded
-from ingressctl.core import conditions, findings, managed, packing
+from ingressctl.core import conditions, findings, managed, packing, route_status
 from ingressctl.core.outcome import Finding
 from ingressctl.core.packing import Item, Packer
-from ingressctl.plan import kinds, rights, settle
+from ingressctl.plan import kinds, rights, settle, workloads
 from ingressctl.plan.contests import Contests, leftover, merge_patch
 from ingressctl.plan.contests import Step as How
 from ingressctl.plan.leaving import Delete
@@ -36,7 +37,12 @@ AT_ONCE = 32
 BULK_AT_ONCE = AT_ONCE - 4
 """Of those, the seats that bulk work may have: whoever edits must find one free."""
 
-REFUSALS = {"IC5101": "ObjectNotOwned", "IC7104": "WriteRefused"}
+REFUSALS = {
+    "IC5101": "ObjectNotOwned",
+    "IC7102": "ObjectContested",
+    "IC7103": "WriteWithoutEffect",
+    "IC7104": "WriteRefused",
+}
 """Findings of a write that did not happen, and the reason that a status gives."""
 
 REMEMBERED = 10_000
@@ -54,6 +60,8 @@ class Done:
     findings: list[Finding] = field(default_factory=list)
     refused: list[Ref] = field(default_factory=list)
     writes: int = 0
+    skipped_ports: list[Ref] = field(default_factory=list)
+    """Services whose ports were not updated because of a conflict with another writer."""
 
 
 Learn = Callable[[Ref, Item | None], None]
@@ -108,10 +116,12 @@ class Writer:
         await all_of(partial(self._delete, one, done) for one in plan.deletes if one.first)
         for stage in plan.stages:
             await all_of(partial(self._apply, apply, owner_of(obj), done) for apply in stage)
+            if plan.routed:  # routes must not move to ports that were not written
+                done.refused += done.skipped_ports
             if done.refused:
                 break
         if plan.status is not None or done.refused:
-            told = _with_refusals(plan, obj, done)
+            told = _status_to_store(plan, obj, done)
             await all_of([partial(self._status, obj, told, manager, done)])
         if not done.refused:
             await all_of(partial(self._delete, one, done) for one in plan.deletes if not one.first)
@@ -131,9 +141,11 @@ class Writer:
         how = self._contests.judge(apply, owner.ref, time.monotonic())
         if how == "leave":
             done.findings += self._contests.findings(apply.ref)
+            if apply.changes_ports:
+                done.skipped_ports.append(apply.ref)
             return
         try:
-            stored = await self._applied(apply, manager)
+            stored = await self._apply_over_stale_fields(apply, manager)
             if how == "trim" and apply.uid:
                 stored = await self._trimmed(apply, stored, manager)
         except Answered as answered:
@@ -155,6 +167,31 @@ class Writer:
             return False
         stored = await self._read(apply.ref, str(apply.body.get("apiVersion")))
         return stored is not None and not owner.controls(stored)
+
+    async def _apply_over_stale_fields(self, apply: Apply, manager: str) -> Item:
+        """Apply an object that may still have fields of a previous field manager.
+
+        Server-side apply keeps those fields. The merged workload can be invalid (two ports with
+        one name, two handlers in a probe) or wrong (a REST port with a gRPC appProtocol).
+        """
+        if apply.changes_ports:
+            await self._replace_spec(apply, manager)
+            return await self._applied(apply, manager)
+        try:
+            return await self._applied(apply, manager)
+        except Answered as error:
+            is_invalid = error.status == HTTPStatus.UNPROCESSABLE_ENTITY
+            if not (is_invalid and apply.uid and workloads.is_workload(apply.body)):
+                raise
+        await self._replace_spec(apply, manager)
+        return await self._applied(apply, manager)
+
+    async def _replace_spec(self, apply: Apply, manager: str) -> None:
+        """Write the spec as a JSON merge patch, which replaces lists instead of merging them."""
+        if spec := leftover(apply).get("spec"):
+            _, path = self._place(apply.ref, str(apply.body.get("apiVersion")))
+            patch = {"metadata": {"uid": apply.uid}, "spec": spec}
+            await self._send("PATCH", path, {"fieldManager": manager}, patch, MERGE)
 
     async def _applied(self, apply: Apply, manager: str) -> Item:
         """Server-side apply. An object that we create is not forced: somebody else's of that
@@ -329,13 +366,23 @@ async def _all(
             raise done
 
 
+def _status_to_store(plan: Plan, obj: Raw, done: Done) -> Mapping[str, Any] | None:
+    """Beside KServe, the result differs from the stored status only in its annotations."""
+    if not plan.beside_kserve:
+        return _with_refusals(plan, obj, done)
+    status = _with_refusals(plan, route_status.decode(obj, beside_kserve=True), done)
+    return None if status is None else route_status.encode(obj, status)
+
+
 def _with_refusals(plan: Plan, obj: Raw, done: Done) -> Mapping[str, Any] | None:
     """The status tells what the server refused; the routes are not as they should be."""
     status = plan.status
     if not (done.refused and plan.answers_for):
         return status
     stored = obj.get("status") or {}
-    causes = [found for found in done.findings if found.code in REFUSALS]
+    causes = [
+        found for found in done.findings if found.code in REFUSALS and found.refs[0] in done.refused
+    ]
     told = conditions.denied(
         status if status is not None else stored,
         plan.answers_for,

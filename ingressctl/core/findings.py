@@ -535,6 +535,13 @@ TABLE: dict[str, Code] = _rows(
         "mend the template; nothing of this object is written meanwhile",
     ),
     Code(
+        "IC4160",
+        "error",
+        "route exceeds a limit",
+        "{text}",
+        "change the spec or the ingress configuration to fit; existing routes are kept until then",
+    ),
+    Code(
         "IC3301",
         "warning",
         "login in front of the model",

@@ -9,7 +9,7 @@ from typing import Any, Literal
 from ingressctl.api.inferenceservices import ViewFault
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
-from ingressctl.core.values import Value
+from ingressctl.core.values import Value, replace
 
 Level = Literal["info", "warning", "error"]
 
@@ -85,12 +85,17 @@ class Keep(Value, frozen=True):
     components are not ready yet, so that what serves them stays as it is. Of an owner that
     asked to be `hidden` nothing stays that shows it outside. Of one that is `frozen` proxies
     keep the routes that they were given; the wanted ones count only where there are none.
+
+    `excluded` objects are pruned in any case. If `additional_hosts` is set, kept routes lose all
+    other hosts that came from additional domains.
     """
 
     everything: bool = False
     names: frozenset[str] = frozenset()
     hidden: bool = False
     frozen: bool = False
+    excluded: frozenset[Ref] = frozenset()
+    additional_hosts: frozenset[str] | None = None
 
     @property
     def holds_any(self) -> bool:
@@ -99,16 +104,30 @@ class Keep(Value, frozen=True):
 
     def holds(self, ref: Ref) -> bool:
         """Whether an owned object of that identity stays untouched."""
-        return self.everything or ref.name in self.names
+        return (self.everything or ref.name in self.names) and ref not in self.excluded
 
     def among(self, served: tuple[Route, ...], wanted: tuple[Route, ...]) -> tuple[Route, ...]:
         """What proxies are to serve of routes that have no objects."""
         new = () if self.frozen and served else wanted
-        taken = {route.ref for route in new}
+        taken = {route.ref for route in new if route.groups}  # an alias replaces nothing
         kept = [route for route in served if route.ref not in taken and self.holds(route.ref)]
         if self.hidden:
             kept = [inside for inside in map(_inside, kept) if inside.groups]
-        return (*new, *kept)
+        if self.additional_hosts is not None:
+            kept = [_limit_additional_hosts(route, self.additional_hosts) for route in kept]
+        held = {route.ref for route in kept}
+        return (*(route for route in new if route.ref not in held), *kept)
+
+
+def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
+    groups = []
+    for group in route.groups:
+        hosts = tuple(
+            one for one in group.hosts if one.origin != "additional" or one.name in allowed
+        )
+        if hosts:
+            groups.append(replace(group, hosts=hosts))
+    return route.with_groups(tuple(groups))
 
 
 def _inside(route: Route) -> Route:

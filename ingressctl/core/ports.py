@@ -53,6 +53,7 @@ class Emission(Value, frozen=True):
     routes: tuple[Route, ...] = ()
     findings: tuple[Finding, ...] = ()
     failure: str = ""
+    failure_reason: str = "ProviderFailed"
 
 
 class Verdict(Value, frozen=True):
@@ -67,6 +68,14 @@ class Verdict(Value, frozen=True):
 def nothing() -> Emission:
     """The emission of no routes."""
     return Emission(Owner(Ref("", "", "", ""), "", ""))
+
+
+def reject_routes(owner: Owner, message: str) -> Emission:
+    """The emission of routes that the API server or the gateway would reject."""
+    finding = Finding.of("IC4160", owner.ref, text=message)
+    return Emission(
+        owner, findings=(finding,), failure=message, failure_reason="RouteLimitExceeded"
+    )
 
 
 def side_by_side(emissions: Iterable[Emission]) -> Emission:

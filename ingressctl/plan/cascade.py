@@ -14,13 +14,13 @@ from typing import Any, Protocol
 
 from ingressctl.api import shapes
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of, uid_of
-from ingressctl.core import conditions, ports
+from ingressctl.core import conditions, ports, route_status
 from ingressctl.core.kserve import visibility
 from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
-from ingressctl.plan import external, hiding, registry
+from ingressctl.plan import external, hiding, registry, removed_domains
 from ingressctl.plan.settle import Settlement, settle
 from ingressctl.sources.graph import claims as graph_claims
 from ingressctl.sources.graph import reconcile as graph
@@ -242,7 +242,7 @@ def _pass_over(
                 continue  # the other one finds a foreign object in its next pass (Q50)
             written[made], writers[made] = changed, ref
         gone.extend(step.settlement.deleted)
-        new = with_status(obj, step.status)
+        new = _store_status(obj, step.status, settings)
         if new is not None:
             written[step.ref] = new
     if not (written or gone):
@@ -274,13 +274,15 @@ def reconcile_one(
     providers = registry.providers() if providers is None else providers
     reads = Reads(world, settings, providers=providers, claimants=CLAIMANTS)
     owner = owner_of(obj)
+    obj = route_status.decode(obj, beside_kserve=settings.beside_kserve)
     outcome = withheld(
         hiding.hidden(obj, reconcile(obj, reads=reads, now=now), reads), owner, reads
     )
     emission = external.with_live_weights(obj, emit(outcome, reads), reads)
     if emission.failure:
-        outcome = _not_emitted(outcome, emission.failure)
+        outcome = _not_emitted(outcome, emission)
     kinds = registry.routing_kinds(providers)
+    outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
     settlement = settle_parts(owner, outcome, emission, kinds=kinds, reads=reads)
     return Step(owner.ref, outcome, emission, settlement, tuple(reads.lookups))
 
@@ -294,11 +296,13 @@ def given_up(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     return Outcome(keep=keep) if fault is None else unreadable(fault, keep)
 
 
-def _not_emitted(outcome: Outcome, failure: str) -> Outcome:
+def _not_emitted(outcome: Outcome, emission: ports.Emission) -> Outcome:
     """The provider failed: stored routes stay, with all that they lead to, and the status tells."""
     status, kind = outcome.status, outcome.answers_for
     if status is not None and kind:
-        status = conditions.denied(status, kind, reason="ProviderFailed", message=failure)
+        status = conditions.denied(
+            status, kind, reason=emission.failure_reason, message=emission.failure
+        )
     warnings = tuple(event for event in outcome.events if event.type == "Warning")
     keep = replace(outcome.keep, everything=True)
     return replace(outcome, status=status, events=warnings, gone=(), keep=keep)
@@ -359,6 +363,14 @@ def emit(outcome: Outcome, reads: Reads) -> ports.Emission:
     if not outcome.routes:
         return ports.nothing()
     return reads.providers[outcome.provider].emit(outcome.routes, reads=reads)
+
+
+def _store_status(obj: Raw, status: Mapping[str, Any] | None, settings: Settings) -> Raw | None:
+    """Simulate the status write. For an object that only files hold, also simulate KServe's."""
+    if status is not None and settings.beside_kserve and uid_of(obj) and obj.get("status"):
+        timed = conditions.with_times(status, route_status.decode(obj)["status"])
+        status = route_status.encode(obj, timed)
+    return with_status(obj, status)
 
 
 def with_status(obj: Raw, status: Mapping[str, Any] | None) -> Raw | None:

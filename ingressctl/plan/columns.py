@@ -9,6 +9,7 @@ from typing import Any
 
 from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import route_status
 from ingressctl.core.world import Kind
 from ingressctl.plan import states
 from ingressctl.plan.kindnames import KNATIVE
@@ -116,7 +117,7 @@ def span(seconds: int) -> str:
 
 def _status(*path: str) -> Cell:
     def cell(obj: Raw) -> Any:
-        value: Any = obj.get("status") or {}
+        value: Any = route_status.decode(obj).get("status") or {}
         for name in path:
             value = value.get(name) if isinstance(value, Mapping) else None
         return value

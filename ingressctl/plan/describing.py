@@ -14,6 +14,7 @@ from typing import Any
 from ingressctl.api.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
+from ingressctl.core import route_status
 from ingressctl.core.outcome import Finding
 from ingressctl.core.pausing import PAUSED
 from ingressctl.core.ports import Provider
@@ -134,6 +135,8 @@ def describe(
     )
     step = next(iter(done.steps), None)
     seen = world if held else done.world
+    if held and settings.beside_kserve and step and step.status:
+        seen = seen.overlay((route_status.mark_pending(root, step.status),))
     obj, root = (seen.get(ref_of(item)) or item for item in (obj, root))
     lacking = step.settlement.created if step and held and states.of(root).is_bad else ()
     node = chain.tree(obj, seen, missing=lacking)
@@ -249,7 +252,7 @@ def _next(node: Node) -> str:
 
 
 def _urls(obj: Raw, rows: Iterable[Row]) -> Iterator[Url]:
-    status = obj.get("status") or {}
+    status = route_status.decode(obj).get("status") or {}
     ref = ref_of(obj)
     if status.get("url"):
         yield Url(str(status["url"]))

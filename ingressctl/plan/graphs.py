@@ -11,7 +11,7 @@ import msgspec
 from ingressctl.api import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.inferencegraphs import KIND, Fallback, Node, Spec, Step
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import naming
+from ingressctl.core import naming, route_status
 from ingressctl.core.kserve import configuration
 from ingressctl.core.model import Service
 from ingressctl.core.ports import Provider
@@ -116,7 +116,7 @@ def public_host(service: Service, world: World) -> str:
     """The public host of the InferenceService or graph of a Service's name; "" without."""
     for kind in (inferenceservices.KIND, KIND):
         obj = world.get(Ref(*kind, service.namespace, service.name))
-        url = str(((obj or {}).get("status") or {}).get("url") or "")
+        url = str((route_status.decode(obj or {}).get("status") or {}).get("url") or "")
         if url:
             return urlsplit(url).hostname or ""
     return ""

@@ -19,7 +19,7 @@ ANNOTATION = "ingressctl.dev/ignore"
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
 
 
-UNDERIVED = frozenset({"IC4101"})
+UNDERIVED = frozenset({"IC4101", "IC4160"})
 """Codes that mean: an owner has no objects, for the provider could not make them."""
 
 

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import route_status
 from ingressctl.core.world import Kind
 from ingressctl.plan import overlay
 from ingressctl.plan.kindnames import INTERNAL, KNATIVE
@@ -54,7 +55,7 @@ def of(obj: Raw) -> State:
 
 def conditions(obj: Raw) -> tuple[Mapping[str, Any], ...]:
     """The conditions of an object's status."""
-    return tuple((obj.get("status") or {}).get("conditions") or ())
+    return tuple((route_status.decode(obj).get("status") or {}).get("conditions") or ())
 
 
 def condition(obj: Raw, kind: str) -> State:
@@ -78,8 +79,9 @@ def _outdated(obj: Raw) -> State | None:
     """A status that speaks of an earlier generation says nothing of this one.
 
     An InferenceService's observedGeneration is that of its Deployment (KServe writes it so).
+    The same applies to an InferenceGraph whose status KServe writes.
     """
-    if obj.get("kind") == "InferenceService":
+    if obj.get("kind") == "InferenceService" or route_status.is_published(obj):
         return None
     observed = (obj.get("status") or {}).get("observedGeneration")
     present = (obj.get("metadata") or {}).get("generation")

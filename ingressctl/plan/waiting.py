@@ -21,6 +21,7 @@ from ingressctl.plan import admitting, kindnames, states
 from ingressctl.plan.chain import Node
 from ingressctl.plan.describing import Cause, Description
 from ingressctl.plan.states import State
+from ingressctl.sources.kserve.rejection import KNATIVE_MISSING
 
 GIVEN_UP = frozenset(
     (
@@ -39,12 +40,14 @@ GIVEN_UP = frozenset(
         "InvalidAutoscaler",
         "InvalidHost",
         "ProtocolNotSupported",
-        "ServerlessModeRejected",
+        "RouteLimitExceeded",
+        "InvalidSpec",
+        KNATIVE_MISSING,
     )
 )
 """Reasons of conditions and containers that stay until somebody changes something."""
 
-GRAVE = admitting.REFUSALS | {"IC1102", "IC2101", "IC4101", "IC4201"}
+GRAVE = admitting.REFUSALS | {"IC1102", "IC2101", "IC4101", "IC4160", "IC4201"}
 """Codes of findings that say the same."""
 
 FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
@@ -127,6 +130,9 @@ def _finals(told: Description, settings: Settings) -> Iterator[Cause]:
     for fault in told.step.faults if told.step and told.step.ref == told.ref else ():
         if fault.where in ("config", "admission"):
             yield Cause(told.ref, "", fault.message)
+    for event in told.step.outcome.events if told.step and told.step.ref == told.ref else ():
+        if event.reason == KNATIVE_MISSING:
+            yield Cause(told.ref, event.reason, event.message)
     yield from _unserved(told, settings)
     yield from _failed_model(told)
     canaries = _canaries(told)

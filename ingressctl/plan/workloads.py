@@ -36,6 +36,18 @@ def is_workload(obj: Raw) -> bool:
     return kind == "Service" and not is_alias(obj)
 
 
+def changes_ports(stored: Raw, wanted: Raw) -> bool:
+    """Whether a Service update adds a port or points one at another container port."""
+    if (wanted.get("apiVersion"), wanted.get("kind")) != ("v1", "Service"):
+        return False
+    return not _port_targets(wanted) <= _port_targets(stored)
+
+
+def _port_targets(service: Raw) -> set[tuple[Any, Any]]:
+    ports = (service.get("spec") or {}).get("ports") or ()
+    return {(port.get("port"), port.get("targetPort")) for port in ports}
+
+
 def replacement(stored: Raw, wanted: Raw, reads: Reads) -> Raw | None:
     """The object to write over `stored`, or None when nothing differs."""
     if wanted.get("kind") == "Deployment":

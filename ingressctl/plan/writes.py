@@ -14,13 +14,13 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
-from ingressctl.core import conditions, steering
+from ingressctl.core import conditions, route_status, steering
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import settling, shrinking
+from ingressctl.plan import settling, shrinking, workloads
 from ingressctl.plan.cascade import Step
 from ingressctl.plan.leaving import Delete, Leaving
 from ingressctl.plan.settling import Bearings as Bearings  # noqa: PLC0414 - part of a plan's call
@@ -48,6 +48,11 @@ class Apply(Value, frozen=True):
     whole: Raw | None = None
     version: str = ""
 
+    @property
+    def changes_ports(self) -> bool:
+        """Whether this changes the ports of an existing Service, which routes refer to."""
+        return self.stored is not None and workloads.changes_ports(self.stored, self.body)
+
 
 class Plan(Value, frozen=True):
     """`stages` one after the other, then `status` (the whole new one), then `deletes`.
@@ -56,6 +61,7 @@ class Plan(Value, frozen=True):
     `held` tells that the first Ready waits for gateways, `routed` that routes are written,
     `passing` that the status has nothing to tell but the word of gateways about routes.
     `answers_for` is the condition that turns False when a write is refused.
+    With `beside_kserve`, only the route part of `status` is written, as status annotations.
     """
 
     stages: tuple[tuple[Apply, ...], ...] = ()
@@ -69,6 +75,7 @@ class Plan(Value, frozen=True):
     held: bool = False
     routed: bool = False
     passing: bool = False
+    beside_kserve: bool = False
 
     def without_status(self) -> Plan:
         """For whoever looks again soon, when gateways have read the routes."""
@@ -91,6 +98,33 @@ def plan(
     now: datetime,
 ) -> Plan:
     """All that is to be written for one object. `kinds` are those that providers write."""
+    if not settings.beside_kserve:
+        return _plan(obj, step, world, settings, kinds=kinds, bearings=bearings, now=now)
+    decoded = route_status.decode(obj, beside_kserve=True)
+    result = _plan(decoded, step, world, settings, kinds=kinds, bearings=bearings, now=now)
+    status = result.status
+    if status is not None and route_status.encode(obj, status) == (obj.get("status") or {}):
+        status = None
+    warnings = (event for event in step.outcome.events if event.topic != "Ready")  # KServe's topic
+    return replace(
+        result,
+        status=status,
+        events=(*warnings, *_events(decoded, step, status)),
+        passing=result.passing and status is not None,
+        beside_kserve=True,
+    )
+
+
+def _plan(
+    obj: Raw,
+    step: Step,
+    world: World,
+    settings: Settings,
+    *,
+    kinds: tuple[Kind, ...],
+    bearings: Bearings,
+    now: datetime,
+) -> Plan:
     if is_paused(obj):
         return Plan(findings=(_paused(step.ref),))
     wanted = dict(_wanted(step, settings))
@@ -195,13 +229,18 @@ def _unshrunk(obj: Raw, applies: Iterable[Apply], settings: Settings) -> Iterato
 def _stages(step: Step, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:
     """Groups to write one after the other: an object behind what it waits for, routes behind
     all children. What exists already is waited for by nobody: an edit is one group, in which
-    routes are sent first, for they are what somebody looks at."""
+    routes are sent first, for they are what somebody looks at. The exception is a Service whose
+    ports change: it is waited for like a new one."""
     after = {child.ref: child.after for child in step.outcome.children}
     left = {apply.ref: apply for apply in applies}
     if step.outcome.keep.hidden:  # no new child that is refused may keep a route public
         after |= {ref: () for ref, apply in left.items() if apply.uid and ref not in after}
     while left:
-        new = {ref for ref, apply in left.items() if ref in after and not apply.uid}
+        new = {
+            ref
+            for ref, apply in left.items()
+            if ref in after and (not apply.uid or apply.changes_ports)
+        }
         ready = [ref for ref in left if not new.intersection(after.get(ref, new))]
         group = sorted(ready or left, key=after.__contains__)
         yield tuple(left.pop(ref) for ref in group)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 from typing import Any
@@ -259,3 +260,45 @@ def test_a_kind_that_its_group_lacks_is_not_followed(api: FakeApi, tmp_path: Pat
     api.streams["inferenceservices"] = [[event(READY), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert not watches(api, "inferencegraphs")
+
+
+def with_route_status(state: str, reason: str = "") -> dict[str, Any]:
+    """A service that KServe reports as ready, with the route status published beside it."""
+    published = {**ready(state, reason, kind="IngressReady"), "url": "http://served.example.com"}
+    return chains.service(
+        url="http://kserve.example.com",
+        conditions=[{"type": kind, "status": "True"} for kind in ("PredictorReady", "Ready")],
+        annotations={"ingressctl.dev/route-status": json.dumps(published)},
+    )
+
+
+def test_route_status_beside_kserve_decides(api: FakeApi, tmp_path: Path) -> None:
+    api.objects += [with_route_status("Unknown", "GatewaySettling"), *starting()[1:]]
+    assert wait(api, tmp_path, "isvc/m", timeout="0").code == 3
+    described = run("describe", "isvc/m", "--kubeconfig", str(tmp_path / "config")).out
+    assert "GatewaySettling" in described
+    assert "http://served.example.com" in described
+    api.streams["inferenceservices"] = [[event(with_route_status("True")), HOLD]]
+    assert wait(api, tmp_path, "isvc/m").code == 0
+
+
+def test_beside_kserve_its_ready_alone_is_not_enough(api: FakeApi, tmp_path: Path) -> None:
+    api.objects += [READY, chains.RUNTIME]
+    assert wait(api, tmp_path, "isvc/m", "--beside", "kserve", timeout="0").code == 3
+
+
+def test_missing_knative_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
+    isvc = chains.service(**ready("Unknown"), deploymentMode="Knative")
+    isvc["metadata"]["annotations"] = {}
+    del isvc["spec"]["canary"]
+    api.objects += [isvc, chains.RUNTIME]
+    done = wait(api, tmp_path, "isvc/m", timeout="0")
+    assert "will not become ready: ServerlessModeRejected" in done.err
+
+
+def test_services_created_during_the_wait_are_seen(api: FakeApi, tmp_path: Path) -> None:
+    """A foreign Service in the predictor's place ends the wait only if Services are watched."""
+    api.objects += starting()
+    api.streams["services"] = [[event(held("v1", "Service", "m-predictor"), "ADDED"), HOLD]]
+    done = wait(api, tmp_path, "isvc/m", "--write", "routes,workloads")
+    assert "will not become ready: Service a/m-predictor" in done.err

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.refs import MAPPINGS, Raw, owner_of
+from ingressctl.core import route_status
 from ingressctl.core.kserve import visibility
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.world import Claim, Reads
@@ -19,7 +20,7 @@ def claims(
 ) -> tuple[Claim, ...]:
     """A claim for each host. Where its routes are `kept` whatever it asks for, as they are while it
     is paused, so is its claim to the hosts that it tells."""
-    owner, told = owner_of(obj), _told(obj.get("status"), reads.settings.cluster_domain)
+    owner, told = owner_of(obj), _told(obj, reads.settings.cluster_domain)
     if (kept and not visibility.asks_to_be_private(obj)) or is_paused(obj):
         own = sorted(place for place in told if "/" not in place)  # that of a path is shared
         hosts = dict.fromkeys((*hosts, *own))
@@ -28,11 +29,12 @@ def claims(
 
 def tells_public_url(obj: Raw, reads: Reads) -> bool:
     """Whether its stored status has a URL outside of the cluster."""
-    return bool(_told(obj.get("status"), reads.settings.cluster_domain))
+    return bool(_told(obj, reads.settings.cluster_domain))
 
 
-def _told(status: object, cluster_domain: str) -> set[str]:
+def _told(obj: Raw, cluster_domain: str) -> set[str]:
     """The URLs of the object and its components, less the scheme; none unless its own is public."""
+    status = route_status.decode(obj).get("status")
     own = _place(status)
     if not own or own.partition(":")[0].endswith(f".svc.{cluster_domain}"):
         return set()

@@ -54,7 +54,7 @@ def additional_hosts(
     With Q14 the longest known domain at a label boundary counts, else the first textual
     suffix (spec/kserve-ingress.md 5.4).
     """
-    prefix = _prefix(service_host, domains, exact=reads.differs("Q14")) if extra else ""
+    prefix = domain_prefix(service_host, domains, exact=reads.differs("Q14")) if extra else ""
     if not prefix:
         return ()
     names = (prefix + domain for domain in extra if not dns.subdomain_fault(domain))
@@ -91,7 +91,8 @@ def _is_routed(name: str, owner: Owner, provider: str, reads: Reads) -> bool:
     return writing is None or not writing.kinds or routed.has_host(owner, name, reads)
 
 
-def _prefix(host: str, domains: Iterable[str], *, exact: bool) -> str:
+def domain_prefix(host: str, domains: Iterable[str], *, exact: bool) -> str:
+    """Return the part of the host before its domain; "" if it is in none of the domains."""
     suffixes = [domain for domain in domains if domain and host.endswith(domain)]
     if exact:
         bounded = [domain for domain in suffixes if host[: -len(domain)].endswith((".", "-"))]

@@ -4,11 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api import route_limits
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import emitting, lowering
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
+from ingressctl.core.ports import (
+    EVERYTHING,
+    Capability,
+    Emission,
+    Verdict,
+    nothing,
+    reject_routes,
+    side_by_side,
+)
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.gateway_api import backends, emit, read, status
@@ -41,6 +50,9 @@ class GatewayAPI:
             for route in lowered
             for group in route.groups
         )
+        for obj in objects:
+            if violation := next(route_limits.find_http_route_violations(obj), ""):
+                return reject_routes(routes[0].owner, f"{ref_of(obj)}: {violation}")
         return Emission(routes[0].owner, objects, findings=(*losses, *_ungranted(lowered, reads)))
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:

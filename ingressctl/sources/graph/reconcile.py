@@ -5,13 +5,13 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api import configchecks, configmaps
+from ingressctl.api import configchecks, configmaps, statuses
 from ingressctl.api.admission import Refusal
 from ingressctl.api.inferenceservices import MODE_ANNOTATION, ViewFault
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings, naming
 from ingressctl.core.conditions import Conditions
-from ingressctl.core.kserve import configuration, initial_scale, visibility
+from ingressctl.core.kserve import claiming, configuration, initial_scale, visibility
 from ingressctl.core.kserve import mode as modes
 from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.values import replace
@@ -42,7 +42,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     try:
         graph = view.of(obj, reads.world)
     except ViewFault as fault:
-        return unreadable(fault, _stays(obj, reads))
+        return _reject_malformed(obj, fault, reads)
     if graph.leaving:
         return Outcome(keep=Keep(everything=True))
     try:
@@ -180,7 +180,12 @@ def _waiting(scope: Scope, refused: tuple[Refusal, ...], problems: tuple[Problem
         if not (problem.waits and scope.reads.differs("IG-R6"))
     )
     kept = Outcome(keep=Keep(everything=True, hidden=_is_hidden(scope)), faults=faults[:1])
+    if refused:
+        kept = _recover_xds_route(scope, kept)
     if not scope.reads.differs("IG-R6"):
+        if refused and scope.writes_workloads:
+            said = validity.said(refused)
+            return replace(kept, status=_not_ready(scope.graph.status, said.reason, said.message))
         return kept
     router = observing.router(scope)
     if observing.workload(scope) is None:
@@ -197,6 +202,33 @@ def _waiting(scope: Scope, refused: tuple[Refusal, ...], problems: tuple[Problem
         findings=(*_unresolved(scope, problems), *_about_mode(scope)),
         answers_for=_answers_for(scope),
     )
+
+
+def _recover_xds_route(scope: Scope, kept: Outcome) -> Outcome:
+    """Routes served over xDS are not stored, so rebuild the one to the last valid router."""
+    if not claiming.tells_public_url(scope.graph.raw, scope.reads):
+        return kept
+    routed = _routing(scope, observing.router(scope))
+    if not routed.routes or scope.reads.providers[routed.provider].kinds:
+        return kept
+    keep = replace(kept.keep, frozen=True)
+    return replace(kept, routes=routed.routes, provider=routed.provider, keep=keep)
+
+
+def _reject_malformed(obj: Raw, error: ViewFault, reads: Reads) -> Outcome:
+    """Report a field of the wrong type, which a CRD without a full schema lets through."""
+    outcome = unreadable(error, _stays(obj, reads))
+    if "workloads" not in reads.settings.write:
+        return outcome
+    stored = statuses.readable(obj).get("status") or {}
+    return replace(
+        outcome, status=_not_ready(stored, "InvalidGraph", f"{error.path}: {error.text}")
+    )
+
+
+def _not_ready(stored: Raw, reason: str, message: str) -> Raw:
+    ready = {"type": "Ready", "status": "False", "reason": reason, "message": message}
+    return {**stored, "conditions": [ready]}
 
 
 def _is_hidden(scope: Scope) -> bool:
@@ -229,12 +261,13 @@ def _stopped(scope: Scope) -> Outcome:
 def _is_anothers(scope: Scope) -> bool:
     """Whether somebody else reports on the graph, whose router is not ours to make either.
 
-    Two that write one status would never come to rest.
+    Two that write one status would never come to rest. Beside KServe the status is published in
+    annotations (core/route_status.py), so there is no conflict.
     """
-    if scope.writes_workloads:
+    if scope.writes_workloads or scope.reads.settings.beside_kserve:
         return False
     types = {item.get("type") for item in scope.graph.status.get("conditions") or ()}
-    return scope.reads.settings.beside_kserve or ("Ready" in types and status.VALID not in types)
+    return "Ready" in types and status.VALID not in types
 
 
 def _check_annotation(scope: Scope) -> None:

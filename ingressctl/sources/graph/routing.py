@@ -62,8 +62,7 @@ def reconcile(scope: Scope, router: Said) -> Routing:
         return Routing(said, keep=Keep(everything=True), faults=(Fault(lacking, "routes"),))
     if not router.ready:
         text = "the route is made when the router is ready"
-        kept = Keep(names=frozenset({routes.name(scope)}))
-        return Routing(Said("Unknown", "RouterNotReady", text), keep=kept)
+        return Routing(Said("Unknown", "RouterNotReady", text), keep=Keep(everything=True))
     try:
         route = routes.route(scope, ingress, provider)
         url = f"{ingress.urlScheme}://{routes.host(scope, ingress)}"

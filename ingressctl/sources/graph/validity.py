@@ -16,21 +16,15 @@ from ingressctl.sources.graph.view import Graph
 
 
 def refusals(graph: Graph, mode: str, reads: Reads) -> tuple[Refusal, ...]:
-    """Why the graph is not run; empty if it is. `mode` is the one that it is in.
-
-    KServe's controller checks nothing, so while IG-R6 is off only differences refuse.
-    """
+    """Why the graph is not run; empty if it is. `mode` is the one that it is in."""
     pinned = {**graph.raw, "status": {**graph.status, "deploymentMode": mode}}
-    found = admission.validate(
+    return admission.validate(
         pinned,
         operation="create",
         config={},
         differs=reads.differs,
         peers=tuple(_reached(graph, reads)),
     )
-    if reads.differs("IG-R6"):
-        return found
-    return tuple(refusal for refusal in found if refusal.difference)
 
 
 def said(found: tuple[Refusal, ...]) -> Said:

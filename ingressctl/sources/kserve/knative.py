@@ -26,7 +26,7 @@ def reconcile_routes(context: Context) -> Routing:
     exposure = knative_routes.Exposure(host, _is_local(context, host), path)
     if waiting or not host:
         _publish(context, exposure, waiting)
-        return Routing((knative_routes.make_alias(context),), Keep(names=frozenset({service.name})))
+        return Routing((knative_routes.make_alias(context),), Keep(everything=True))
     _publish(context, exposure, waiting)
     return Routing((knative_routes.make_route(context, exposure),))
 
@@ -63,7 +63,7 @@ def _check_path(context: Context, path: str) -> None:
 
 def _bad_path(context: Context, text: str) -> Routing:
     """KServe only logs it; with Q43 it is an error with a condition."""
-    keep = Keep(names=frozenset({context.service.name}))
+    keep = Keep(everything=True)
     alias = (knative_routes.make_alias(context),)
     if not context.reads.differs("Q43"):
         return Routing(alias, keep)

@@ -41,11 +41,12 @@ def detect(service: Raw) -> Ports:
     rest, grpc, common = 0, 0, not ports
     for port in ports:
         number = int(port.get("port") or 0)
-        common = common or number == COMMON_PORT
         if is_grpc(port):
             grpc = grpc or number
         else:
             rest = rest or number
+            common = common or number == COMMON_PORT
+    common = common or (not rest and any(port.get("port") == COMMON_PORT for port in ports))
     return Ports(rest, grpc, COMMON_PORT if common else rest or grpc)
 
 

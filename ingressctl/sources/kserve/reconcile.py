@@ -6,14 +6,25 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from ingressctl.api import configchecks, configmaps
+from ingressctl.api.admission import Refusal
 from ingressctl.api.inferenceservices import InferenceService, ViewFault
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core import findings, passes
 from ingressctl.core.kserve import claiming, configuration, initial_scale, mode, visibility
-from ingressctl.core.outcome import Event, Fault, Keep, Outcome, unreadable
+from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
+from ingressctl.core.pausing import is_paused
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve import knative, standard, stop, summary, views
+from ingressctl.sources.kserve import (
+    knative,
+    last_applied,
+    rejection,
+    standard,
+    stop,
+    summary,
+    validation,
+    views,
+)
 from ingressctl.sources.kserve.components import handover, phase, stopping
 from ingressctl.sources.kserve.components.made import Made
 from ingressctl.sources.kserve.components.scope import Scope
@@ -33,17 +44,20 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
             return _left_alone(service, config, resolved, reads)
         if resolved == "ModelMesh" and service.spec.transformer is None:
             return _only_mode(service, reads)
+        if errors := validation.find_errors(service, resolved, reads):
+            return _reject_spec(service, errors, config, resolved, reads)
+        if resolved == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
+            return rejection.reject_knative_mode(service, reads)
         draft = Draft.of(service, reads)
         draft.conditions.initialise()
         draft.fields["deploymentMode"] = resolved
-        if resolved == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
-            return _without_knative(draft, _stays(obj, reads))
+        rejection.clear(draft.conditions)
         if resolved == "Knative" and not initial_scale.holds(service, reads):
             service = service.without_annotation(initial_scale.ANNOTATION)
         scope = Scope(service, config, resolved, draft, reads)
         return _outcome(scope, _components(scope, now))
     except ViewFault as fault:
-        return unreadable(fault, _stays(obj, reads))
+        return rejection.reject_malformed(obj, fault, reads)
     except configmaps.ConfigFault as fault:
         return _misconfigured(str(fault), _stays(obj, reads), reads)
 
@@ -168,6 +182,23 @@ def _left_alone(
     return Outcome(routes=routing.routes, provider=name, keep=keep)
 
 
+def _reject_spec(
+    service: InferenceService,
+    errors: tuple[Refusal, ...],
+    config: configuration.Config,
+    resolved: str,
+    reads: Reads,
+) -> Outcome:
+    """Keep the last good objects, and recover routes that are not stored as objects."""
+    outcome = rejection.reject_spec(service, errors, reads)
+    applied = last_applied.reconstruct(service, reads)
+    if applied is None:
+        return outcome
+    recovered = _left_alone(applied, config, resolved, reads)
+    keep = replace(outcome.keep, frozen=True)
+    return replace(outcome, routes=recovered.routes, provider=recovered.provider, keep=keep)
+
+
 def _components(scope: Scope, now: datetime) -> Made:
     """The components phase, and the condition that tells whether the service is stopped."""
     stopped = scope.service.stopped
@@ -227,9 +258,20 @@ def _seen_services(scope: Scope, made: Made) -> list[Raw]:
     seen = []
     for ref, body in made.services():
         stored = scope.reads.get(ref)
-        if stored is None or (ours and owner.controls(stored)):
+        if stored is None or (ours and owner.controls(stored) and _is_written_first(stored, scope)):
             seen.append(body)
     return seen
+
+
+def _is_written_first(stored: Raw, scope: Scope) -> bool:
+    """Whether an update of this Service is stored before the routes that depend on it.
+
+    Routes served over xDS take effect before any write, so they must follow the stored ports.
+    """
+    name = mode.provider(scope.mode, scope.ingress(), scope.reads)
+    provider = scope.reads.providers.get(name)
+    is_xds = provider is not None and not provider.kinds
+    return not (is_paused(stored) or (is_xds and uid_of(stored)))
 
 
 def _only_mode(service: InferenceService, reads: Reads) -> Outcome:
@@ -241,19 +283,6 @@ def _only_mode(service: InferenceService, reads: Reads) -> Outcome:
 
 def _stays(obj: Raw, reads: Reads) -> Keep:
     return visibility.stays(obj, hides=reads.differs("Q7"))
-
-
-def _without_knative(draft: Draft, keep: Keep) -> Outcome:
-    text = (
-        "It is not possible to use Knative deployment mode when Knative Services are not "
-        "available: Knative Serving is not available"
-    )
-    return Outcome(
-        status=draft.dump(),
-        events=(Event("Warning", "ServerlessModeRejected", text),),
-        faults=(Fault(text, "components"),),
-        keep=keep,
-    )
 
 
 def _misconfigured(text: str, keep: Keep, reads: Reads) -> Outcome:

@@ -5,7 +5,7 @@ spec/kserve-ingress.md 9, 10.6 and 15.1, for every provider.
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.conditions import Status
 from ingressctl.core.kserve import gateways, hosts, ingress_extras, visibility
@@ -106,8 +106,21 @@ def _routes(context: Context) -> Routing:
         faults = _publish(context)
     elif TOP in wanted and standard_routes.rendered_path(context) and context.reads.differs("Q10"):
         context.draft.fields["url"] = _public_url(context)
-    keep = Keep(names=frozenset(waiting))
+    keep = Keep(
+        names=frozenset((*waiting, *_stored_route_names(context, parts)) if waiting else ())
+    )
     return Routing(tuple(wanted.values()), keep, faults=faults, again=again)
+
+
+def _stored_route_names(context: Context, parts: list[str]) -> list[str]:
+    """Return the names of the provider's objects, except those of removed components.
+
+    One route can be several objects, such as one per host, and all of them must stay with it.
+    """
+    kinds = context.reads.providers[context.provider].kinds
+    removed = tuple(_object_name(context, name) for name in readiness.READY if name not in parts)
+    refs = map(ref_of, context.reads.owned(context.service.owner))
+    return [ref.name for ref in refs if ref[:2] in kinds and not ref.name.startswith(removed)]
 
 
 def _awaited(context: Context, parts: list[str]) -> list[str]:

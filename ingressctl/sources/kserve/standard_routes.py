@@ -100,7 +100,8 @@ def protocol_rules(context: Context, component: str) -> tuple[Rule, ...]:
     """A rule, or one for gRPC before one for REST when the Service has both ports."""
     service = context.service
     found = ports.of_service(service.namespace, context.backend(component), context.reads)
-    if found.dual:
+    always_port_80 = context.provider == "ingress" and not context.reads.differs("F25")
+    if found.dual and not always_port_80:
         return (
             _rule(context, f"{component}-grpc", component, _grpc_matches(context), found.grpc),
             _rule(context, component, component, ANY, found.rest),

@@ -328,6 +328,20 @@ EXAMPLES = (
         "IC3210", (knative(predictor={"timeout": 601}),), (knative(predictor={"timeout": 600}),)
     ),
     Example(
+        "IC4160",
+        (
+            config(**GATEWAY_API, additionalIngressDomains=[f"d{n}.org" for n in range(16)]),
+            service(),
+            standard(),
+        ),
+        (
+            config(**GATEWAY_API, additionalIngressDomains=[f"d{n}.org" for n in range(15)]),
+            service(),
+            standard(),
+        ),
+        ("InferenceService team-a/iris",),
+    ),
+    Example(
         "IC3211",
         (
             config(**GATEWAY_API),

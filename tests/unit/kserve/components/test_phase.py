@@ -100,14 +100,13 @@ def test_a_foreign_object_of_a_component_name_is_left_alone() -> None:
 def test_workers_of_a_multi_node_predictor_are_not_cleaned_up() -> None:
     """Q6: only what a canary could have been is an orphan."""
     runtime = making.runtime("rt", SKLEARN, workerSpec={"containers": []})
-    spec = {"predictor": {"model": making.model(), "workerSpec": {}}}
+    spec = {"predictor": {"model": making.model() | {"storageUri": "pvc://m"}, "workerSpec": {}}}
+    service = making.service(spec, annotations={"serving.kserve.io/autoscalerClass": "none"})
     worker = making.owned("Deployment", "iris-predictor-worker")
     orphan = making.owned("Deployment", "iris-old-predictor")
-    step = making.step(making.service(spec), runtime, worker, orphan)
+    step = making.step(service, runtime, worker, orphan)
     assert [ref.name for ref in step.settlement.deleted] == ["iris-old-predictor"]
-    hot = making.step(
-        making.service(spec), runtime, worker, orphan, chosen=making.settings("kserve")
-    )
+    hot = making.step(service, runtime, worker, orphan, chosen=making.settings("kserve"))
     assert [ref.name for ref in hot.settlement.deleted] == [
         "iris-old-predictor",
         "iris-predictor-worker",
@@ -172,7 +171,7 @@ def test_model_mesh_waits_for_the_url_of_the_predictor() -> None:
     """Its predictor is another controller's; the transformer is a Knative Service."""
     mesh = {"serving.kserve.io/deploymentMode": "ModelMesh"}
     transformer = {"containers": [{"name": "t", "image": "example/t:1"}]}
-    obj = making.service({"predictor": {}, "transformer": transformer}, annotations=mesh)
+    obj = making.service({**PREDICTOR, "transformer": transformer}, annotations=mesh)
     waiting = making.reconcile(obj, mode="Knative")
     assert (waiting.again, waiting.status, waiting.children) == (3.0, None, ())
     assert waiting.keep.everything

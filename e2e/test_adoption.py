@@ -1,0 +1,60 @@
+"""Take over a gRPC-first service whose fields KServe's field manager owns."""
+
+import json
+
+from e2e import charts, controllers
+from e2e.bed import bed as beds
+from e2e.test_controller import VALUES, apply, available, condition, config, eventually, get
+from tests.controller.test_service_ports import grpc_first, ingress_ports
+from tests.controller.test_status_beside_kserve import KSERVE_STATUS, READY
+from tests.unit.plan.simulation import Simulation
+
+PARTS = (beds.CRDS,)
+FLAGS = ("--config-namespace=kserve", "--providers=ingress", "--settle-seconds=0")
+RBAC = {**VALUES, "providers": ["ingress"]}
+
+
+def with_probe(**handler):
+    obj = grpc_first()
+    obj["spec"]["predictor"]["containers"][0]["readinessProbe"] = handler
+    return obj
+
+
+def deploy_like_kserve(bed):
+    apply(bed, config(enableGatewayApi=False), with_probe(tcpSocket={"port": 8080}))
+    for obj in Simulation(get(bed, "inferenceservice", "iris"), "ingress", "kserve").world:
+        if obj["metadata"].get("ownerReferences"):
+            bed.kubectl("create", "--field-manager=manager", "-f", "-", stdin=json.dumps(obj))
+    available(bed, "iris-predictor")
+    patch = ("--subresource=status", "--type=merge", "-p", json.dumps({"status": KSERVE_STATUS}))
+    bed.kubectl("patch", "inferenceservice", "iris", "-n", "team-a", *patch)
+
+
+def test_beside_then_alone(bed):
+    def status():
+        return get(bed, "inferenceservice", "iris")["status"]
+
+    def routed_ports():
+        return ingress_ports(get(bed, "ingress.networking.k8s.io", "iris")["spec"])
+
+    charts.need_helm()
+    charts.make_namespaces(bed)
+    deploy_like_kserve(bed)
+    beside = controllers.started(bed, *FLAGS, "--beside=kserve", values=RBAC)
+    eventually("route status", lambda: status()["annotations"].get(READY) == "True")
+    assert {**status(), "annotations": {}} == {**KSERVE_STATUS, "annotations": {}}
+    assert routed_ports() == {8080}
+    beside.stop()
+
+    apply(bed, with_probe(httpGet={"port": 8080}))
+    controllers.started(bed, *FLAGS, "--write=routes,workloads", values=RBAC)
+    eventually("own status", lambda: READY not in status()["annotations"])
+    assert condition({"status": status()}, "Ready") == "True", status()
+    assert routed_ports() == {80}
+    ports = get(bed, "service", "iris-predictor")["spec"]["ports"]
+    assert {(one["port"], one["targetPort"], one.get("appProtocol")) for one in ports} == {
+        (80, 8080, None),
+        (9000, 9000, "kubernetes.io/h2c"),
+    }
+    pod = get(bed, "deployment", "iris-predictor")["spec"]["template"]["spec"]
+    assert "tcpSocket" not in pod["containers"][0]["readinessProbe"]

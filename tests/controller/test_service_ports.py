@@ -1,0 +1,68 @@
+"""Routes follow a Service's ports only after the Service has been written."""
+
+from dataclasses import replace
+
+import pytest
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.differences import BETTER
+from ingressctl.plan import cascade
+from tests.apiserver import made, robots
+from tests.apiserver.replica import eventually, plan, running_replica
+from tests.controller.steps import PAUSED, ready, reasons
+from tests.controller.test_carrying import Listener, envoy
+from tests.unit.graph.making import NOW
+from tests.unit.plan.simulation import Simulation
+
+
+def grpc_first(grpc_port=9000):
+    obj = made.service("iris")
+    obj["spec"]["predictor"]["containers"][0]["ports"] = [
+        {"name": "grpc-port", "containerPort": grpc_port},
+        {"name": "rest", "containerPort": 8080},
+    ]
+    return obj
+
+
+def ingress_ports(spec):
+    paths = (path for rule in spec["rules"] for path in rule["http"]["paths"])
+    return {path["backend"]["service"]["port"]["number"] for path in paths}
+
+
+@pytest.mark.parametrize("xds", [False, True])
+async def test_route_stays_while_the_service_update_is_refused(server, kubeconfig, xds):
+    listener = Listener() if xds else None
+
+    def routes():
+        return repr(listener.routes if xds else server.get("HTTPRoute", "iris")["spec"])
+
+    server.put(grpc_first())
+    async with (
+        robots.at_work(server),
+        running_replica(kubeconfig, envoy() if xds else plan(), listener),
+    ):
+        await ready(server)
+        before = routes()
+        server.forbidden.add(("*", "services"))
+        server.put(grpc_first(9001))
+        await eventually("refusal", lambda: "WriteRefused" in reasons(server))
+        assert routes() == before
+        server.forbidden.clear()
+        await eventually("new port", lambda: routes() == before.replace("9000", "9001") != before)
+
+
+def test_route_stays_while_the_service_is_paused():
+    cluster = Simulation(grpc_first(), "ingress", "kserve")
+    backend = Ref("", "Service", "team-a", "iris-predictor")
+    paused = cluster.world.get(backend)
+    paused = {**paused, "metadata": {**paused["metadata"], "annotations": {PAUSED: "true"}}}
+    world = cluster.world.overlay([paused])
+    settings = replace(cluster.settings, compat=BETTER)
+    (step,) = cascade.run(world, settings, now=NOW, passes=1).steps
+    assert ingress_ports(step.emission.objects[0]["spec"]) == {8080}
+
+
+def test_compat_ingress_uses_port_80():
+    cluster = Simulation(grpc_first(), "ingress", "kserve")
+    spec = cluster.specs[Ref("networking.k8s.io", "Ingress", "team-a", "iris")]
+    assert ingress_ports(spec) == {80}

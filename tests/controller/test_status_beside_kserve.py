@@ -1,0 +1,69 @@
+"""Beside KServe, the controller writes nothing but its own status annotations."""
+
+import pytest
+
+from ingressctl.api.refs import owner_of
+from ingressctl.core.settings import Settings
+from tests.apiserver import made, robots
+from tests.apiserver.replica import eventually, plan, quiet, running_replica
+from tests.unit.graph import making
+
+READY, URL, DETAILS = (f"ingressctl.dev/{key}" for key in ("route-ready", "url", "route-status"))
+KSERVE_STATUS = {
+    "url": "http://from-kserve.example.com",
+    "deploymentMode": "Standard",
+    "annotations": {"example.com/other": "kept"},
+    "conditions": [
+        {"type": kind, "status": "True"} for kind in ("IngressReady", "PredictorReady", "Ready")
+    ],
+}
+
+
+def beside():
+    return plan(settings=Settings(beside_kserve=True))
+
+
+def deploy(server, obj, workload):
+    server.put(making.config(**made.INGRESS), {**obj, "status": KSERVE_STATUS}, manager="manager")
+    owner = owner_of(server.get(obj["kind"], "iris")).reference()
+    metadata = {"name": workload, "namespace": "team-a", "ownerReferences": [owner]}
+    server.put({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {}})
+
+
+def annotations(server, kind="InferenceService"):
+    return server.get(kind, "iris")["status"]["annotations"]
+
+
+@pytest.mark.parametrize(
+    ("obj", "workload"),
+    [(made.service("iris"), "iris-predictor"), (making.graph(name="iris"), "iris")],
+)
+async def test_kserve_status_is_untouched(server, kubeconfig, obj, workload):
+    kind = obj["kind"]
+    deploy(server, obj, workload)
+    server.forbidden |= {(verb, "httproutes") for verb in ("patch", "apply", "create")}
+    async with robots.at_work(server), running_replica(kubeconfig, beside()):
+        await eventually(
+            "refusal", lambda: "WriteRefused" in annotations(server, kind).get(DETAILS, "")
+        )
+        assert URL not in annotations(server, kind)
+        server.forbidden.clear()
+        await eventually("ready", lambda: annotations(server, kind)[READY] == "True")
+        await quiet(lambda: server.work)
+    stored = server.get(kind, "iris")
+    assert annotations(server, kind)[URL] == "http://iris-team-a.example.com"
+    assert annotations(server, kind)["example.com/other"] == "kept"
+    assert {**stored["status"], "annotations": {}} == {**KSERVE_STATUS, "annotations": {}}
+    assert stored["metadata"].get("annotations") == obj["metadata"].get("annotations")
+
+
+async def test_annotations_are_removed_when_running_alone(server, kubeconfig):
+    deploy(server, made.service("iris"), "iris-predictor")
+    async with robots.at_work(server):
+        async with running_replica(kubeconfig, beside()):
+            await eventually("ready", lambda: annotations(server).get(READY) == "True")
+        async with running_replica(kubeconfig):
+            await eventually("cleanup", lambda: annotations(server) == KSERVE_STATUS["annotations"])
+    assert (
+        server.get("InferenceService", "iris")["status"]["url"] == "http://iris-team-a.example.com"
+    )

@@ -27,7 +27,7 @@ from ingressctl.cluster.queue import Queue, Urgency
 from ingressctl.cluster.recorder import Recorder
 from ingressctl.cluster.telling import Telling
 from ingressctl.cluster.writer import Done, NotLeading, Writer
-from ingressctl.core import conditions
+from ingressctl.core import conditions, route_status
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Lookup
@@ -298,7 +298,7 @@ class Controller:
     def _noted(self, ref: Ref, obj: Raw, step: Step, plan: writes.Plan, done: Done) -> None:
         """After a pass: what is told, and when the object is looked at again."""
         found = (*plan.findings, *done.findings)
-        ready = _is_ready(plan.status or obj.get("status") or {}, step)
+        ready = _is_ready(plan.status or route_status.decode(obj).get("status") or {}, step)
         self.metrics.routes.note(ref, step.outcome.routes, ready, found)
         self._telling.done(ref, obj, plan, done, found)
         if done.refused:

@@ -11,6 +11,11 @@ from ingressctl.api.models.inferenceservices import Canary, InferenceService, Pr
 
 _FIXED = ("maxReplicas", "scaleTarget", "scaleMetric", "autoScaling")
 
+MODEL_REQUIRED = (
+    "canary requires a stable predictor with a model "
+    "(multi-model serving is not supported with canary)"
+)
+
 
 def refusals(service: InferenceService, *, differs: Differs) -> Iterator[Refusal]:
     """Faults of all canaries; those of the whole list are last."""
@@ -38,8 +43,7 @@ def _mode(service: InferenceService) -> Iterator[Refusal]:
 def _stable(stable: Predictor) -> Iterator[Refusal]:
     if forms.model_of(stable) is None:
         yield Refusal(
-            "canary requires a stable predictor with a model "
-            "(multi-model serving is not supported with canary)",
+            MODEL_REQUIRED,
             "spec.predictor",
             "write the stable predictor as model",
         )

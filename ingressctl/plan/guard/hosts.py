@@ -1,4 +1,4 @@
-"""Which hosts a service is served at now, and which remain after a reconcile."""
+"""Find the hosts that a service is served at, and those that a reconcile removes."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, re
 from ingressctl.core.model import Route
 from ingressctl.core.pausing import is_paused
 from ingressctl.core.ports import Provider
+from ingressctl.core.route_status import URL_ANNOTATION
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Reads, World
@@ -98,9 +99,7 @@ def list_hosts(routes: Iterable[Route], *, expiring: bool = False) -> set[str]:
 def read_reported_url(obj: Raw) -> str:
     """Return the URL that ingressctl reported: in a status annotation when it ran beside KServe."""
     status = obj.get("status") or {}
-    return str(
-        (status.get("annotations") or {}).get("ingressctl.dev/url") or status.get("url") or ""
-    )
+    return str((status.get("annotations") or {}).get(URL_ANNOTATION) or status.get("url") or "")
 
 
 def read_reported_host(obj: Raw) -> frozenset[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import admission, configmaps, route_limits
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import Refusal, canaries
 from ingressctl.api.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.kserve import configuration, visibility
@@ -47,7 +47,14 @@ def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[Refusal, 
 
 
 def _validate(obj: Raw) -> tuple[Refusal, ...]:
-    return admission.validate(obj, operation="create", config={}, differs=_is_never_enabled)
+    """Return KServe's errors, but allow canaries of a predictor with custom containers."""
+    errors = admission.validate(obj, operation="create", config={}, differs=_is_never_enabled)
+    return tuple(
+        error
+        for error in errors
+        if error.message != canaries.MODEL_REQUIRED
+        or not obj["spec"]["predictor"].get("containers")
+    )
 
 
 def _is_never_enabled(_switch: str) -> bool:

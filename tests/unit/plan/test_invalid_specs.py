@@ -128,3 +128,11 @@ def test_missing_knative_is_reported_and_the_suggested_fix_works():
     assert (cluster.ready["status"], cluster.ready["reason"]) == ("False", "ServerlessModeRejected")
     cluster.patch({"metadata": {"annotations": {MODE: "Standard"}}})
     assert cluster.ready["status"] == "True"
+
+
+def test_custom_containers_may_have_canaries():
+    predictor = {"containers": [{"name": "kserve-container", "image": "model"}]}
+    canary = [{"trafficPercent": 10, "predictor": {"name": "next", **predictor}}]
+    cluster = Simulation(service(predictor=predictor, canary=canary))
+    assert cluster.ready["status"] == "True"
+    assert cluster.mentions("iris-next-predictor")

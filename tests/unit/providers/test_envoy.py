@@ -226,5 +226,5 @@ def test_a_canary_with_all_traffic_keeps_its_role() -> None:
     route = makers.route("m", makers.group("m.example.com", rule))
     merged = envoy.provider.merge([envoy.provider.emit((route,), reads=READS)])
     table = envoy.provider.read(merged.objects, reads=READS)
-    rules = [item.rule for host in table.virtual_hosts for item in host.rules]
+    rules = [rule for host in table.hosts for rule in host.rules]
     assert {split.role for rule in rules for split in rule.splits} == {"canary"}

@@ -1,1 +1,1 @@
-"""Tests on a real cluster: a real API server, Istio and Envoy, started by bed/."""
+"""End-to-end tests against a real API server, Istio and Envoy, started by `e2e.bed`."""

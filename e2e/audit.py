@@ -1,4 +1,4 @@
-"""What an API server was asked, and by whom: its own audit, which no client can leave out."""
+"""Read the API server's audit log, which shows every request that a client made."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ WRITES = frozenset({"create", "update", "patch", "delete", "deletecollection"})
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
-    """One request that was answered."""
+class AuditEntry:
+    """One completed request."""
 
     user: str
     verb: str
@@ -29,12 +29,12 @@ class Asked:
 
     @property
     def writes(self) -> bool:
-        """Whether it changes an object or a status; events are news only."""
+        """Whether the request modifies an object or its status. Events do not count."""
         return self.verb in WRITES and self.resource != "events"
 
 
-class Audit:
-    """Of one API server, about some accounts."""
+class AuditLog:
+    """The audit log of one API server, limited to the given users."""
 
     def __init__(self, folder: Path, users: Iterable[str]) -> None:
         self._log = folder / "audit.log"
@@ -52,37 +52,41 @@ class Audit:
 
     @property
     def settings(self) -> apiserver.Settings:
-        """Of the API server that is to note it."""
+        """The API server settings that enable this log."""
         return apiserver.Settings(
             extra=(f"--audit-policy-file={self._policy}", f"--audit-log-path={self._log}")
         )
 
     @property
     def mark(self) -> int:
-        """A point in time, for `since`."""
+        """The current position in the log, for use with `since`."""
         return self._log.stat().st_size if self._log.exists() else 0
 
-    def since(self, mark: int, user: str) -> list[Asked]:
-        """The requests for objects that an account has made since then, in order."""
+    def since(self, mark: int, user: str) -> list[AuditEntry]:
+        """Return a user's resource requests after `mark`, in order."""
         with self._log.open("rb") as log:
             log.seek(mark)
             lines = [json.loads(line) for line in log if line.endswith(b"\n")]
-        return [_asked(line) for line in lines if _user(line) == user and line.get("objectRef")]
+        return [
+            _parse_entry(line)
+            for line in lines
+            if _get_username(line) == user and line.get("objectRef")
+        ]
 
 
-def account(namespace: str, name: str) -> str:
-    """What the audit calls a ServiceAccount."""
+def format_username(namespace: str, name: str) -> str:
+    """Return the username of a ServiceAccount."""
     return f"system:serviceaccount:{namespace}:{name}"
 
 
-def _user(line: dict[str, Any]) -> str:
+def _get_username(line: dict[str, Any]) -> str:
     return str(line["user"]["username"])
 
 
-def _asked(line: dict[str, Any]) -> Asked:
+def _parse_entry(line: dict[str, Any]) -> AuditEntry:
     ref = line["objectRef"]
-    return Asked(
-        user=_user(line),
+    return AuditEntry(
+        user=_get_username(line),
         verb=line["verb"],
         group=ref.get("apiGroup", ""),
         resource=ref.get("resource", ""),

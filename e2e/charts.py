@@ -1,4 +1,4 @@
-"""Sets of values that the chart is tried with, and what helm makes of each."""
+"""Helm value sets for testing the chart, and helpers that render them."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from e2e.bed import absence, helm
+from e2e.bed import helm, prerequisites
 from e2e.bed.bed import Bed
 from ingressctl.cli import plugins
 
@@ -19,7 +19,7 @@ STRICT = {
     "pod-security.kubernetes.io/warn": "restricted",
 }
 
-PROVIDERS = plugins.providers()
+PROVIDERS = plugins.load_providers()
 SETS: Mapping[str, Mapping[str, Any]] = {
     "shipped": {},
     **{name: {"providers": [name]} for name in PROVIDERS},
@@ -65,18 +65,18 @@ SETS: Mapping[str, Mapping[str, Any]] = {
 }
 
 
-def need_helm() -> None:
-    """Skip without helm; in CI fail."""
+def require_helm() -> None:
+    """Skip the test if helm is unavailable, or fail it in CI."""
     try:
         helm.lint({})
-    except absence.Absent as absent:
-        if absence.is_failure():
-            pytest.fail(str(absent), pytrace=False)
-        pytest.skip(str(absent))
+    except prerequisites.UnavailableError as error:
+        if prerequisites.is_failure():
+            pytest.fail(str(error), pytrace=False)
+        pytest.skip(str(error))
 
 
 def make_namespaces(bed: Bed) -> None:
-    """The namespaces that a release needs, ours with the strictest rules for pods."""
+    """Create a release's namespaces, with restricted Pod Security for the controller's."""
     names = (NAMESPACE, "kserve", "knative-serving", *TEAMS, "elsewhere")
     bed.apply(
         yaml.safe_dump_all(
@@ -90,12 +90,12 @@ def make_namespaces(bed: Bed) -> None:
     )
 
 
-def rendered(values: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """The objects of a release with these values."""
+def render(values: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the objects of a release with these values."""
     return helm.template(values, namespace=NAMESPACE)
 
 
-def one(objects: list[dict[str, Any]], kind: str, name: str) -> dict[str, Any]:
-    """The one object of that kind and name."""
+def find_object(objects: list[dict[str, Any]], kind: str, name: str) -> dict[str, Any]:
+    """Return the only object with this kind and name."""
     (found,) = [obj for obj in objects if obj["kind"] == kind and obj["metadata"]["name"] == name]
     return found

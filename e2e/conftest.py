@@ -1,4 +1,4 @@
-"""A bed for each test module, and the times of its parts after the tests."""
+"""Fixtures that give each test module its own cluster, and a summary of start times."""
 
 from __future__ import annotations
 
@@ -10,84 +10,84 @@ from typing import Any, NoReturn
 
 import pytest
 
-from e2e.bed import absence, gateways, timing
+from e2e.bed import gateways, prerequisites, timing
 from e2e.bed.bed import ALL, Bed
 from e2e.pods.images import kserve_home
-from e2e.pods.running import Pods
+from e2e.pods.runtime import PodRuntime
 
 LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
-"""Kept after the tests, one folder a module; `make clean` removes them."""
+"""Logs are kept here, one directory per module, until `make clean`."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """How many random worlds are replayed through istiod (e2e/test_worlds.py)."""
+    """Add the option for the number of random configurations replayed through istiod."""
     parser.addoption("--istiod-worlds", type=int, default=200)
 
 
 @pytest.fixture(scope="module")
 def make_bed(request: pytest.FixtureRequest) -> Iterator[Callable[..., Bed]]:
-    """Starts beds as Bed.start does, and ends them after the module's last test."""
+    """Provide a `Bed.start` whose clusters are stopped after the module's last test."""
     logs = LOGS / request.module.__name__.rsplit(".", 1)[-1]
     with contextlib.ExitStack() as started:
         numbers = itertools.count(1)
 
         def start(*args: Any, **kwargs: Any) -> Bed:
             number = next(numbers)
-            place = logs if number == 1 else logs / str(number)
+            log_dir = logs if number == 1 else logs / str(number)
             try:
-                return started.enter_context(Bed.start(*args, logs=place, **kwargs))
-            except absence.Absent as absent:
-                _do_without(absent)
+                return started.enter_context(Bed.start(*args, logs=log_dir, **kwargs))
+            except prerequisites.UnavailableError as error:
+                _skip_or_fail(error)
 
         yield start
 
 
 @pytest.fixture(scope="module")
 def bed(request: pytest.FixtureRequest, make_bed: Callable[..., Bed]) -> Bed:
-    """A bed with the parts that the module names in PARTS, all of them if it names none."""
+    """Provide a cluster with the components in the module's PARTS (default: all)."""
     return make_bed(getattr(request.module, "PARTS", ALL))
 
 
 @pytest.fixture(scope="module")
-def pods(bed: Bed) -> Pods:
-    """Pods of the module's bed that run; they end with it."""
-    # Beside their own, the host has the address of the gateway's pod, whose Envoy runs there.
-    running = Pods(bed.kubeconfig, logs=bed.logs, hosts=[gateways.HERE.pod])
+def pods(bed: Bed) -> PodRuntime:
+    """Run pods for the module's cluster until it stops."""
+    # The gateway's Envoy runs on the host, so the host also takes the gateway Pod's IP.
+    running = PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=[gateways.DEFAULT_SETTINGS.pod])
     try:
         running.start()
-    except absence.Absent as absent:
-        _do_without(absent)
+    except prerequisites.UnavailableError as error:
+        _skip_or_fail(error)
     bed.processes.append(running)
     return running
 
 
 @pytest.fixture(scope="session")
 def kserve() -> Path:
-    """A Python interpreter that has PyPI's kserve."""
+    """Provide a Python interpreter with the kserve package installed."""
     try:
-        return kserve_home.python()
-    except absence.Absent as absent:
-        _do_without(absent)
+        return kserve_home.ensure_python()
+    except prerequisites.UnavailableError as error:
+        _skip_or_fail(error)
 
 
 @pytest.fixture(autouse=True)
 def _no_part_ended(request: pytest.FixtureRequest) -> Iterator[None]:
-    """A part that ended during a test makes that test fail, with the last words of its log."""
+    """Fail a test, with the log tail, if a cluster component exited during it."""
     yield
     if "bed" in request.fixturenames:
         request.getfixturevalue("bed").check()
 
 
-def _do_without(absent: absence.Absent) -> NoReturn:
-    if absence.is_failure():
-        text = f"{absent} (CI=true allows no part to be absent)"
+def _skip_or_fail(error: prerequisites.UnavailableError) -> NoReturn:
+    if prerequisites.is_failure():
+        text = f"{error} (CI=true requires every component)"
         raise pytest.fail.Exception(text, pytrace=False) from None
-    pytest.skip(str(absent))
+    pytest.skip(str(error))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """How long each part took to build and to start."""
+    """Print how long each component took to build and start."""
     if timing.spans:
-        terminalreporter.section("parts of the bed")
+        terminalreporter.section("test cluster components")
         for span in timing.spans:
-            terminalreporter.write_line(timing.line(*span))
+            terminalreporter.write_line(timing.format_span(*span))

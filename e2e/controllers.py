@@ -1,4 +1,4 @@
-"""`ingressctl run` beside a bed, with the rights of the chart and no others."""
+"""Run `ingressctl run` against a test cluster with only the chart's RBAC permissions."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ from e2e.bed.processes import Process
 
 ROLES = ("Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding", "ServiceAccount")
 READY_SECONDS = 60
-REFUSED = re.compile(r'rest_client_requests_total\{code="(401|403)"[^}]*\} ([1-9]\S*)')
+DENIED_REQUESTS = re.compile(r'rest_client_requests_total\{code="(401|403)"[^}]*\} ([1-9]\S*)')
 
 
-class Refused(AssertionError):
-    """The API server refused a request of the controller: a right is missing in the chart."""
+class MissingPermissionError(AssertionError):
+    """The API server denied a controller request, so the chart lacks a permission."""
 
 
 class Controller:
-    """One replica as a part of a bed. `check` fails when it ended or was refused anything."""
+    """One controller replica, run as a component of the test cluster."""
 
     name = "ingressctl run"
 
@@ -43,7 +43,7 @@ class Controller:
         log: Path,
         environment: Mapping[str, str],
     ) -> None:
-        self.health, self.metrics_port = ports.free(2)
+        self.health, self.metrics_port = ports.allocate(2)
         command = [
             sys.executable,
             "-m",
@@ -59,62 +59,62 @@ class Controller:
 
     @property
     def pid(self) -> int:
-        """0 before the start and after the end."""
+        """The process ID, or 0 if it is not running."""
         return self._process.pid
 
     def start(self) -> None:
         """Start, and wait until it is ready."""
         self._process.start(
-            lambda: _asked(self.health, "/readyz") is not None, seconds=READY_SECONDS
+            lambda: _fetch(self.health, "/readyz") is not None, seconds=READY_SECONDS
         )
 
     def check(self) -> None:
-        """Raises processes.Ended, Refused."""
+        """Raise ProcessExitedError if it exited, or MissingPermissionError if it was denied."""
         self._process.check()
         if self.pid:
-            found = REFUSED.search(self.metrics())
+            found = DENIED_REQUESTS.search(self.metrics())
             if found:
-                raise Refused(f"{found[0]}\n{self._process.last_words(40)}")
+                raise MissingPermissionError(f"{found[0]}\n{self._process.tail_log(40)}")
 
     def stop(self) -> None:
-        """A clean end."""
+        """Shut the controller down gracefully."""
         self._process.stop()
 
     def kill(self) -> None:
-        """As a machine that lost its power."""
+        """Kill the controller with SIGKILL, as in a node failure."""
         if self.pid:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(self.pid, signal.SIGKILL)
         self._process.stop()
 
     def metrics(self) -> str:
-        """What a scrape gets."""
-        return _asked(self.metrics_port, "/metrics") or ""
+        """Scrape and return the metrics."""
+        return _fetch(self.metrics_port, "/metrics") or ""
 
     def value(self, name: str) -> float:
-        """The sum of a metric over all its labels."""
+        """Return the sum of a metric over all its labels."""
         lines = (line for line in self.metrics().splitlines() if not line.startswith("#"))
         pairs = (line.rpartition(" ") for line in lines)
         return sum(float(value) for key, _, value in pairs if key.partition("{")[0] == name)
 
 
-def started(
+def start_controller(
     bed: Bed,
     *arguments: str,
     values: Mapping[str, Any] | None = None,
     pod: str = "controller-0",
     through: Callable[[Path], Path] | None = None,
 ) -> Controller:
-    """A replica of a release with these values of the chart, ready; the bed ends it.
+    """Start a replica with the RBAC of these chart values and wait until it is ready.
 
-    `through` makes another kubeconfig of its own, which leads by way of something else.
-    The namespaces of charts.make_namespaces must exist.
+    The cluster stops it. `through` may map its kubeconfig to one that goes through a proxy. Call
+    `charts.make_namespaces` first.
     """
-    own = account(bed, values or {})
+    kubeconfig = create_account(bed, values or {})
     controller = Controller(
         bed,
         arguments,
-        kubeconfig=through(own) if through else own,
+        kubeconfig=through(kubeconfig) if through else kubeconfig,
         log=bed.logs / f"{pod}.log",
         environment={"POD_NAMESPACE": charts.NAMESPACE, "POD_NAME": pod},
     )
@@ -123,17 +123,17 @@ def started(
     return controller
 
 
-def account(bed: Bed, values: Mapping[str, Any]) -> Path:
-    """A kubeconfig of the ServiceAccount of a release with these values of the chart."""
-    objects = charts.rendered(values)
+def create_account(bed: Bed, values: Mapping[str, Any]) -> Path:
+    """Apply the chart's RBAC for these values and return its ServiceAccount's kubeconfig."""
+    objects = charts.render(values)
     bed.apply(yaml.safe_dump_all(obj for obj in objects if obj["kind"] in ROLES))
     return bed.account(charts.NAMESPACE, "ingressctl")
 
 
-def _asked(port: int, path: str) -> str | None:
-    """The body of a 200; None for any other answer."""
+def _fetch(port: int, path: str) -> str | None:
+    """Return the body of a successful GET, or None."""
     try:
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as answer:
-            return str(answer.read().decode())
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as response:
+            return str(response.read().decode())
     except (urllib.error.URLError, OSError):
         return None

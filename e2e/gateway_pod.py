@@ -9,24 +9,26 @@ import yaml
 
 from e2e import charts
 from ingressctl.providers.envoy.options import DEFAULTS
-from ingressctl.proxy import bootstrap, envoy
+from ingressctl.proxy.local import bootstrap, envoy
 from tests.envoy.rig import Rig
 
 
-class GatewayPod(envoy.Envoy):
+class GatewayPod(envoy.EnvoyProcess):
     """Envoy with the chart's bootstrap, arguments, environment and preStop hook."""
 
     def __init__(self, directory, values):
         super().__init__(directory)
         self.health_port = envoy.claim_port(0)
         gateway = {"enabled": True, "address": "127.0.0.1", **values}
-        objects = charts.rendered({"providers": ["envoy"], "gateway": gateway})
-        deployment = charts.one(objects, "Deployment", "ingressctl-gateway")
+        objects = charts.render({"providers": ["envoy"], "gateway": gateway})
+        deployment = charts.find_object(objects, "Deployment", "ingressctl-gateway")
         (self._container,) = deployment["spec"]["template"]["spec"]["containers"]
-        for name, text in charts.one(objects, "ConfigMap", "ingressctl-gateway")["data"].items():
+        for name, text in charts.find_object(objects, "ConfigMap", "ingressctl-gateway")[
+            "data"
+        ].items():
             (directory / name).write_text(self._localize(text))
         config = yaml.safe_load((directory / "envoy.yaml").read_text())
-        (xds,) = bootstrap.bootstrap(directory)["static_resources"]["clusters"]
+        (xds,) = bootstrap.build_bootstrap(directory)["static_resources"]["clusters"]
         config["static_resources"]["clusters"][0] = xds
         (directory / "envoy.yaml").write_text(yaml.safe_dump(config))
 
@@ -40,7 +42,7 @@ class GatewayPod(envoy.Envoy):
         assert program == "envoy", "the image contains no other program"
         hook = await self._spawn(args)
         try:
-            assert await hook.wait() == 0, self.last_words()
+            assert await hook.wait() == 0, self.tail_log()
         finally:
             with contextlib.suppress(ProcessLookupError):
                 hook.kill()
@@ -50,7 +52,7 @@ class GatewayPod(envoy.Envoy):
         env = {item["name"]: item.get("value", "") for item in self._container["env"]}
         with self.log.open("ab") as log:
             return await asyncio.create_subprocess_exec(
-                envoy.binary(), *map(self._localize, args), env=env, stdout=log, stderr=log
+                envoy.find_binary(), *map(self._localize, args), env=env, stdout=log, stderr=log
             )
 
     def _localize(self, text):

@@ -1,8 +1,8 @@
-"""What Knative would do for a Knative Service, as far as routes can tell: a stub.
+"""A fake Knative Serving that does just enough for routing tests.
 
-Each revision is a Deployment with a Service of the revision's name; the VirtualService from
-Knative's hosts to revisions is what net-istio writes, at both gateways; then the status says
-so. A test calls `serve` when a Knative Service is there, and again when it changed.
+Each revision becomes a Deployment and a Service. A VirtualService like net-istio's routes both
+gateways to the revisions, and the status is updated to match. Tests call `serve` after a Knative
+Service is created or changed.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from typing import Any
 
 import yaml
 
-from e2e import doors
-from e2e.bed import waiting
+from e2e import gateway_config
+from e2e.bed import poll
 from e2e.bed.bed import Bed
 
 SECONDS = 60
@@ -21,24 +21,24 @@ KIND = "services.serving.knative.dev"
 
 
 def serve(bed: Bed, name: str, namespace: str, *, revision: int, domain: str) -> None:
-    """Its newest revision is `revision` from now on, and gets requests once its pods do."""
+    """Roll out `revision` as the latest one, and route to it once its pods are ready."""
     ready = f"{name}-{revision:05d}"
-    stored = waiting.until(
-        f"Knative Service {name}", lambda: _stored(bed, name, namespace), seconds=SECONDS
+    stored = poll.until(
+        f"Knative Service {name}", lambda: _get_service(bed, name, namespace), seconds=SECONDS
     )
-    _apply(bed, *_revision(stored, ready))
+    _apply(bed, *_build_revision(stored, ready))
     available = ("wait", f"deployment/{ready}", "-n", namespace, "--for=condition=Available")
     bed.kubectl(*available, f"--timeout={SECONDS}s")
     hosts = {
-        doors.LOCAL: f"{name}.{namespace}.svc.cluster.local",
-        doors.PUBLIC: f"{name}.{namespace}.{domain}",
+        gateway_config.LOCAL: f"{name}.{namespace}.svc.cluster.local",
+        gateway_config.PUBLIC: f"{name}.{namespace}.{domain}",
     }
-    traffic = _traffic(stored, ready)
-    _apply(bed, _virtual_service(name, namespace, hosts, traffic))
+    traffic = _resolve_traffic(stored, ready)
+    _apply(bed, _build_virtual_service(name, namespace, hosts, traffic))
     status = {
         "observedGeneration": stored["metadata"]["generation"],
-        "url": f"http://{hosts[doors.PUBLIC]}",
-        "address": {"url": f"http://{hosts[doors.LOCAL]}"},
+        "url": f"http://{hosts[gateway_config.PUBLIC]}",
+        "address": {"url": f"http://{hosts[gateway_config.LOCAL]}"},
         "latestReadyRevisionName": ready,
         "latestCreatedRevisionName": ready,
         "traffic": traffic,
@@ -47,23 +47,23 @@ def serve(bed: Bed, name: str, namespace: str, *, revision: int, domain: str) ->
             for kind in ("ConfigurationsReady", "RoutesReady", "Ready")
         ],
     }
-    words = ("patch", KIND, name, "-n", namespace, "--subresource=status", "--type=merge")
-    bed.kubectl(*words, "-p", json.dumps({"status": status}))
+    args = ("patch", KIND, name, "-n", namespace, "--subresource=status", "--type=merge")
+    bed.kubectl(*args, "-p", json.dumps({"status": status}))
 
 
-def _stored(bed: Bed, name: str, namespace: str) -> dict[str, Any]:
+def _get_service(bed: Bed, name: str, namespace: str) -> dict[str, Any]:
     text = bed.kubectl("get", KIND, name, "-n", namespace, "-o=json", "--ignore-not-found")
     return dict(json.loads(text)) if text.strip() else {}
 
 
-def _traffic(stored: dict[str, Any], ready: str) -> list[dict[str, Any]]:
-    """The wanted traffic with every revision named."""
-    wanted = stored["spec"].get("traffic") or [{"latestRevision": True, "percent": 100}]
-    return [{**entry, "revisionName": entry.get("revisionName") or ready} for entry in wanted]
+def _resolve_traffic(stored: dict[str, Any], ready: str) -> list[dict[str, Any]]:
+    """Return the traffic targets with every revision name resolved."""
+    targets = stored["spec"].get("traffic") or [{"latestRevision": True, "percent": 100}]
+    return [{**entry, "revisionName": entry.get("revisionName") or ready} for entry in targets]
 
 
-def _revision(stored: dict[str, Any], name: str) -> list[dict[str, Any]]:
-    place = {"name": name, "namespace": stored["metadata"]["namespace"]}
+def _build_revision(stored: dict[str, Any], name: str) -> list[dict[str, Any]]:
+    metadata = {"name": name, "namespace": stored["metadata"]["namespace"]}
     labels = {"serving.knative.dev/revision": name}
     container = dict(stored["spec"]["template"]["spec"]["containers"][0])
     container.setdefault("name", "user-container")
@@ -72,7 +72,7 @@ def _revision(stored: dict[str, Any], name: str) -> list[dict[str, Any]]:
         {
             "apiVersion": "apps/v1",
             "kind": "Deployment",
-            "metadata": place,
+            "metadata": metadata,
             "spec": {
                 "selector": {"matchLabels": labels},
                 "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}},
@@ -81,7 +81,7 @@ def _revision(stored: dict[str, Any], name: str) -> list[dict[str, Any]]:
         {
             "apiVersion": "v1",
             "kind": "Service",
-            "metadata": place,
+            "metadata": metadata,
             "spec": {
                 "selector": labels,
                 "ports": [{"name": "http", "port": 80, "targetPort": 8080}],
@@ -90,10 +90,10 @@ def _revision(stored: dict[str, Any], name: str) -> list[dict[str, Any]]:
     ]
 
 
-def _virtual_service(
+def _build_virtual_service(
     name: str, namespace: str, hosts: dict[str, str], traffic: list[dict[str, Any]]
 ) -> dict[str, Any]:
-    """For each gateway its host, and the shares of revisions behind both."""
+    """Return a VirtualService that splits each gateway's host across the revisions."""
     route = [
         {
             "destination": {

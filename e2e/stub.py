@@ -1,4 +1,4 @@
-"""A server that stands for a model: it answers its own name and the path and Host it saw."""
+"""A stub model server that responds with its name and the request's path and Host."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from typing import Any
 
 
 @contextlib.contextmanager
-def serving(name: str) -> Iterator[int]:
-    """The port of 127.0.0.1 where the stub of this name answers."""
+def serve(name: str) -> Iterator[int]:
+    """Run a stub on 127.0.0.1 and yield its port."""
 
-    class Answer(BaseHTTPRequestHandler):
-        """One answer to anything."""
+    class Handler(BaseHTTPRequestHandler):
+        """Echoes every GET request."""
 
         protocol_version = "HTTP/1.1"
 
         def do_GET(self) -> None:
-            told = {"name": name, "path": self.path, "host": self.headers["Host"]}
-            body = json.dumps(told).encode()
+            payload = {"name": name, "path": self.path, "host": self.headers["Host"]}
+            body = json.dumps(payload).encode()
             self.send_response(200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)
 
         def log_message(self, *_: object) -> None:
-            """Keep quiet."""
+            """Suppress the access log."""
 
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Answer)
+    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
     try:
         yield server.server_port
@@ -40,16 +40,16 @@ def serving(name: str) -> Iterator[int]:
         server.server_close()
 
 
-def ask(
+def fetch(
     address: str, path: str, *, host: str, headers: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
-    """What a stub told behind this address; empty if no stub answered."""
+    """GET a path and return the stub's JSON, or an empty dict if no stub responded."""
     connection = http.client.HTTPConnection(address, timeout=5)
     try:
         connection.request("GET", path, headers={"Host": host, **(headers or {})})
-        answer = connection.getresponse()
-        told = answer.read()
-        return dict(json.loads(told)) if answer.status == 200 else {}
+        response = connection.getresponse()
+        payload = response.read()
+        return dict(json.loads(payload)) if response.status == 200 else {}
     except OSError:
         return {}
     finally:

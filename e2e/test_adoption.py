@@ -4,10 +4,18 @@ import json
 
 from e2e import charts, controllers
 from e2e.bed import bed as beds
-from e2e.test_controller import VALUES, apply, available, condition, config, eventually, get
+from e2e.test_controller import (
+    VALUES,
+    apply,
+    available,
+    config,
+    eventually,
+    get,
+    get_condition_status,
+)
 from tests.controller.test_service_ports import grpc_first, ingress_ports
 from tests.controller.test_status_beside_kserve import KSERVE_STATUS, READY
-from tests.unit.plan.simulation import Simulation
+from tests.unit.plan.simulate.simulation import Simulation
 
 PARTS = (beds.CRDS,)
 FLAGS = ("--config-namespace=kserve", "--providers=ingress", "--settle-seconds=0")
@@ -37,19 +45,19 @@ def test_beside_then_alone(bed):
     def routed_ports():
         return ingress_ports(get(bed, "ingress.networking.k8s.io", "iris")["spec"])
 
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(bed)
     deploy_like_kserve(bed)
-    beside = controllers.started(bed, *FLAGS, "--beside=kserve", values=RBAC)
+    beside = controllers.start_controller(bed, *FLAGS, "--beside=kserve", values=RBAC)
     eventually("route status", lambda: status()["annotations"].get(READY) == "True")
     assert {**status(), "annotations": {}} == {**KSERVE_STATUS, "annotations": {}}
     assert routed_ports() == {8080}
     beside.stop()
 
     apply(bed, with_probe(httpGet={"port": 8080}))
-    controllers.started(bed, *FLAGS, "--write=routes,workloads", values=RBAC)
+    controllers.start_controller(bed, *FLAGS, "--write=routes,workloads", values=RBAC)
     eventually("own status", lambda: READY not in status()["annotations"])
-    assert condition({"status": status()}, "Ready") == "True", status()
+    assert get_condition_status({"status": status()}, "Ready") == "True", status()
     assert routed_ports() == {80}
     ports = get(bed, "service", "iris-predictor")["spec"]["ports"]
     assert {(one["port"], one["targetPort"], one.get("appProtocol")) for one in ports} == {

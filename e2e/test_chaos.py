@@ -24,13 +24,13 @@ import pytest
 import yaml
 
 from e2e import charts, controllers
-from e2e.bed import apiserver, kubeconfigs, waiting
+from e2e.bed import apiserver, kubeconfigs, poll
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.bed.kubectl import Refused
+from e2e.bed.kubectl import KubectlError
 from e2e.controllers import Controller
-from tests.apiserver import made
-from tests.faults.faulty import Faults, Timing
+from tests.apiserver import builders
+from tests.faults.fault_schedule import FaultSchedule, Timing
 from tests.faults.proxy import FaultProxy
 
 CHAOS_SECONDS = float(os.environ.get("INGRESSCTL_CHAOS_SECONDS") or 120)
@@ -79,19 +79,19 @@ class Before:
 def bed(make_bed: Callable[..., Bed]) -> Bed:
     fair = apiserver.Settings(priority_and_fairness=True)
     started: Bed = make_bed((beds.CRDS, beds.CONTROLLERS), api=fair)
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(started)
-    started.apply(yaml.safe_dump_all([made.config(), made.gateway()]))
+    started.apply(yaml.safe_dump_all([builders.config(), builders.gateway()]))
     return started
 
 
 @pytest.fixture(scope="module")
-def faults() -> Faults:
-    return Faults(SEED, rate=RATE, timing=Timing(delay=5.0, life=20.0, retry_after=2))
+def faults() -> FaultSchedule:
+    return FaultSchedule(SEED, rate=RATE, timing=Timing(delay=5.0, life=20.0, retry_after=2))
 
 
 @pytest.fixture(scope="module")
-def proxy(bed: Bed, faults: Faults) -> Iterator[FaultProxy]:
+def proxy(bed: Bed, faults: FaultSchedule) -> Iterator[FaultProxy]:
     # Its own certificate would make every request the administrator's, who never waits.
     trust = ssl.create_default_context(cafile=str(bed.keys.ca))
     with Before(FaultProxy(bed.url, faults, trust=trust)) as running:
@@ -99,12 +99,12 @@ def proxy(bed: Bed, faults: Faults) -> Iterator[FaultProxy]:
 
 
 @pytest.fixture(scope="module")
-def controller(bed: Bed, proxy: FaultProxy, faults: Faults) -> Controller:
+def controller(bed: Bed, proxy: FaultProxy, faults: FaultSchedule) -> Controller:
     """A replica that reaches the API server by the proxy alone."""
 
     def through(account: Path) -> Path:
         user = yaml.safe_load(account.read_text())["users"][0]["user"]
-        return kubeconfigs.account(
+        return kubeconfigs.write_service_account(
             account.with_suffix(".faulty"),
             url=proxy.url,
             ca=bed.keys.ca,
@@ -112,15 +112,15 @@ def controller(bed: Bed, proxy: FaultProxy, faults: Faults) -> Controller:
             namespace=charts.NAMESPACE,
         )
 
-    return controllers.started(bed, *FLAGS, values=VALUES, through=through)
+    return controllers.start_controller(bed, *FLAGS, values=VALUES, through=through)
 
 
 def change(bed: Bed, choose: random.Random, step: int) -> None:
     """What people and other programs do in a moment."""
     name, what = f"s-{choose.randrange(SERVICES)}", choose.random()
-    with contextlib.suppress(Refused):
+    with contextlib.suppress(KubectlError):
         if what < 0.6:
-            bed.apply(yaml.safe_dump(made.service(name, image=f"stub:{step}")))
+            bed.apply(yaml.safe_dump(builders.service(name, image=f"stub:{step}")))
         elif what < 0.75:
             kind = choose.choice(("inferenceservice", "httproute", "deployment"))
             suffix = "-predictor" if kind == "deployment" else ""
@@ -128,7 +128,7 @@ def change(bed: Bed, choose: random.Random, step: int) -> None:
         elif what < 0.9:
             _steal(bed, f"s-{step % SERVICES}", step)
         else:
-            bed.apply(yaml.safe_dump(made.config(ingressDomain=f"d{step}.example.com")))
+            bed.apply(yaml.safe_dump(builders.config(ingressDomain=f"d{step}.example.com")))
 
 
 def _delete(bed: Bed, kind: str, name: str) -> None:
@@ -146,10 +146,10 @@ def _steal(bed: Bed, name: str, step: int) -> None:
 
 def wanted(bed: Bed) -> None:
     """The end of all changes: every service, in both namespaces, by the last configuration."""
-    bed.apply(yaml.safe_dump(made.config(ingressDomain="last.example.com")))
+    bed.apply(yaml.safe_dump(builders.config(ingressDomain="last.example.com")))
     names = [f"s-{number}" for number in range(SERVICES)]
     places = ("team-a", "team-b")
-    services = [made.service(name, place, image="last") for place in places for name in names]
+    services = [builders.service(name, place, image="last") for place in places for name in names]
     bed.apply(yaml.safe_dump_all(services))
 
 
@@ -183,7 +183,7 @@ def _conditions(item: dict[str, Any]) -> list[tuple[str, ...]]:
 
 
 def test_it_ends_as_without_faults(
-    bed: Bed, controller: Controller, proxy: FaultProxy, faults: Faults
+    bed: Bed, controller: Controller, proxy: FaultProxy, faults: FaultSchedule
 ) -> None:
     """Changes in team-a under faults; team-b gets the same services when there are none."""
     choose, end, step = random.Random(f"changes {SEED}"), time.monotonic() + CHAOS_SECONDS, 0
@@ -196,15 +196,15 @@ def test_it_ends_as_without_faults(
     faults.on = False
     wanted(bed)
     made_of = {f"Deployment s-{number}-predictor" for number in range(SERVICES)}
-    waiting.until(
+    poll.until(
         "all is made",
         lambda: made_of <= state(bed, "team-b").keys(),
         seconds=CALM_SECONDS,
         watch=controller.check,
     )
     _settle(controller)
-    with contextlib.suppress(waiting.Late):
-        waiting.until("the same ends", lambda: not _differing(bed), seconds=CALM_SECONDS)
+    with contextlib.suppress(poll.WaitTimeoutError):
+        poll.until("the same ends", lambda: not _differing(bed), seconds=CALM_SECONDS)
     assert _differing(bed) == {}
     _check_bounds(proxy, chaotic, step)
     _check_log(controller)
@@ -241,4 +241,4 @@ def _check_bounds(proxy: FaultProxy, requests: int, steps: int) -> None:
 def _check_log(controller: Controller) -> None:
     text = controller.log.read_text()
     assert "Traceback" not in text
-    assert not re.search(r"at fault|exception was never retrieved|never awaited", text)
+    assert not re.search(r"internal error|exception was never retrieved|never awaited", text)

@@ -16,8 +16,8 @@ import yaml
 from e2e import charts
 from e2e.bed import helm
 from e2e.bed.bed import Bed
-from e2e.bed.kubectl import Refused
-from ingressctl.api import configchecks, configmaps
+from e2e.bed.kubectl import KubectlError
+from ingressctl.api.kserve import config_checks, configmaps
 
 README = Path(__file__).resolve().parents[1] / "README.md"
 PARTS = ()
@@ -28,7 +28,7 @@ each_set = pytest.mark.parametrize("values", charts.SETS.values(), ids=charts.SE
 
 @pytest.fixture(autouse=True, scope="module")
 def _helm_is_here() -> None:
-    charts.need_helm()
+    charts.require_helm()
 
 
 @pytest.fixture(scope="module")
@@ -39,7 +39,7 @@ def cluster(bed: Bed) -> Bed:
 
 
 def container(values: Mapping[str, Any]) -> dict[str, Any]:
-    deployment = charts.one(charts.rendered(values), "Deployment", "ingressctl")
+    deployment = charts.find_object(charts.render(values), "Deployment", "ingressctl")
     (found,) = deployment["spec"]["template"]["spec"]["containers"]
     return dict(found)
 
@@ -64,7 +64,7 @@ def test_helm_has_nothing_to_say(values: Mapping[str, Any]) -> None:
 
 @each_set
 def test_the_api_server_takes_every_object(cluster: Bed, values: Mapping[str, Any]) -> None:
-    objects = charts.rendered(values)
+    objects = charts.render(values)
     assert len(try_out(cluster, objects).split()) == len(objects)
 
 
@@ -79,7 +79,7 @@ def installs() -> list[list[str]]:
 def test_the_api_server_takes_what_the_readme_installs(cluster: Bed, flags: list[str]) -> None:
     objects = helm.template({}, *flags, namespace=charts.NAMESPACE)
     assert len(try_out(cluster, objects).split()) == len(objects)
-    deployment = charts.one(objects, "Deployment", "ingressctl")
+    deployment = charts.find_object(objects, "Deployment", "ingressctl")
     (controller,) = deployment["spec"]["template"]["spec"]["containers"]
     assert ("--dry-run" in controller["args"]) == ("dryRun=true" in flags)
     assert ("--beside=kserve" in controller["args"]) == ("beside=" not in flags)
@@ -87,38 +87,38 @@ def test_the_api_server_takes_what_the_readme_installs(cluster: Bed, flags: list
 
 def test_the_own_configuration_is_one_that_can_be_used() -> None:
     """Graphs are mounted, and their routers are this program."""
-    made = charts.one(
-        charts.rendered(charts.SETS["own configuration"]), "ConfigMap", "inferenceservice-config"
+    made = charts.find_object(
+        charts.render(charts.SETS["own configuration"]), "ConfigMap", "inferenceservice-config"
     )
-    assert configchecks.faults(made["data"], gateway_optional=True) == ()
-    assert configchecks.notices(made["data"], annotations={}) == ()
+    assert config_checks.find_errors(made["data"], gateway_optional=True) == ()
+    assert config_checks.find_notices(made["data"], annotations={}) == ()
     router = configmaps.parse_router(made["data"]["router"])
     assert router.graphSource == "ConfigMap"
     assert router.command == ("ingressctl", "router")
-    deployment = charts.one(charts.rendered({}), "Deployment", "ingressctl")
+    deployment = charts.find_object(charts.render({}), "Deployment", "ingressctl")
     (controller,) = deployment["spec"]["template"]["spec"]["containers"]
     assert router.image == controller["image"]
 
 
 def test_a_pod_that_may_more_would_be_refused(cluster: Bed) -> None:
     """So the test above would tell if pods were not restricted."""
-    deployment = charts.one(charts.rendered({}), "Deployment", "ingressctl")
+    deployment = charts.find_object(charts.render({}), "Deployment", "ingressctl")
     del deployment["spec"]["template"]["spec"]["securityContext"]["seccompProfile"]
-    with pytest.raises(Refused, match="seccompProfile"):
+    with pytest.raises(KubectlError, match="seccompProfile"):
         try_out(cluster, [deployment])
 
 
 @each_set
 def test_every_object_has_the_labels_of_the_release(values: Mapping[str, Any]) -> None:
     wanted = {"name", "instance", "version", "component", "part-of", "managed-by"}
-    for obj in charts.rendered(values):
+    for obj in charts.render(values):
         labels = obj["metadata"]["labels"]
         assert wanted <= {key.removeprefix("app.kubernetes.io/") for key in labels}, obj["kind"]
 
 
 @each_set
 def test_services_and_policies_select_the_pods(values: Mapping[str, Any]) -> None:
-    objects = charts.rendered(values)
+    objects = charts.render(values)
     pods = [obj["spec"]["template"] for obj in objects if obj["kind"] == "Deployment"]
     for obj in objects:
         found = obj.get("spec", {}).get("podSelector") or obj.get("spec", {}).get("selector")
@@ -142,7 +142,7 @@ def ports_of(obj: Mapping[str, Any]) -> Iterator[str]:
 
 def test_every_port_of_a_pod_is_admitted_and_no_other() -> None:
     for values in ({}, {"providers": ["envoy"], "gateway": {"enabled": True}}):
-        objects = charts.rendered(values)
+        objects = charts.render(values)
         policies = [obj for obj in objects if obj["kind"] == "NetworkPolicy"]
         admitted = sorted(name for obj in policies for name in ports_of(obj))
         pods = [obj["spec"]["template"]["spec"] for obj in objects if obj["kind"] == "Deployment"]
@@ -195,7 +195,7 @@ def test_the_program_takes_the_arguments(name: str) -> None:
         check=False,
     )
     assert (ended.returncode, ended.stdout) == (2, "")
-    assert "there is no kubeconfig /nonexistent" in ended.stderr
+    assert "no kubeconfig found at /nonexistent" in ended.stderr
 
 
 @pytest.mark.parametrize(
@@ -211,16 +211,16 @@ def test_the_program_takes_the_arguments(name: str) -> None:
     ids=lambda item: item if isinstance(item, str) else "",
 )
 def test_contradictions_are_told(values: Mapping[str, Any], said: str) -> None:
-    with pytest.raises(helm.Refused, match=said):
-        charts.rendered(values)
+    with pytest.raises(helm.HelmError, match=said):
+        charts.render(values)
 
 
 def test_a_service_monitor_is_made_on_request() -> None:
     """Its kind is not of this cluster: only its form is looked at."""
     values = {"serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}}}
-    monitor = charts.one(charts.rendered(values), "ServiceMonitor", "ingressctl")
+    monitor = charts.find_object(charts.render(values), "ServiceMonitor", "ingressctl")
     (endpoint,) = monitor["spec"]["endpoints"]
-    service = charts.one(charts.rendered(values), "Service", "ingressctl-metrics")
+    service = charts.find_object(charts.render(values), "Service", "ingressctl-metrics")
     assert endpoint["port"] == service["spec"]["ports"][0]["name"]
     assert (
         monitor["spec"]["selector"]["matchLabels"].items() <= service["metadata"]["labels"].items()
@@ -230,6 +230,6 @@ def test_a_service_monitor_is_made_on_request() -> None:
 
 def test_an_own_configuration_tells_commands_the_provider() -> None:
     values = {**charts.SETS["own configuration"], "providers": ["istio"], "provider": "istio"}
-    data = charts.one(charts.rendered(values), "ConfigMap", "inferenceservice-config")["data"]
+    data = charts.find_object(charts.render(values), "ConfigMap", "inferenceservice-config")["data"]
     ingress = configmaps.parse_ingress(data["ingress"], gateway_optional=False)
     assert ingress.provider == {"Standard": "istio", "Knative": "istio"}

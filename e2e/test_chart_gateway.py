@@ -22,7 +22,8 @@ from e2e import charts
 from e2e.bed import ports
 from e2e.bed.certificates import Authority
 from ingressctl.providers.envoy import snapshot
-from ingressctl.proxy import bootstrap, envoy, xds
+from ingressctl.proxy.local import bootstrap, envoy
+from ingressctl.proxy.xds import server as xds_server
 
 VALUES = {"providers": ["envoy"], "gateway": {"enabled": True}}
 HOST = f"ingressctl-xds.{charts.NAMESPACE}.svc"
@@ -33,7 +34,7 @@ SECONDS = 30
 
 @pytest.fixture(autouse=True, scope="module")
 def _helm_is_here() -> None:
-    charts.need_helm()
+    charts.require_helm()
 
 
 @pytest.fixture
@@ -51,7 +52,7 @@ class Place:
 
     def __init__(self, folder: Path, authority: Authority) -> None:
         self.folder = folder
-        self.xds, self.health = ports.free(2)
+        self.xds, self.health = ports.allocate(2)
         self.bootstrap, self.certificates = folder / "bootstrap", folder / "certificates"
         self.bootstrap.mkdir()
         self.certificates.mkdir()
@@ -66,7 +67,7 @@ class Place:
         (self.certificates / name).write_bytes(source.read_bytes())
 
     def _texts(self) -> dict[str, str]:
-        config = charts.one(charts.rendered(VALUES), "ConfigMap", "ingressctl-gateway")
+        config = charts.find_object(charts.render(VALUES), "ConfigMap", "ingressctl-gateway")
         return {name: self._here(text) for name, text in config["data"].items()}
 
     def _here(self, text: str) -> str:
@@ -86,14 +87,14 @@ class Place:
 
     def arguments(self) -> list[str]:
         """The container's, with the folders of this place."""
-        deployment = charts.one(charts.rendered(VALUES), "Deployment", "ingressctl-gateway")
+        deployment = charts.find_object(charts.render(VALUES), "Deployment", "ingressctl-gateway")
         (container,) = deployment["spec"]["template"]["spec"]["containers"]
         return [self._here(word) for word in container["args"]]
 
 
 @pytest.fixture
 def place(authority: Authority) -> Iterator[Place]:
-    directory = envoy.make_directory()  # short enough for a socket
+    directory = envoy.create_socket_directory()  # short enough for a socket
     yield Place(directory, authority)
     shutil.rmtree(directory, ignore_errors=True)
 
@@ -101,7 +102,7 @@ def place(authority: Authority) -> Iterator[Place]:
 @contextlib.asynccontextmanager
 async def running(place: Place) -> AsyncIterator[None]:
     process = await asyncio.create_subprocess_exec(
-        envoy.binary(), *place.arguments(), "--log-level", "error"
+        envoy.find_binary(), *place.arguments(), "--log-level", "error"
     )
     try:
         yield
@@ -113,8 +114,8 @@ async def running(place: Place) -> AsyncIterator[None]:
 @contextlib.asynccontextmanager
 async def controller(place: Place, authority: Authority) -> AsyncIterator[list[str]]:
     """Serves xDS behind TLS; yields the names of the clients that it admitted."""
-    server = xds.Server(lambda refusal: pytest.fail(f"Envoy refuses {refusal}"))
-    server.publish(snapshot.resources((), port=ports.free(1)[0]))
+    server = xds_server.XdsServer(lambda refusal: pytest.fail(f"Envoy refuses {refusal}"))
+    server.publish(snapshot.build_resources((), port=ports.allocate(1)[0]))
     socket = place.folder / "xds.sock"
     await server.start(f"unix:{socket}")
     admitted: list[str] = []
@@ -237,9 +238,9 @@ async def test_a_renewed_certificate_is_taken_without_a_restart(
 
 def test_the_bootstrap_knows_what_up_tells_its_envoy() -> None:
     """What the one Envoy needs to be told beside its sockets, the other needs as well."""
-    config = charts.one(charts.rendered(VALUES), "ConfigMap", "ingressctl-gateway")
+    config = charts.find_object(charts.render(VALUES), "ConfigMap", "ingressctl-gateway")
     given = yaml.safe_load(config["data"]["envoy.yaml"])
-    for key, wanted in bootstrap.bootstrap(Path("/")).items():
+    for key, wanted in bootstrap.build_bootstrap(Path("/")).items():
         if key not in ("node", "admin", "static_resources", "dynamic_resources"):
             assert _without_reports(given[key]) == wanted
         if key == "dynamic_resources":

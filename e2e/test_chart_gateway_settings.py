@@ -21,16 +21,16 @@ RELEASED_KEYS = ("enabled", "image", "address", "replicas", "resources", "servic
 
 @pytest.fixture(autouse=True, scope="module")
 def _require_helm():
-    charts.need_helm()
+    charts.require_helm()
 
 
 def render(**gateway):
     values = {"providers": ["envoy"], "provider": "envoy", "gateway": {"enabled": True, **gateway}}
-    return charts.rendered({**charts.SETS["own configuration"], **values})
+    return charts.render({**charts.SETS["own configuration"], **values})
 
 
 def get_pod(objects, name):
-    return charts.one(objects, "Deployment", name)["spec"]["template"]["spec"]
+    return charts.find_object(objects, "Deployment", name)["spec"]["template"]["spec"]
 
 
 async def has_readiness(rig, status):
@@ -73,23 +73,23 @@ async def test_an_overloaded_pod_sheds_clients_but_answers_probes_and_terminates
 )
 def test_the_heap_budget_follows_the_memory_limit(memory, heap):
     objects = render(resources={"limits": {"memory": memory}})
-    text = charts.one(objects, "ConfigMap", "ingressctl-gateway")["data"]["envoy.yaml"]
+    text = charts.find_object(objects, "ConfigMap", "ingressctl-gateway")["data"]["envoy.yaml"]
     _, *monitors = yaml.safe_load(text)["overload_manager"]["resource_monitors"]
     assert [monitor["typed_config"]["max_heap_size_bytes"] for monitor in monitors] == heap
 
 
 def test_a_heap_budget_above_the_memory_limit_is_rejected():
-    with pytest.raises(helm.Refused, match="maxHeapMiB must be below"):
+    with pytest.raises(helm.HelmError, match="maxHeapMiB must be below"):
         render(limits={"maxHeapMiB": 2048})
 
 
 def test_only_a_cluster_ip_service_targets_the_internal_port():
     objects = render()
-    public = charts.one(objects, "Service", "ingressctl-gateway")["spec"]
-    internal = charts.one(objects, "Service", "ingressctl-gateway-internal")["spec"]
+    public = charts.find_object(objects, "Service", "ingressctl-gateway")["spec"]
+    internal = charts.find_object(objects, "Service", "ingressctl-gateway-internal")["spec"]
     assert [port["targetPort"] for port in public["ports"]] == ["http"]
     assert (internal["type"], internal["ports"][0]["targetPort"]) == ("ClusterIP", "internal")
-    config = charts.one(objects, "ConfigMap", "inferenceservice-config")["data"]
+    config = charts.find_object(objects, "ConfigMap", "inferenceservice-config")["data"]
     assert json.loads(config["ingress"])["localGatewayService"] == (
         f"ingressctl-gateway-internal.{charts.NAMESPACE}.svc.cluster.local"
     )

@@ -20,11 +20,11 @@ from e2e.test_controller import (
     FLAGS,
     VALUES,
     apply,
-    condition,
     config,
     eventually,
     gateway,
     get,
+    get_condition_status,
     service,
 )
 
@@ -44,10 +44,10 @@ Place = tuple[str, str]
 
 @pytest.fixture(scope="module")
 def controller(bed: Bed) -> Controller:
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(bed)
     apply(bed, config(domainTemplate="{{ .Name }}.{{ .IngressDomain }}"), gateway())
-    return controllers.started(bed, *FLAGS, values=VALUES)
+    return controllers.start_controller(bed, *FLAGS, values=VALUES)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -56,8 +56,8 @@ def _others(bed: Bed) -> Iterator[None]:
     ended = Event()
 
     async def mark() -> None:
-        async with cluster.connected(bed.kubeconfig) as client:
-            marking = asyncio.create_task(cluster.Marker(client).run())
+        async with cluster.connect(bed.kubeconfig) as client:
+            marking = asyncio.create_task(cluster.ReadinessMarker(client).run())
             while not ended.is_set():
                 await asyncio.sleep(0.1)
             marking.cancel()
@@ -85,7 +85,7 @@ def holders(bed: Bed) -> dict[str, set[Place]]:
 def says(bed: Bed, place: Place) -> str:
     """Why the routes of a service are not as it wants them; "" when they are."""
     obj: dict[str, Any] = get(bed, "inferenceservice", place[1], place[0]) or {}
-    if condition(obj, "IngressReady") == "True":
+    if get_condition_status(obj, "IngressReady") == "True":
         return ""
     told = (obj.get("status") or {}).get("conditions") or ()
     return next((str(item) for item in told if item["type"] == "IngressReady"), "nothing yet")

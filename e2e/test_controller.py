@@ -16,7 +16,7 @@ from e2e import charts, controllers
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
-from tests.apiserver.made import AVAILABLE, condition, config, gateway, service
+from tests.apiserver.builders import AVAILABLE, config, gateway, get_condition_status, service
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 SECONDS = 30
@@ -36,10 +36,10 @@ FLAGS = (
 
 @pytest.fixture(scope="module")
 def controller(bed: Bed) -> Controller:
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(bed)
     apply(bed, config(), gateway())
-    return controllers.started(bed, *FLAGS, values=VALUES)
+    return controllers.start_controller(bed, *FLAGS, values=VALUES)
 
 
 def apply(bed: Bed, *objects: dict[str, Any]) -> None:
@@ -91,7 +91,7 @@ def test_a_service_gets_its_workload(bed: Bed, controller: Controller) -> None:
     assert ("ingressctl-inferenceservice", "Apply") in managers
     eventually("service", lambda: get(bed, "service", "iris-predictor"))
     stored = eventually("status", lambda: get(bed, "inferenceservice", "iris"))
-    assert condition(stored, "Ready") != "True"
+    assert get_condition_status(stored, "Ready") != "True"
 
 
 def test_a_quiet_cluster_is_not_written_to(bed: Bed, controller: Controller) -> None:
@@ -131,7 +131,7 @@ def test_a_foreign_object_is_left_alone(bed: Bed, controller: Controller) -> Non
         "condition",
         lambda: (
             (obj := get(bed, "inferenceservice", "taken"))
-            and condition(obj, "IngressReady") == "False"
+            and get_condition_status(obj, "IngressReady") == "False"
             and obj
         ),
     )

@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 
 from e2e import charts
-from e2e.audit import Audit
+from e2e.audit import AuditLog
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.replay import field, previewing
-from ingressctl.cluster.client import Client
-from ingressctl.cluster.connection import Choice
-from tests.cases import loading
-from tests.cases.loading import Run
+from e2e.replay import field, preview_runner
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import RestClient
+from tests.cases import case_loader
+from tests.cases.case_loader import CaseRun
 
-RUNS = [*loading.cluster_runs(loading.SUITES_FOLDER)]
+RUNS = [*case_loader.load_cluster_runs(case_loader.SUITES_FOLDER)]
 
 
 def test_there_are_such_cases() -> None:
@@ -26,11 +26,11 @@ def test_there_are_such_cases() -> None:
 
 
 @pytest.mark.parametrize("case", RUNS, ids=lambda run: run.id)
-def test_a_field_case_holds(case: Run, make_bed: Callable[..., Bed], tmp_path: Path) -> None:
+def test_a_field_case_holds(case: CaseRun, make_bed: Callable[..., Bed], tmp_path: Path) -> None:
     """Each on a cluster of its own: what is counted is what this case leads to."""
-    charts.need_helm()
-    users = (field.CONTROLLER, previewing.READER)
-    noted = Audit(tmp_path, users)
+    charts.require_helm()
+    users = (field.CONTROLLER, preview_runner.READER)
+    noted = AuditLog(tmp_path, users)
     bed = make_bed((beds.CRDS,), api=noted.settings)
     try:
         charts.make_namespaces(bed)
@@ -40,6 +40,6 @@ def test_a_field_case_holds(case: Run, make_bed: Callable[..., Bed], tmp_path: P
     assert not faults, "\n".join(faults)
 
 
-async def play(case: Run, bed: Bed, noted: Audit, place: Path) -> list[str]:
-    async with Client(Choice(kubeconfig=str(bed.kubeconfig))) as client:
-        return await field.Player(case, bed, noted, client, place).play()
+async def play(case: CaseRun, bed: Bed, noted: AuditLog, place: Path) -> list[str]:
+    async with RestClient(KubeOptions(kubeconfig=str(bed.kubeconfig))) as client:
+        return await field.FieldCaseRunner(case, bed, noted, client, place).play()

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from e2e import stub
-from e2e.bed import gateways, waiting
+from e2e.bed import gateways, poll
 from e2e.bed.bed import GATEWAY, Bed
 
 PARTS = (GATEWAY,)
@@ -109,7 +109,7 @@ kind: Gateway
 metadata: {{name: public, namespace: istio-system}}
 spec:
   gatewayClassName: istio
-  addresses: [{{type: Hostname, value: {gateways.HERE.hostname}}}]
+  addresses: [{{type: Hostname, value: {gateways.DEFAULT_SETTINGS.hostname}}}]
   listeners:
   - {{name: http, port: 80, protocol: HTTP, allowedRoutes: {{namespaces: {{from: All}}}}}}
 ---
@@ -126,9 +126,9 @@ spec:
 @pytest.fixture(scope="module")
 def stubs(bed: Bed) -> Iterator[None]:
     with (
-        stub.serving("first") as first,
-        stub.serving("second") as second,
-        stub.serving("third") as third,
+        stub.serve("first") as first,
+        stub.serve("second") as second,
+        stub.serve("third") as third,
     ):
         bed.apply(ENTRY.format(name="first", port=first))
         bed.apply(ENTRY.format(name="second", port=second))
@@ -139,19 +139,19 @@ def stubs(bed: Bed) -> Iterator[None]:
 @pytest.mark.usefixtures("stubs")
 def test_a_virtual_service_routes_to_service_entries(bed: Bed) -> None:
     bed.apply(ISTIO)
-    ask = functools.partial(stub.ask, bed.gateway.address, host="model.istio.test")
-    waiting.until("an answer", lambda: ask("/v1/models"), seconds=30)
+    ask = functools.partial(stub.fetch, bed.gateway.address, host="model.istio.test")
+    poll.until("an answer", lambda: ask("/v1/models"), seconds=30)
     assert ask("/v1/models") == {"name": "first", "path": "/v1/models", "host": "model.istio.test"}
     assert ask("/v2/models")["name"] == "second"
-    assert stub.ask(bed.gateway.address, "/", host="other.istio.test") == {}
+    assert stub.fetch(bed.gateway.address, "/", host="other.istio.test") == {}
 
 
 @pytest.mark.usefixtures("stubs")
 def test_two_hops_with_a_split_on_the_second(bed: Bed) -> None:
     bed.apply(ISTIO)
     bed.apply(TWO_HOPS.format(port=bed.gateway.ports[gateways.LOCAL]))
-    ask = functools.partial(stub.ask, bed.gateway.address, "/v1", host="outer.istio.test")
-    waiting.until("an answer", ask, seconds=30)
+    ask = functools.partial(stub.fetch, bed.gateway.address, "/v1", host="outer.istio.test")
+    poll.until("an answer", ask, seconds=30)
     told = [ask() for _ in range(REQUESTS)]
     assert {one["host"] for one in told} == {"inner.default.svc.cluster.local"}
     seconds = sum(one["name"] == "second" for one in told)
@@ -165,8 +165,8 @@ def test_an_http_route_is_accepted_and_routes(bed: Bed) -> None:
     kind = "gateway.gateway.networking.k8s.io"
     words = ("wait", kind, "public", "-n", "istio-system", "--for=condition=Programmed")
     bed.kubectl(*words, "--timeout=30s")
-    ask = functools.partial(stub.ask, bed.gateway.address, host="model.gateway.test")
-    assert waiting.until("an answer", lambda: ask("/v1"), seconds=30)["name"] == "third"
+    ask = functools.partial(stub.fetch, bed.gateway.address, host="model.gateway.test")
+    assert poll.until("an answer", lambda: ask("/v1"), seconds=30)["name"] == "third"
     route = json.loads(bed.kubectl("get", "httproute", "model", "-o", "json"))
     (parent,) = route["status"]["parents"]
     told = {condition["type"]: condition["status"] for condition in parent["conditions"]}

@@ -10,11 +10,11 @@ import pytest
 from e2e import charts, controllers
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.bed.kubectl import Refused
+from e2e.bed.kubectl import KubectlError
 from e2e.controllers import Controller
 from e2e.test_controller import FLAGS, VALUES, apply, available, eventually, get
-from tests.apiserver.made import condition, config, gateway
-from tests.unit.graph import making
+from tests.apiserver.builders import config, gateway, get_condition_status
+from tests.unit.sources.kserve.inferencegraph import builders
 
 PARTS = (beds.CRDS,)
 """Without controllers of Kubernetes: a Deployment says what the tests let it say."""
@@ -22,20 +22,20 @@ PARTS = (beds.CRDS,)
 
 @pytest.fixture(scope="module")
 def controller(bed: Bed) -> Controller:
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(bed)
     apply(bed, configuration(graphSource="ConfigMap"), gateway())
-    return controllers.started(bed, *FLAGS, values=VALUES)
+    return controllers.start_controller(bed, *FLAGS, values=VALUES)
 
 
 def configuration(**router: Any) -> dict[str, Any]:
     made = config()
-    made["data"] = {**made["data"], "router": json.dumps(making.ROUTER | router)}
+    made["data"] = {**made["data"], "router": json.dumps(builders.ROUTER | router)}
     return made
 
 
 def graph(*steps: dict[str, Any], name: str = "pipe", **more: Any) -> dict[str, Any]:
-    made = making.graph(*steps, name=name, **more)
+    made = builders.graph(*steps, name=name, **more)
     for key in ("uid", "generation", "creationTimestamp"):
         del made["metadata"][key]
     return made
@@ -82,7 +82,9 @@ def ready(bed: Bed, name: str = "pipe") -> dict[str, Any]:
     found: dict[str, Any] = eventually(
         "ready",
         lambda: (
-            (obj := get(bed, "inferencegraph", name)) and condition(obj, "Ready") == "True" and obj
+            (obj := get(bed, "inferencegraph", name))
+            and get_condition_status(obj, "Ready") == "True"
+            and obj
         ),
     )
     return found
@@ -131,7 +133,10 @@ def test_a_graph_waits_for_another_one(bed: Bed, controller: Controller) -> None
     apply(bed, graph({"graphName": "late"}, name="over"))
     eventually(
         "told",
-        lambda: condition(get(bed, "inferencegraph", "over") or {}, "ServicesResolved") == "False",
+        lambda: (
+            get_condition_status(get(bed, "inferencegraph", "over") or {}, "ServicesResolved")
+            == "False"
+        ),
     )
     assert get(bed, "deployment", "over") is None
     apply(bed, graph(name="late"))
@@ -140,7 +145,7 @@ def test_a_graph_waits_for_another_one(bed: Bed, controller: Controller) -> None
 
 
 def test_a_stopped_graph_leaves_nothing(bed: Bed, controller: Controller) -> None:
-    annotations = making.STANDARD | {"serving.kserve.io/stop": "true"}
+    annotations = builders.STANDARD | {"serving.kserve.io/stop": "true"}
     apply(bed, graph({"serviceUrl": "http://another.elsewhere/"}, annotations=annotations))
     kinds = ("deployment", "service", "horizontalpodautoscaler")
     for kind in kinds:
@@ -152,10 +157,10 @@ def test_a_stopped_graph_leaves_nothing(bed: Bed, controller: Controller) -> Non
 def test_the_schema_refuses_what_a_graph_cannot_say(bed: Bed, controller: Controller) -> None:
     wrong = graph(name="wrong")
     wrong["spec"]["nodes"]["root"]["routerType"] = "Fanout"
-    with pytest.raises(Refused, match="routerType"):
+    with pytest.raises(KubectlError, match="routerType"):
         apply(bed, wrong)
     wrong = graph(name="wrong", resources={"limits": {"cpu": "lots"}})
-    with pytest.raises(Refused, match="limits"):
+    with pytest.raises(KubectlError, match="limits"):
         apply(bed, wrong)
 
 

@@ -17,16 +17,16 @@ from typing import Any
 import pytest
 import yaml
 
-from e2e import charts, controllers, doors, knative
+from e2e import charts, controllers, gateway_config, knative
 from e2e.bed import bed as beds
-from e2e.bed import gateways, waiting
+from e2e.bed import gateways, poll
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
-from e2e.pods.running import Pods
+from e2e.pods.runtime import PodRuntime
 from e2e.sdk.client import Sdk
 
 SECONDS = 90
-NAMESPACE, DOMAIN = "team-a", doors.INGRESS["ingressDomain"]
+NAMESPACE, DOMAIN = "team-a", gateway_config.INGRESS["ingressDomain"]
 INSIDE = f"{NAMESPACE}.svc.cluster.local"
 VALUES = [3, 1, 4]
 ROUTES = {"gateway_api": "httproutes", "istio": "virtualservices"}
@@ -37,14 +37,14 @@ ASKED = "asked"
 @pytest.fixture(scope="module")
 def bed(make_bed: Callable[..., Bed]) -> Bed:
     """Envoy serves KServe's and Knative's gateways."""
-    made = make_bed((beds.GATEWAY,), envoy=doors.settings())
+    made = make_bed((beds.GATEWAY,), envoy=gateway_config.build_settings())
     charts.make_namespaces(made)
-    apply(made, *_configuration(), *doors.objects(made.gateway))
+    apply(made, *_configuration(), *gateway_config.build_objects(made.gateway))
     return made
 
 
 @pytest.fixture(scope="module")
-def sdk(bed: Bed, pods: Pods, kserve: Path) -> Sdk:
+def sdk(bed: Bed, pods: PodRuntime, kserve: Path) -> Sdk:
     client = Sdk(kserve, bed.kubeconfig, log=bed.logs / "sdk.log")
     client.start()
     bed.processes.append(client)
@@ -57,12 +57,15 @@ def provider(bed: Bed, request: pytest.FixtureRequest) -> Iterator[str]:
 
     ASKED is gateway_api with a settle time that no test waits for, and a gateway to ask.
     """
-    charts.need_helm()
+    charts.require_helm()
     name, flags = str(request.param), []
     if name == ASKED:
         name = "gateway_api"
-        address = at(bed, doors.KSERVE_PORT)
-        flags = [f"--settle-seconds={2 * SECONDS}", f"--probe-gateway={doors.KSERVE}={address}"]
+        address = at(bed, gateway_config.KSERVE_PORT)
+        flags = [
+            f"--settle-seconds={2 * SECONDS}",
+            f"--probe-gateway={gateway_config.KSERVE}={address}",
+        ]
     controller = _controller(bed, name, *flags)
     yield name
     bed.processes.remove(controller)
@@ -73,7 +76,7 @@ def provider(bed: Bed, request: pytest.FixtureRequest) -> Iterator[str]:
 
 
 def _controller(bed: Bed, provider: str, *flags: str) -> Controller:
-    return controllers.started(
+    return controllers.start_controller(
         bed,
         *flags,
         "--config-namespace=kserve",
@@ -101,7 +104,7 @@ def _configuration() -> list[dict[str, Any]]:
             "inferenceservice-config",
             {
                 "deploy": '{"defaultDeploymentMode": "Standard"}',
-                "ingress": json.dumps(doors.INGRESS),
+                "ingress": json.dumps(gateway_config.INGRESS),
             },
         ),
         config_map("knative-serving", "config-domain", {DOMAIN: ""}),
@@ -158,7 +161,7 @@ def at(bed: Bed, listener: int) -> str:
 
 def entry(bed: Bed, provider: str) -> str:
     """Where requests come in."""
-    return at(bed, doors.KSERVE_PORT if provider == "gateway_api" else gateways.PLAIN)
+    return at(bed, gateway_config.KSERVE_PORT if provider == "gateway_api" else gateways.PLAIN)
 
 
 def public(name: str) -> str:
@@ -186,11 +189,11 @@ def test_the_sdk_is_answered_at_the_first_ready(bed: Bed, sdk: Sdk, provider: st
         answer = sdk.predict(protocol, address, public(name), VALUES, model=name)
         assert answer == VALUES, protocol
     sdk.patch(service(name, "Standard", model(name, grpc=True), timeout=17))
-    waiting.until("17 s", lambda: "17s" in _routes(bed, provider, name), seconds=SECONDS)
+    poll.until("17 s", lambda: "17s" in _routes(bed, provider, name), seconds=SECONDS)
     sdk.wait(name, NAMESPACE, seconds=SECONDS)
     assert sdk.predict("v1", address, public(name), VALUES, model=name) == VALUES
     sdk.delete(name, NAMESPACE)
-    waiting.until("404", lambda: ask(address, public(name))[0] == 404, seconds=SECONDS)
+    poll.until("404", lambda: ask(address, public(name))[0] == 404, seconds=SECONDS)
 
 
 def _routes(bed: Bed, provider: str, name: str) -> str:
@@ -227,7 +230,7 @@ def test_knative_mode_is_answered_over_both_gateways(bed: Bed, sdk: Sdk, provide
     assert sdk.predict("v1", inside, f"{name}.{INSIDE}", VALUES, model=name) == VALUES
     assert ask(entry(bed, provider), f"{name}.{INSIDE}")[0] == 404, "a private host is public"
     sdk.delete(name, NAMESPACE)
-    waiting.until("404", lambda: ask(entry(bed, provider), public(name))[0] == 404, seconds=SECONDS)
+    poll.until("404", lambda: ask(entry(bed, provider), public(name))[0] == 404, seconds=SECONDS)
 
 
 @pytest.mark.parametrize("provider", ["istio"], indirect=True)
@@ -241,7 +244,7 @@ def test_a_knative_canary_gets_its_share(bed: Bed, provider: str) -> None:
     canary = {"canaryTrafficPercent": SHARE}
     apply(bed, service(name, "Knative", stub(VERSION="two"), **canary))
     kind = f"{knative.KIND}/{name}-predictor"
-    waiting.until(
+    poll.until(
         "a split",
         lambda: (
             str(SHARE) in bed.kubectl("get", kind, "-n", NAMESPACE, "-o=jsonpath={.spec.traffic}")
@@ -249,7 +252,7 @@ def test_a_knative_canary_gets_its_share(bed: Bed, provider: str) -> None:
         seconds=SECONDS,
     )
     knative.serve(bed, f"{name}-predictor", NAMESPACE, revision=2, domain=DOMAIN)
-    waiting.until("both", lambda: len(_versions(bed, provider, name, 20)) == 2, seconds=SECONDS)
+    poll.until("both", lambda: len(_versions(bed, provider, name, 20)) == 2, seconds=SECONDS)
     counted = _versions(bed, provider, name, COUNT)
     assert 0.5 * SHARE < 100 * counted["two"] / COUNT < 1.7 * SHARE, counted
 

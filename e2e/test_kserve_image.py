@@ -9,7 +9,7 @@ from pathlib import Path
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.pods import images, objects
-from e2e.pods.running import Pods
+from e2e.pods.runtime import PodRuntime
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 SECONDS = 60
@@ -35,9 +35,9 @@ print(json.dumps(client.get("m", namespace="default")["spec"]))
 """
 
 
-def test_the_model_answers_by_every_protocol(bed: Bed, pods: Pods, kserve: Path) -> None:
+def test_the_model_answers_by_every_protocol(bed: Bed, pods: PodRuntime, kserve: Path) -> None:
     """REST in both versions and gRPC, through a Service with two ports."""
-    bed.apply(objects.text(*_model("m")))
+    bed.apply(objects.dump_yaml(*_model("m")))
     bed.kubectl("wait", "--for=condition=Ready", "pod/m", f"--timeout={SECONDS - 5}s")
     address = bed.kubectl("get", "service", "m", "-o", "jsonpath={.spec.clusterIP}")
     answers = json.loads(_run(kserve, str(ASK), f"{address}:80", f"{address}:81", "m"))
@@ -79,6 +79,6 @@ def _model(name: str) -> list[objects.Object]:
         {"name": "grpc", "port": 81, "targetPort": 8081},
     ]
     return [
-        objects.pod(name, container),
-        objects.service(name, selector={"app": name}, ports=ports),
+        objects.build_pod(name, container),
+        objects.build_service(name, selector={"app": name}, ports=ports),
     ]

@@ -6,10 +6,10 @@ import subprocess
 
 import pytest
 
-from e2e.bed import building, programs
-from ingressctl.cluster.client import Client
-from ingressctl.cluster.connection import Choice
-from tests.cli.running import run
+from e2e.bed import go_build, programs
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import RestClient
+from tests.cli.cli_runner import run
 from tests.kubeconfig.sandbox import open_sandbox
 from tests.kubeconfig.scenarios import ACCEPTED, REJECTED, WITH_CLUSTER_INFO
 
@@ -18,7 +18,7 @@ PARTS = ()
 
 @pytest.fixture(scope="module")
 def kubectl(bed):
-    program = building.built(programs.KUBECTL)
+    program = go_build.ensure_built(programs.KUBECTL)
 
     def call(*arguments):
         return subprocess.run(
@@ -80,7 +80,7 @@ def test_the_api_server_sees_the_same_impersonated_user(bed, kubectl, sandbox):
     sandbox.configure("", config, bed.kubeconfig.read_text())
 
     async def review():
-        async with Client(Choice()) as client:
+        async with RestClient(KubeOptions()) as client:
             path = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
             return await client.send("POST", path, body={})
 

@@ -14,17 +14,17 @@ import pytest
 
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.load import runs, ways
-from e2e.load.loop import Loop
-from e2e.load.rollout import Told
-from e2e.load.runs import Pace, Runs
-from e2e.pods.running import Pods
+from e2e.load import runs, traffic_paths
+from e2e.load.loop import BackgroundLoop
+from e2e.load.rollout import RolloutReport
+from e2e.load.runs import RolloutRunner, RolloutTiming
+from e2e.pods.runtime import PodRuntime
 from e2e.test_load import EVERY_WRITE, assert_same, assert_unnoticed
 
 STEP = 1 if EVERY_WRITE else 17
 
 
-def lasting(told: Told) -> Told:
+def lasting(told: RolloutReport) -> RolloutReport:
     """Without what is only kept for streams: that a killed controller held something back for
     them is not known to the next one, which lets its pods end by their grace."""
     stays = told.objects["drained"].keys()
@@ -51,28 +51,32 @@ def bed(make_bed: Callable[..., Bed]) -> Bed:
 
 
 @pytest.fixture(scope="module")
-def envoy(bed: Bed, pods: Pods) -> Iterator[Runs]:
-    with Loop() as loop:
-        yield Runs(bed, loop, ways.over_own_envoy(bed), Pace())
+def envoy(bed: Bed, pods: PodRuntime) -> Iterator[RolloutRunner]:
+    with BackgroundLoop() as loop:
+        yield RolloutRunner(bed, loop, traffic_paths.create_envoy_path(bed), RolloutTiming())
 
 
 @pytest.fixture(scope="module")
-def undisturbed(envoy: Runs) -> Told:
+def undisturbed(envoy: RolloutRunner) -> RolloutReport:
     return envoy.run()
 
 
-def test_nobody_notices_a_rollout(undisturbed: Told) -> None:
+def test_nobody_notices_a_rollout(undisturbed: RolloutReport) -> None:
     assert_unnoticed(undisturbed)
 
 
-def test_nobody_notices_controllers_that_die_of_each_write(envoy: Runs, undisturbed: Told) -> None:
+def test_nobody_notices_controllers_that_die_of_each_write(
+    envoy: RolloutRunner, undisturbed: RolloutReport
+) -> None:
     told = envoy.run(lambda _: True)
     assert_unnoticed(told)
     assert_same(lasting(told), lasting(undisturbed))
     assert told.kills >= len(undisturbed.writes) // 2
 
 
-def test_nobody_notices_a_controller_that_dies_once(envoy: Runs, undisturbed: Told) -> None:
+def test_nobody_notices_a_controller_that_dies_once(
+    envoy: RolloutRunner, undisturbed: RolloutReport
+) -> None:
     for place in range(1, len(undisturbed.writes) + 1, STEP):
         told = envoy.run(lambda write, place=place: write == place, before=place % 2 == 0)
         assert_unnoticed(told)

@@ -13,12 +13,12 @@ import yaml
 
 from e2e import charts, controllers
 from e2e.bed import bed as beds
-from e2e.bed import waiting
+from e2e.bed import poll
 from e2e.bench import cluster
 from ingressctl.api.refs import ref_of
-from ingressctl.cluster.client import MERGE
-from ingressctl.plan import rights
-from tests.apiserver import made
+from ingressctl.cluster.client.rest import MERGE_PATCH
+from ingressctl.plan import rbac
+from tests.apiserver import builders
 
 PARTS = (beds.CRDS,)
 DUMP = Path(__file__).parents[1] / "tests" / "takeover" / "kserve-standard-gateway-api"
@@ -48,11 +48,11 @@ FILES = (
 async def restore(bed):
     """Create the dumped objects with their statuses and field managers."""
     uids = {}
-    async with cluster.connected(bed.kubeconfig) as client:
+    async with cluster.connect(bed.kubeconfig) as client:
         for name in FILES:
             for obj in yaml.load_all((DUMP / f"{name}.yaml").read_text(), yaml.CSafeLoader):
                 if name == "namespaces":
-                    await cluster.apply(client, made.namespace(obj["metadata"]["name"]))
+                    await cluster.apply(client, builders.namespace(obj["metadata"]["name"]))
                 else:
                     await restore_object(client, obj, uids)
 
@@ -67,16 +67,16 @@ async def restore_object(client, obj, uids):
         del obj["spec"]["clusterIP"], obj["spec"]["clusterIPs"]
     if ref_of(obj) == ("", "Service", "default", "kubernetes"):
         return
-    path = cluster.path(ref_of(obj), obj["apiVersion"].rpartition("/")[2])
+    path = cluster.get_object_path(ref_of(obj), obj["apiVersion"].rpartition("/")[2])
     created = await client.send("POST", path.rpartition("/")[0], {"fieldManager": "manager"}, obj)
     uids[old_uid] = created["metadata"]["uid"]
     if status:
-        await client.send("PATCH", f"{path}/status", None, {"status": status}, MERGE)
+        await client.send("PATCH", f"{path}/status", None, {"status": status}, MERGE_PATCH)
 
 
 @pytest.fixture
 def kserve_cluster(bed):
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(bed)
     asyncio.run(restore(bed))
     return bed
@@ -87,8 +87,8 @@ def running(bed, mode):
     """Run the controller with the chart's permissions, and enter once it has no work left."""
     flags, values = MODES[mode]
     values = {"providers": ["gateway_api"], **values}
-    controller = controllers.started(bed, *FLAGS, *flags, values=values, pod=mode)
-    waiting.until("the first pass", lambda: is_idle(controller), seconds=SECONDS)
+    controller = controllers.start_controller(bed, *FLAGS, *flags, values=values, pod=mode)
+    poll.until("the first pass", lambda: is_idle(controller), seconds=SECONDS)
     yield controller
     controller.check()
     assert not controller.value("controller_runtime_reconcile_panics_total")
@@ -104,7 +104,7 @@ def is_idle(controller):
 
 def wait_for_hold(controller):
     """Return the arguments of the kubectl command that the log asks for."""
-    waiting.until("the hold", lambda: controller.value(HELD) >= 30, seconds=SECONDS)
+    poll.until("the hold", lambda: controller.value(HELD) >= 30, seconds=SECONDS)
     return re.findall(r'approve it with: kubectl ([^"]+)', controller.log.read_text())[-1].split()
 
 
@@ -142,18 +142,16 @@ def test_migration_removes_no_host_without_approval(kserve_cluster):
     disable_kserve_routing(bed, disabled=True)
     with running(bed, "beside") as controller:
         maps = ("get", "configmaps", "-n", "kserve")
-        waiting.until(
-            "the baseline", lambda: rights.BASELINE in bed.kubectl(*maps), seconds=SECONDS
-        )
+        poll.until("the baseline", lambda: rbac.BASELINE in bed.kubectl(*maps), seconds=SECONDS)
         assert not controller.value(HELD)
     with running(bed, "alone") as controller:
         command = wait_for_hold(controller)
         events = ("get", "events", "-n", "kserve")
-        waiting.until("the Event", lambda: command[-1] in bed.kubectl(*events), seconds=SECONDS)
+        poll.until("the Event", lambda: command[-1] in bed.kubectl(*events), seconds=SECONDS)
     with running(bed, "alone") as controller:
         assert wait_for_hold(controller) == command
         disable_kserve_routing(bed, disabled=False)
-        waiting.until("the release", lambda: not controller.value(HELD), seconds=SECONDS)
+        poll.until("the release", lambda: not controller.value(HELD), seconds=SECONDS)
     disable_kserve_routing(bed, disabled=True)
     with running(bed, "beside") as controller:
         assert not controller.value(HELD)
@@ -166,7 +164,7 @@ def test_migration_removes_no_host_without_approval(kserve_cluster):
         assert services <= list_services(bed)
         bed.kubectl(*command)
         exempt = 2  # the routes of the service with serving.kserve.io/disable-auto-update
-        waiting.until(
+        poll.until(
             "the approved removal",
             lambda: len(list_routes(bed)["items"]) == exempt,
             seconds=SECONDS,

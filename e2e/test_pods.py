@@ -10,10 +10,10 @@ import aiohttp
 import pytest
 
 from e2e.bed import bed as beds
-from e2e.bed import waiting
+from e2e.bed import poll
 from e2e.bed.bed import Bed
-from e2e.pods import objects, running
-from e2e.pods.running import Pods
+from e2e.pods import objects, runtime
+from e2e.pods.runtime import PodRuntime
 
 PARTS = (beds.CONTROLLERS,)
 SECONDS = 60
@@ -21,15 +21,15 @@ FOREVER = 10_000
 
 
 @pytest.fixture(scope="module", autouse=True)
-def client(bed: Bed, pods: Pods) -> str:
+def client(bed: Bed, pods: PodRuntime) -> str:
     """A pod to ask others from."""
     sleeping = {"image": "shell", "args": ["-c", f"sleep {FOREVER}"]}
-    bed.apply(objects.text(objects.pod("client", sleeping)))
+    bed.apply(objects.dump_yaml(objects.build_pod("client", sleeping)))
     _wait_ready(bed, "pod/client")
     return "client"
 
 
-def test_a_deployment_answers_by_its_service(bed: Bed, pods: Pods, client: str) -> None:
+def test_a_deployment_answers_by_its_service(bed: Bed, pods: PodRuntime, client: str) -> None:
     """Both replicas, over the ClusterIP and over names, from a pod and from the host."""
     _deploy(bed, "model", replicas=2)
     address = _get(bed, "service/model")["spec"]["clusterIP"]
@@ -41,37 +41,37 @@ def test_a_deployment_answers_by_its_service(bed: Bed, pods: Pods, client: str) 
     assert asyncio.run(_fetch(f"http://{address}/"))["pod"] in _names(bed, "model")
 
 
-def test_a_pod_reaches_itself_by_its_service(bed: Bed, pods: Pods) -> None:
+def test_a_pod_reaches_itself_by_its_service(bed: Bed, pods: PodRuntime) -> None:
     """The packets go out and come back, as with kube-proxy."""
     _deploy(bed, "lonely")
     (name,) = _names(bed, "lonely")
     assert pods.fetch("default", name, "http://lonely/")["pod"] == name
 
 
-def test_other_kinds_of_names(bed: Bed, pods: Pods, client: str) -> None:
+def test_other_kinds_of_names(bed: Bed, pods: PodRuntime, client: str) -> None:
     """A headless Service gives the pod's own address and port; an ExternalName is an alias."""
     _deploy(bed, "far", namespace="other")
     headless = {"clusterIP": "None", "selector": {"app": "far"}, "ports": [{"port": 8080}]}
     alias = {"type": "ExternalName", "externalName": "far.other.svc.cluster.local"}
-    far_pods = objects.service("far-pods", namespace="other", **headless)
-    bed.apply(objects.text(far_pods, objects.service("near", **alias)))
+    far_pods = objects.build_service("far-pods", namespace="other", **headless)
+    bed.apply(objects.dump_yaml(far_pods, objects.build_service("near", **alias)))
     url = "http://far-pods.other:8080/"
-    waiting.until("an endpoint", lambda: _try(pods, client, url), seconds=SECONDS)
+    poll.until("an endpoint", lambda: _try(pods, client, url), seconds=SECONDS)
     assert pods.fetch("default", client, "http://near/")["host"] == "near"
     assert _try(pods, client, "http://nobody/") is None
 
 
-def test_a_pod_that_is_not_ready_gets_no_requests(bed: Bed, pods: Pods, client: str) -> None:
+def test_a_pod_that_is_not_ready_gets_no_requests(bed: Bed, pods: PodRuntime, client: str) -> None:
     """Its readiness probe fails; the endpointslice controller takes it out, and in again."""
     _deploy(bed, "moody", replicas=2)
     one, other = sorted(_names(bed, "moody"))
     own = f"http://{_get(bed, f'pod/{one}')['status']['podIP']}:8080"
     pods.fetch("default", client, f"{own}/fail")
-    waiting.until("one endpoint", lambda: _ready(bed, "moody") == {other}, seconds=SECONDS)
+    poll.until("one endpoint", lambda: _ready(bed, "moody") == {other}, seconds=SECONDS)
     _wait_served(pods, client, "http://moody/", {other})
     assert _get(bed, f"pod/{one}")["status"]["containerStatuses"][0]["restartCount"] == 0
     pods.fetch("default", client, f"{own}/fail?off")
-    waiting.until("two endpoints", lambda: _ready(bed, "moody") == {one, other}, seconds=SECONDS)
+    poll.until("two endpoints", lambda: _ready(bed, "moody") == {one, other}, seconds=SECONDS)
 
 
 def test_a_rolling_update_loses_no_request(bed: Bed) -> None:
@@ -92,16 +92,16 @@ def test_a_rolling_update_loses_no_request(bed: Bed) -> None:
     assert versions[-1] == "v2"
 
 
-def test_a_crash_is_counted_and_told(bed: Bed, pods: Pods, client: str) -> None:
+def test_a_crash_is_counted_and_told(bed: Bed, pods: PodRuntime, client: str) -> None:
     """The container starts anew in the same pod, with its last words in the status."""
     crashing = {"image": "shell", "args": ["-c", "echo no more; sleep 1; exit 7"]}
-    bed.apply(objects.text(objects.pod("crashing", crashing)))
+    bed.apply(objects.dump_yaml(objects.build_pod("crashing", crashing)))
 
     def told() -> dict[str, Any]:
         statuses = _get(bed, "pod/crashing")["status"].get("containerStatuses", [{}])
         return statuses[0] if statuses[0].get("restartCount", 0) >= 2 else {}
 
-    status = waiting.until("two restarts", told, seconds=SECONDS)
+    status = poll.until("two restarts", told, seconds=SECONDS)
     last = status["lastState"]["terminated"]
     assert (last["exitCode"], last["message"]) == (7, "no more\n")
 
@@ -114,37 +114,37 @@ def test_liveness_restarts_what_hangs(bed: Bed) -> None:
         "args": ["-c", "trap '' TERM; while true; do sleep 1; done"],
         "livenessProbe": probe | {"terminationGracePeriodSeconds": 1},
     }
-    bed.apply(objects.text(objects.pod("hanging", hanging)))
+    bed.apply(objects.dump_yaml(objects.build_pod("hanging", hanging)))
 
     def last_code() -> int:
         statuses = _get(bed, "pod/hanging")["status"].get("containerStatuses", [{}])
         return int(statuses[0].get("lastState", {}).get("terminated", {}).get("exitCode", 0))
 
-    assert waiting.until("a restart", last_code, seconds=SECONDS) == 137
+    assert poll.until("a restart", last_code, seconds=SECONDS) == 137
 
 
-def test_init_containers_run_in_order(bed: Bed, pods: Pods) -> None:
+def test_init_containers_run_in_order(bed: Bed, pods: PodRuntime) -> None:
     """Each sees what the one before left in a shared volume, and none overtakes a failure."""
     mounts = {"volumeMounts": [{"name": "shared", "mountPath": "/mnt/shared"}]}
 
     def step(name: str, script: str) -> dict[str, Any]:
         return {"name": name, "image": "shell", "args": ["-ec", script], **mounts}
 
-    body = objects.pod("ordered", step("main", f"cat /mnt/shared/steps; sleep {FOREVER}"))
+    body = objects.build_pod("ordered", step("main", f"cat /mnt/shared/steps; sleep {FOREVER}"))
     body["spec"]["volumes"] = [{"name": "shared", "emptyDir": {}}]
     fails_once = "test -e /mnt/shared/tried || { touch /mnt/shared/tried; exit 1; }"
     body["spec"]["initContainers"] = [
         step("first", f"{fails_once}; sleep 0.5; echo first >> /mnt/shared/steps"),
         step("second", "echo second >> /mnt/shared/steps"),
     ]
-    bed.apply(objects.text(body))
+    bed.apply(objects.dump_yaml(body))
     _wait_ready(bed, "pod/ordered")
     _wait_log(pods, "ordered", "main", "first\nsecond\n")
     inits = _get(bed, "pod/ordered")["status"]["initContainerStatuses"]
     assert [one["restartCount"] for one in inits] == [1, 0]
 
 
-def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: Pods) -> None:
+def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: PodRuntime) -> None:
     """Variables by value, field and ConfigMap; a ConfigMap as files where no folder was."""
     script = "echo $WHO $PLACE $a $(BOTH); cat /etc/of-the-pod/b; sleep 10000"
     container = {
@@ -158,11 +158,11 @@ def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: Pods) -> 
         ],
         "volumeMounts": [{"name": "files", "mountPath": "/etc/of-the-pod"}],
     }
-    body = objects.pod("reading", container)
+    body = objects.build_pod("reading", container)
     body["spec"]["volumes"] = [{"name": "files", "configMap": {"name": "settings"}}]
-    bed.apply(objects.text(body))  # the ConfigMap comes later, and the pod waits for it
+    bed.apply(objects.dump_yaml(body))  # the ConfigMap comes later, and the pod waits for it
     settings = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}}
-    bed.apply(objects.text(settings | {"data": {"a": "1", "b": "two"}}))
+    bed.apply(objects.dump_yaml(settings | {"data": {"a": "1", "b": "two"}}))
     _wait_ready(bed, "pod/reading")
     address = _get(bed, "pod/reading")["status"]["podIP"]
     _wait_log(pods, "reading", "c", f"reading {address} 1 reading-1\ntwo")
@@ -170,34 +170,36 @@ def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: Pods) -> 
 
 def test_an_unknown_image_is_told(bed: Bed) -> None:
     """As a real one that cannot be pulled."""
-    bed.apply(objects.text(objects.pod("unknown", {"image": "registry.example/none:1"})))
+    bed.apply(objects.dump_yaml(objects.build_pod("unknown", {"image": "registry.example/none:1"})))
 
     def reason() -> str:
         statuses = _get(bed, "pod/unknown")["status"].get("containerStatuses", [{}])
         return str(statuses[0].get("state", {}).get("waiting", {}).get("message", ""))
 
-    waiting.until("the reason", lambda: "no program stands for" in reason(), seconds=SECONDS)
+    poll.until("the reason", lambda: "no program stands for" in reason(), seconds=SECONDS)
 
 
-def test_nothing_is_left_of_a_deleted_pod(bed: Bed, pods: Pods) -> None:
+def test_nothing_is_left_of_a_deleted_pod(bed: Bed, pods: PodRuntime) -> None:
     """Neither its processes, which are asked to end first, nor its namespace, nor its object."""
     script = "trap 'echo asked; exit' TERM; sleep 10000 & setsid sleep 10000 & wait"
-    bed.apply(objects.text(objects.pod("leaving", {"image": "shell", "args": ["-c", script]})))
+    bed.apply(
+        objects.dump_yaml(objects.build_pod("leaving", {"image": "shell", "args": ["-c", script]}))
+    )
     _wait_ready(bed, "pod/leaving")
-    (place,) = [one for one in running.places() if one.endswith(".default.leaving")]
+    (place,) = [one for one in runtime.list_namespaces() if one.endswith(".default.leaving")]
     bed.kubectl("delete", "pod", "leaving", "--wait")
     assert pods.log("default", "leaving", "c") == "asked\n"
-    assert place not in running.places()
+    assert place not in runtime.list_namespaces()
 
 
-def test_what_a_crash_left_is_swept(bed: Bed, pods: Pods) -> None:
+def test_what_a_crash_left_is_swept(bed: Bed, pods: PodRuntime) -> None:
     """The next run ends the pods of the one before and runs them anew."""
-    before = running.places()
+    before = runtime.list_namespaces()
     assert before
     pods.crash()
-    assert running.places() == before
+    assert runtime.list_namespaces() == before
     pods.start()
-    assert not set(before) & set(running.places())
+    assert not set(before) & set(runtime.list_namespaces())
     _wait_ready(bed, "pod/client")
 
 
@@ -205,8 +207,8 @@ def _deploy(
     bed: Bed, name: str, *, replicas: int = 1, namespace: str = "default", version: str = "v1"
 ) -> None:
     """A Deployment of `echo` with its Service, rolled out."""
-    made = objects.echo(name, replicas=replicas, namespace=namespace, version=version)
-    bed.apply(objects.text(objects.namespace(namespace), *made))
+    made = objects.build_echo(name, replicas=replicas, namespace=namespace, version=version)
+    bed.apply(objects.dump_yaml(objects.build_namespace(namespace), *made))
     bed.kubectl("rollout", "status", f"deployment/{name}", "-n", namespace, "--timeout=50s")
 
 
@@ -218,11 +220,11 @@ def _wait_ready(bed: Bed, name: str) -> None:
     bed.kubectl("wait", "--for=condition=Ready", name, f"--timeout={SECONDS - 5}s")
 
 
-def _wait_log(pods: Pods, pod: str, container: str, wanted: str) -> None:
+def _wait_log(pods: PodRuntime, pod: str, container: str, wanted: str) -> None:
     def is_written() -> bool:
         return pods.log("default", pod, container) == wanted
 
-    waiting.until(f"the log of {pod} is {wanted!r}", is_written, seconds=SECONDS)
+    poll.until(f"the log of {pod} is {wanted!r}", is_written, seconds=SECONDS)
 
 
 def _names(bed: Bed, app: str) -> set[str]:
@@ -241,17 +243,17 @@ def _ready(bed: Bed, service: str) -> set[str]:
     }
 
 
-def _wait_served(pods: Pods, client: str, url: str, wanted: set[str]) -> None:
+def _wait_served(pods: PodRuntime, client: str, url: str, wanted: set[str]) -> None:
     def served() -> bool:
         return {pods.fetch("default", client, url)["pod"] for _ in range(8)} == wanted
 
-    waiting.until(f"{url} is served by {wanted}", served, seconds=SECONDS)
+    poll.until(f"{url} is served by {wanted}", served, seconds=SECONDS)
 
 
-def _try(pods: Pods, client: str, url: str) -> Any:
+def _try(pods: PodRuntime, client: str, url: str) -> Any:
     try:
         return pods.fetch("default", client, url)
-    except running.Unanswered:
+    except runtime.PodCommandError:
         return None
 
 

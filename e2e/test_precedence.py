@@ -12,18 +12,18 @@ from typing import Any
 import pytest
 import yaml
 
-from e2e import doors, stub
+from e2e import gateway_config, stub
 from e2e.bed import bed as beds
-from e2e.bed import gateways, waiting
+from e2e.bed import gateways, poll
 from e2e.bed.bed import Bed
 from e2e.pods import api
-from e2e.worlds import asking, storing
-from e2e.worlds.placed import KINDS
+from e2e.worlds import bulk_api, verification
+from e2e.worlds.deployed_world import KINDS
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
 from ingressctl.core.world import World
-from ingressctl.plan import explain
+from ingressctl.plan.explain import tracer
 
 SECONDS = 30
 NAMESPACE = "default"
@@ -35,15 +35,15 @@ HEADERS: tuple[dict[str, str], ...] = ({}, {"x-a": "1"}, {"x-a": "1", "x-b": "2"
 @pytest.fixture(scope="module")
 def bed(make_bed: Callable[..., Bed]) -> Iterator[Bed]:
     """Five backends, and routes to them at both public gateways."""
-    made = make_bed((beds.GATEWAY,), envoy=doors.settings())
+    made = make_bed((beds.GATEWAY,), envoy=gateway_config.build_settings())
     spaces = [_namespace("kserve"), _namespace("knative-serving")]
-    made.apply(yaml.safe_dump_all([*spaces, *doors.objects(made.gateway)]))
+    made.apply(yaml.safe_dump_all([*spaces, *gateway_config.build_objects(made.gateway)]))
     with (
-        stub.serving("one") as one,
-        stub.serving("two") as two,
-        stub.serving("three") as three,
-        stub.serving("four") as four,
-        stub.serving("five") as five,
+        stub.serve("one") as one,
+        stub.serve("two") as two,
+        stub.serve("three") as three,
+        stub.serve("four") as four,
+        stub.serve("five") as five,
     ):
         for name, port in zip(STUBS, (one, two, three, four, five), strict=True):
             made.apply(yaml.safe_dump_all(_backend(name, port)))
@@ -64,7 +64,7 @@ def virtual_service(name: str, host: str, *rules: tuple[dict[str, Any], str]) ->
         "metadata": {"name": name, "namespace": NAMESPACE},
         "spec": {
             "hosts": [host],
-            "gateways": [doors.PUBLIC],
+            "gateways": [gateway_config.PUBLIC],
             "http": [
                 {"match": [match], "route": [{"destination": _destination(to)}]}
                 for match, to in rules
@@ -74,7 +74,7 @@ def virtual_service(name: str, host: str, *rules: tuple[dict[str, Any], str]) ->
 
 
 def http_route(name: str, host: str, *rules: tuple[dict[str, Any], str]) -> dict[str, Any]:
-    namespace, _, gateway = doors.KSERVE.partition("/")
+    namespace, _, gateway = gateway_config.KSERVE.partition("/")
     return {
         "apiVersion": "gateway.networking.k8s.io/v1",
         "kind": "HTTPRoute",
@@ -162,10 +162,10 @@ HTTP_ROUTES = (
 @pytest.mark.parametrize(
     ("entry", "listener", "hosts"),
     [
-        (doors.PUBLIC, gateways.PLAIN, ("written.test", "joined.test")),
+        (gateway_config.PUBLIC, gateways.PLAIN, ("written.test", "joined.test")),
         (
-            doors.KSERVE,
-            doors.KSERVE_PORT,
+            gateway_config.KSERVE,
+            gateway_config.KSERVE_PORT,
             ("ranked.test", "counted.test", "apart.test", "aged.test"),
         ),
     ],
@@ -186,7 +186,7 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
 
     def wrong() -> dict[Any, tuple[str, str]]:
         found = {
-            (host, path, len(headers)): stub.ask(at, path, host=host, headers=headers).get(
+            (host, path, len(headers)): stub.fetch(at, path, host=host, headers=headers).get(
                 "name", ""
             )
             for host, path, headers in questions
@@ -194,24 +194,24 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
         return {key: (said[key], name) for key, name in found.items() if said[key] != name}
 
     try:
-        waiting.until("answers", lambda: not wrong(), seconds=SECONDS)
-    except waiting.Late:
+        poll.until("answers", lambda: not wrong(), seconds=SECONDS)
+    except poll.WaitTimeoutError:
         assert wrong() == {}
 
 
 def _said(world: World, entry: str, listener: int, request: Request) -> str:
     """The backend that explain names; "" for none."""
     asked = Request(request.method, request.host, request.path, request.headers, port=listener)
-    explained = explain.explain(
-        asked, world, Settings(), via=f"gateway {entry}", providers=plugins.providers()
+    explained = tracer.explain(
+        asked, world, Settings(), via=f"gateway {entry}", providers=plugins.load_providers()
     )
-    (end,) = asking.ends(explained)
+    (end,) = verification.list_predictions(explained)
     return end.backend.partition(".")[0]
 
 
 async def _stored(bed: Bed) -> list[Any]:
     async with api.connect(bed.kubeconfig) as client:
-        return [obj for kind in KINDS for obj in await storing.listed(client, kind)]
+        return [obj for kind in KINDS for obj in await bulk_api.list_objects(client, kind)]
 
 
 def _namespace(name: str) -> dict[str, Any]:

@@ -16,13 +16,13 @@ import pytest
 import yaml
 
 from e2e import charts, controllers
-from e2e.bed import apiserver, waiting
+from e2e.bed import apiserver, poll
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
-from ingressctl.cluster.leases import Terms
-from ingressctl.plan import rights
-from tests.apiserver import made
+from ingressctl.cluster.controller.leader_election import LeaseTiming
+from ingressctl.plan import rbac
+from tests.apiserver import builders
 
 VALUES = {"providers": ["gateway_api"], "write": ["routes", "workloads"], "beside": ""}
 FLAGS = (
@@ -66,14 +66,14 @@ def bed(make_bed: Callable[..., Bed], audit: Path) -> Bed:
     policy.write_text(yaml.safe_dump(POLICY))
     extra = (f"--audit-policy-file={policy}", f"--audit-log-path={audit}")
     made_bed = make_bed((beds.CRDS, beds.CONTROLLERS), api=apiserver.Settings(extra=extra))
-    charts.need_helm()
+    charts.require_helm()
     charts.make_namespaces(made_bed)
-    made_bed.apply(yaml.safe_dump_all([made.config(), made.gateway()]))
+    made_bed.apply(yaml.safe_dump_all([builders.config(), builders.gateway()]))
     return made_bed
 
 
 def start(bed: Bed, pod: str) -> Controller:
-    return controllers.started(bed, *FLAGS, values=VALUES, pod=pod)
+    return controllers.start_controller(bed, *FLAGS, values=VALUES, pod=pod)
 
 
 @pytest.fixture(scope="module")
@@ -85,7 +85,7 @@ def replicas(bed: Bed) -> list[Controller]:
 
 
 def lease(bed: Bed) -> dict[str, Any]:
-    found = bed.kubectl("get", "lease", rights.LEASE, "-n", charts.NAMESPACE, "-o=json")
+    found = bed.kubectl("get", "lease", rbac.LEASE, "-n", charts.NAMESPACE, "-o=json")
     return dict(json.loads(found)["spec"])
 
 
@@ -101,17 +101,17 @@ def written(bed: Bed, name: str) -> bool:
 
 
 def leader_writes(bed: Bed, name: str) -> None:
-    bed.apply(yaml.safe_dump(made.service(name)))
-    waiting.until(f"{name} is written", lambda: written(bed, name), seconds=30)
+    bed.apply(yaml.safe_dump(builders.service(name)))
+    poll.until(f"{name} is written", lambda: written(bed, name), seconds=30)
 
 
 def takes_over(bed: Bed, leader: Controller, number: signal.Signals, name: str) -> float:
     """Seconds from the end of the leader to the first write of the other one."""
-    bed.apply(yaml.safe_dump(made.service(f"{name}-before")))
+    bed.apply(yaml.safe_dump(builders.service(f"{name}-before")))
     began = time.monotonic()
     os.kill(leader.pid, number)
-    bed.apply(yaml.safe_dump(made.service(name)))
-    waiting.until(f"{name} is written", lambda: written(bed, name), seconds=CRASH * 2)
+    bed.apply(yaml.safe_dump(builders.service(name)))
+    poll.until(f"{name} is written", lambda: written(bed, name), seconds=CRASH * 2)
     took = time.monotonic() - began
     leader.stop()
     bed.processes.remove(leader)
@@ -138,7 +138,7 @@ def test_after_a_kill_the_other_one_writes(bed: Bed, replicas: list[Controller])
     acquired, renewed = (
         datetime.fromisoformat(time_) for time_ in (after["acquireTime"], before["renewTime"])
     )
-    assert (acquired - renewed).total_seconds() >= Terms().duration - 1
+    assert (acquired - renewed).total_seconds() >= LeaseTiming().duration - 1
 
 
 def test_after_a_clean_end_the_other_one_writes_at_once(
@@ -152,7 +152,7 @@ def test_after_a_clean_end_the_other_one_writes_at_once(
     assert took < CLEAN
     assert holder(bed) == "replica-2"
     told = leader.log.read_text()
-    assert '"msg":"ended"' in told
+    assert '"msg":"stopped"' in told
     assert "Traceback" not in told
 
 

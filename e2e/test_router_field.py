@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.cases import loading
-from tests.cases.loading import Run
-from tests.cases.router import lasting
+from tests.cases import case_loader
+from tests.cases.case_loader import CaseRun
+from tests.cases.router import process_cases
 
-RUNS = [*loading.long_runs(loading.SUITES_FOLDER)]
+RUNS = [*case_loader.load_long_runs(case_loader.SUITES_FOLDER)]
 
 
 def test_there_are_such_cases() -> None:
@@ -16,5 +16,5 @@ def test_there_are_such_cases() -> None:
 
 
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: run.id)
-def test_a_router_lasts(run: Run) -> None:
-    assert not lasting.judge(run)
+def test_a_router_lasts(run: CaseRun) -> None:
+    assert not process_cases.evaluate(run)

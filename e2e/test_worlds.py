@@ -18,23 +18,23 @@ import aiohttp
 import pytest
 import yaml
 
-from e2e import doors
+from e2e import gateway_config
 from e2e.bed import bed as beds
 from e2e.bed import timing
 from e2e.bed.bed import Bed
 from e2e.pods import api
-from e2e.worlds import asking, placing, storing, stubs
-from e2e.worlds.asking import Came, End
-from e2e.worlds.placed import (
+from e2e.worlds import bulk_api, isolation, stubs, verification
+from e2e.worlds.deployed_world import (
     HTTP_ROUTES,
     INSIDE,
     KINDS,
     REVISION_PORTS,
     VIRTUAL_SERVICES,
-    Placed,
-    Way,
-    revisions,
+    DeployedWorld,
+    Listener,
+    build_revision_services,
 )
+from e2e.worlds.verification import ObservedResponse, Prediction
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.table import Request
 
@@ -50,9 +50,9 @@ PORTS = (80, 9000, *REVISION_PORTS)
 @pytest.fixture(scope="module")
 def bed(make_bed: Callable[..., Bed]) -> Bed:
     """Envoy serves KServe's and Knative's gateways."""
-    made = make_bed((beds.GATEWAY,), envoy=doors.settings())
+    made = make_bed((beds.GATEWAY,), envoy=gateway_config.build_settings())
     spaces = [_namespace("kserve"), _namespace("knative-serving")]
-    made.apply(yaml.safe_dump_all([*spaces, *doors.objects(made.gateway)]))
+    made.apply(yaml.safe_dump_all([*spaces, *gateway_config.build_objects(made.gateway)]))
     return made
 
 
@@ -61,9 +61,9 @@ class Question:
     """A request at a listener, and the ends that explain tells of."""
 
     seed: int
-    way: Way
+    way: Listener
     request: Request
-    ends: list[End]
+    ends: list[Prediction]
 
     def __str__(self) -> str:
         asked = self.request
@@ -80,29 +80,31 @@ class Cluster:
         self.services: dict[str, str] = {}
         """DNS names by the stub's address."""
 
-    async def fill(self, placed: list[Placed]) -> None:
+    async def fill(self, placed: list[DeployedWorld]) -> None:
         """Store the worlds with their routes; each then holds what the API server has of it."""
         await self._stubs.start(dict.fromkeys(PORTS))
-        with timing.measured(f"store the objects of {len(placed)} worlds"):
-            spaces = [space for world in placed for space in placing.namespaces(world.made.seed)]
+        with timing.measure(f"store the objects of {len(placed)} worlds"):
+            spaces = [
+                space for world in placed for space in isolation.list_namespaces(world.made.seed)
+            ]
             await self._store(map(_namespace, spaces))
             await self._store(obj for world in placed for obj in self._reached(world.written))
             shared = await self._read_back(placed)
-        with timing.measured(f"make and store the routes of {len(placed)} worlds"):
+        with timing.measure(f"make and store the routes of {len(placed)} worlds"):
             routes = [obj for world in placed for obj in world.routes(shared)]
-            await self._store(self._reached(revisions(routes)))
+            await self._store(self._reached(build_revision_services(routes)))
             await self._store(routes)
 
-    async def questions(self, placed: list[Placed]) -> list[Question]:
+    async def questions(self, placed: list[DeployedWorld]) -> list[Question]:
         """What explain says of the requests, from what is stored now."""
         shared = await self._read_back(placed)
-        with timing.measured("explain"):
+        with timing.measure("explain"):
             return [
                 Question(
                     world.made.seed,
                     way,
                     request,
-                    asking.ends(world.explained(request, way, shared)),
+                    verification.list_predictions(world.explained(request, way, shared)),
                 )
                 for world in placed
                 for way, request in world.questions(REQUESTS)
@@ -112,7 +114,7 @@ class Cluster:
         self._stubs.stop()
 
     async def _store(self, objects: Iterable[Raw]) -> None:
-        await storing.store(self._client, objects)
+        await bulk_api.store(self._client, objects)
 
     def _reached(self, objects: Iterable[Raw]) -> list[Raw]:
         """Services lead to stubs; everything else stays."""
@@ -122,22 +124,22 @@ class Cluster:
             if ref[:2] != ("", "Service"):
                 found.append(obj)
                 continue
-            address = stubs.address(len(self.services))
+            address = stubs.get_address(len(self.services))
             self.services[address] = f"{ref.name}.{ref.namespace}.svc.cluster.local"
-            found += placing.reached(obj, address, self._stubs.ports)
+            found += isolation.attach_stub(obj, address, self._stubs.ports)
         return found
 
-    async def _read_back(self, placed: list[Placed]) -> list[Raw]:
+    async def _read_back(self, placed: list[DeployedWorld]) -> list[Raw]:
         """Each world gets its objects; those of no world are given back."""
         by_space = {
-            space: world for world in placed for space in placing.namespaces(world.made.seed)
+            space: world for world in placed for space in isolation.list_namespaces(world.made.seed)
         }
         grants = {f"to-knative-{world.made.seed}": world for world in placed}
         shared: list[Raw] = []
         for world in placed:
             world.stored.clear()
         for kind in KINDS:
-            for obj in await storing.listed(self._client, kind):
+            for obj in await bulk_api.list_objects(self._client, kind):
                 ref = ref_of(obj)
                 owner = by_space.get(ref.namespace) or grants.get(ref.name)
                 (owner.stored if owner else shared).append(obj)
@@ -165,12 +167,14 @@ async def test_requests_arrive_where_explain_says(
     bed: Bed, cluster: Cluster, client: aiohttp.ClientSession, request: pytest.FixtureRequest
 ) -> None:
     """30 requests a world; at least a quarter of those of each listener reach a model."""
-    placed = [Placed.of(seed) for seed in range(int(request.config.getoption("--istiod-worlds")))]
+    placed = [
+        DeployedWorld.of(seed) for seed in range(int(request.config.getoption("--istiod-worlds")))
+    ]
     await cluster.fill(placed)
     questions = await cluster.questions(placed)
-    with timing.measured("until istiod and Envoy had all worlds"):
+    with timing.measure("until istiod and Envoy had all worlds"):
         await _settled(bed, client, cluster, questions)
-    with timing.measured(f"{len(questions)} requests, {ROUNDS} times"):
+    with timing.measure(f"{len(questions)} requests, {ROUNDS} times"):
         rounds = [await _once(bed, client, cluster, questions) for _ in range(ROUNDS)]
     wrong = {str(question): came for found, _ in rounds for question, came in found}
     told = "\n".join(f"{question}\n  got: {came}" for question, came in list(wrong.items())[:30])
@@ -195,12 +199,12 @@ async def _settled(
 
 async def _once(
     bed: Bed, client: aiohttp.ClientSession, cluster: Cluster, questions: list[Question]
-) -> tuple[list[tuple[Question, Came]], Counter[Way]]:
+) -> tuple[list[tuple[Question, ObservedResponse]], Counter[Listener]]:
     at = {port: f"{bed.gateway.reached}:{number}" for port, number in bed.gateway.ports.items()}
-    asks = (asking.ask(client, at[one.way.listener], one.request) for one in questions)
+    asks = (verification.send(client, at[one.way.listener], one.request) for one in questions)
     answers = await asyncio.gather(*asks)
-    wrong: list[tuple[Question, Came]] = []
-    reached: Counter[Way] = Counter()
+    wrong: list[tuple[Question, ObservedResponse]] = []
+    reached: Counter[Listener] = Counter()
     for question, came in zip(questions, answers, strict=True):
         if any(end.fits(came, cluster.services) for end in question.ends):
             reached[question.way] += bool(came.seen)

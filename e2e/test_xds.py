@@ -17,11 +17,11 @@ import yaml
 
 from e2e import charts, controllers
 from e2e.bed import bed as beds
-from e2e.bed import ports, waiting
+from e2e.bed import poll, ports
 from e2e.bed.bed import Bed
+from e2e.chart_envoy import ChartEnvoy
 from e2e.controllers import Controller
-from e2e.envoys import Envoy
-from e2e.pods.running import Pods
+from e2e.pods.runtime import PodRuntime
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 SECONDS = 60
@@ -56,11 +56,13 @@ class Scene:
 
     def __init__(self, bed: Bed) -> None:
         self.bed = bed
-        self.gateway, self.xds, self.beside = ports.free(3)
+        self.gateway, self.xds, self.beside = ports.allocate(3)
         charts.make_namespaces(bed)
         self.apply(CONFIG)
-        self.controller: Controller = controllers.started(bed, *self.flags(self.xds), values=VALUES)
-        self.envoy = Envoy(bed, VALUES, xds=self.xds)
+        self.controller: Controller = controllers.start_controller(
+            bed, *self.flags(self.xds), values=VALUES
+        )
+        self.envoy = ChartEnvoy(bed, VALUES, xds=self.xds)
         self.envoy.start()
         bed.processes.append(self.envoy)
 
@@ -102,13 +104,13 @@ class Scene:
         return next((item["status"] == "True" for item in found), False)
 
     def become_ready(self, name: str) -> None:
-        waiting.until(f"{name} is ready", lambda: self.is_ready(name), seconds=SECONDS)
+        poll.until(f"{name} is ready", lambda: self.is_ready(name), seconds=SECONDS)
 
     def answers(self, name: str, version: str) -> None:
         def by_it_alone() -> bool:
             return all(self.ask(name)[1].get("version") == version for _ in range(10))
 
-        waiting.until(f"{name} answers with {version}", by_it_alone, seconds=SECONDS)
+        poll.until(f"{name} answers with {version}", by_it_alone, seconds=SECONDS)
 
     @contextlib.contextmanager
     def load(self, name: str) -> Iterator[Counter[int]]:
@@ -158,8 +160,8 @@ def service(name: str, version: str = "v1", **spec: Any) -> dict[str, Any]:
 
 
 @pytest.fixture(scope="module")
-def scene(bed: Bed, pods: Pods) -> Scene:
-    charts.need_helm()
+def scene(bed: Bed, pods: PodRuntime) -> Scene:
+    charts.require_helm()
     return Scene(bed)
 
 
@@ -195,7 +197,7 @@ def test_canary_weights_hold_and_end_without_a_lost_request(scene: Scene) -> Non
     canary = {"trafficPercent": 30, "predictor": component("canary", "next")}
     with scene.load("iris"):
         scene.apply(service("iris", "v2", canary=[canary]))
-        waiting.until(
+        poll.until(
             "the canary answers",
             lambda: scene.ask("iris")[1].get("version") == "canary",
             seconds=SECONDS,
@@ -207,21 +209,21 @@ def test_canary_weights_hold_and_end_without_a_lost_request(scene: Scene) -> Non
         scene.apply(service("iris", "v2"))
         scene.answers("iris", "v2")
         words = ("get", "deployment", "iris-next-predictor", "-n", "team-a", "--ignore-not-found")
-        waiting.until("it is gone", lambda: not scene.bed.kubectl(*words), seconds=SECONDS)
+        poll.until("it is gone", lambda: not scene.bed.kubectl(*words), seconds=SECONDS)
 
 
 def test_a_deleted_service_is_served_no_more(scene: Scene) -> None:
     scene.bed.kubectl("delete", "inferenceservice", "rose", "-n", "team-a")
-    waiting.until("it is gone", lambda: scene.ask("rose")[0] == 404, seconds=SECONDS)
+    poll.until("it is gone", lambda: scene.ask("rose")[0] == 404, seconds=SECONDS)
     assert scene.ask("iris")[0] == 200
 
 
 def test_whoever_leads_knows_what_envoys_of_another_replica_have(scene: Scene) -> None:
     """It asks that replica: the time it would wait otherwise is longer than this test."""
     flags = scene.flags(scene.beside, settle=10 * SECONDS)
-    other = controllers.started(scene.bed, *flags, values=VALUES, pod="controller-1")
+    other = controllers.start_controller(scene.bed, *flags, values=VALUES, pod="controller-1")
     scene.controller.stop()
-    waiting.until(
+    poll.until(
         "the other one leads",
         lambda: other.value("leader_election_master_status") == 1,
         seconds=SECONDS,

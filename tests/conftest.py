@@ -1,4 +1,4 @@
-"""Settings of all tests."""
+"""Hypothesis settings and command-line options shared by all tests."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ settings.register_profile(
     "shared",
     deadline=None,  # tests never assert absolute times: the machine is shared
     suppress_health_check=[HealthCheck.too_slow],
-    # The same examples in every run, so that main is red only for what a change did;
-    # INGRESSCTL_FUZZ=N looks for new ones.
+    # Use fixed examples so that results are reproducible. Set INGRESSCTL_FUZZ=N to search for new
+    # ones.
     derandomize="INGRESSCTL_FUZZ" not in os.environ,
 )
 settings.load_profile("shared")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Options that tests below have."""
-    parser.addoption("--truth-worlds", default=200, help="worlds to try on a real Envoy")
+    """Register the command-line options of the test suites."""
+    parser.addoption("--truth-worlds", default=200, help="generated clusters to test on Envoy")

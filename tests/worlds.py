@@ -1,9 +1,7 @@
-"""Worlds of InferenceServices to try providers, explain and proxies on.
+"""Generate random clusters for differential tests of providers, explain and Envoy.
 
-`make(seed)` gives one world, always the same for one seed and cheap: configuration,
-gateways, InferenceServices in both modes with their Services, Knative Services and status,
-and requests that are likely to hit, miss by a little, or miss. Everybody who compares two
-ways of answering uses these worlds.
+`generate(seed)` is fast and deterministic. It produces configuration, gateways, InferenceServices
+in both modes with their workloads, and requests that match a route, nearly match or miss.
 """
 
 from __future__ import annotations
@@ -29,8 +27,8 @@ CLASS = "nginx"
 
 
 @dataclass
-class Generated:
-    """A world, and requests to ask of it. `public` are the hosts that outside may use."""
+class GeneratedCluster:
+    """Generated objects and request inputs. `public` lists the external hosts."""
 
     seed: int
     objects: list[Raw] = field(default_factory=list)
@@ -38,28 +36,28 @@ class Generated:
     local: list[str] = field(default_factory=list)
     paths: list[str] = field(default_factory=list)
     likely: list[tuple[str, str]] = field(default_factory=list)
-    """Hosts with paths that lead somewhere."""
+    """(host, path) pairs that are likely to match a route."""
 
     @property
     def world(self) -> World:
         return World.of(self.objects)
 
     def requests(self, count: int) -> list[Request]:
-        """So many requests at the public gateway, without entry."""
-        choose = random.Random(f"requests of {self.seed}")
-        return [self._request(choose, self.public) for _ in range(count)]
+        """Generate `count` external requests, with no gateway set."""
+        rng = random.Random(f"requests of {self.seed}")
+        return [self._request(rng, self.public) for _ in range(count)]
 
     def local_requests(self, count: int) -> list[Request]:
-        """So many requests from inside the cluster."""
-        choose = random.Random(f"local requests of {self.seed}")
-        return [self._request(choose, self.local) for _ in range(count)] if self.local else []
+        """Generate `count` requests from inside the cluster."""
+        rng = random.Random(f"local requests of {self.seed}")
+        return [self._request(rng, self.local) for _ in range(count)] if self.local else []
 
-    def _request(self, choose: random.Random, hosts: list[str]) -> Request:
-        host, path = choose.choice(hosts), choose.choice(self.paths)
-        if self.likely and hosts is self.public and choose.random() < 0.6:
-            host, path = choose.choice(self.likely)
-        host = choose.choice((host, host, host, host.upper(), f"{host}:8080", f"x{host}"))
-        headers = choose.choice(
+    def _request(self, rng: random.Random, hosts: list[str]) -> Request:
+        host, path = rng.choice(hosts), rng.choice(self.paths)
+        if self.likely and hosts is self.public and rng.random() < 0.6:
+            host, path = rng.choice(self.likely)
+        host = rng.choice((host, host, host, host.upper(), f"{host}:8080", f"x{host}"))
+        headers = rng.choice(
             (
                 {},
                 {},
@@ -69,59 +67,61 @@ class Generated:
                 {"kserve-isvc-name": "forged"},
             )
         )
-        method = choose.choice(("POST", "POST", "GET"))
+        method = rng.choice(("POST", "POST", "GET"))
         return Request(method, host, path, headers)
 
 
-def make(
+def generate(
     seed: int, *, modes: tuple[str, ...] = ("Standard", "Knative"), graphs: bool = False
-) -> Generated:
-    """The world of a seed with InferenceServices in these modes, and InferenceGraphs of them."""
-    choose = random.Random(f"world {seed}")
-    made = Generated(seed)
-    ingress = _ingress(choose)
-    made.objects += [*_configuration(ingress), *_gateways()]
-    if choose.random() < 0.5:
-        made.objects.append(_grant())
-    made.paths += ["/", "/v1/models", "/unknown", "/v2/models/m/infer?x=1", "/.well-known/x"]
-    made.paths += [
+) -> GeneratedCluster:
+    """Generate a cluster with services in these modes and, optionally, graphs."""
+    rng = random.Random(f"world {seed}")
+    generated = GeneratedCluster(seed)
+    ingress = _generate_ingress_config(rng)
+    generated.objects += [*_build_configuration(ingress), *_build_gateways()]
+    if rng.random() < 0.5:
+        generated.objects.append(_build_reference_grant())
+    generated.paths += ["/", "/v1/models", "/unknown", "/v2/models/m/infer?x=1", "/.well-known/x"]
+    generated.paths += [
         "/inference.GRPCInferenceService/ModelInfer",
         "/grpc.health.v1.Health/Check",
         "/tensorflow.serving.PredictionService/Predict",
     ]
-    made.public += [DOMAIN, "nobody.example.com", "localhost"]
-    pairs = [(name, space) for name in NAMES for space in NAMESPACES]
-    for place, (name, space) in enumerate(choose.sample(pairs, choose.randint(1, 4))):
-        _service(made, ingress, name, space, choose.choice(modes), choose, place)
+    generated.public += [DOMAIN, "nobody.example.com", "localhost"]
+    pairs = [(name, namespace) for name in NAMES for namespace in NAMESPACES]
+    for index, (name, namespace) in enumerate(rng.sample(pairs, rng.randint(1, 4))):
+        _add_inference_service(generated, ingress, name, namespace, rng.choice(modes), rng, index)
     if graphs:
-        _graphs(made, ingress, modes)
-    return made
+        _add_graphs(generated, ingress, modes)
+    return generated
 
 
 GRAPHS = ("pipe", "split", "iris", "income")
-"""Names of graphs; some are those of services, which then want the same host."""
+"""Graph names. Some equal service names, to cause host conflicts."""
 
 
-def _graphs(made: Generated, ingress: dict[str, Any], modes: tuple[str, ...]) -> None:
-    """Graphs over the services that there are, over some that are missing, and over graphs."""
-    choose = random.Random(f"graphs of {made.seed}")
-    _mount_graphs(made, choose)
-    for name in choose.sample(GRAPHS, choose.randint(1, 3)):
-        space = choose.choice(NAMESPACES)
+def _add_graphs(
+    generated: GeneratedCluster, ingress: dict[str, Any], modes: tuple[str, ...]
+) -> None:
+    """Add graphs that call existing services, missing services or other graphs."""
+    rng = random.Random(f"graphs of {generated.seed}")
+    _add_router_config(generated, rng)
+    for name in rng.sample(GRAPHS, rng.randint(1, 3)):
+        namespace = rng.choice(NAMESPACES)
         services = [
             obj["metadata"]["name"]
-            for obj in made.objects
-            if obj["kind"] == "InferenceService" and obj["metadata"]["namespace"] == space
+            for obj in generated.objects
+            if obj["kind"] == "InferenceService" and obj["metadata"]["namespace"] == namespace
         ]
-        target: dict[str, Any] = choose.choice(
+        target: dict[str, Any] = rng.choice(
             (
                 {"serviceUrl": "http://model.elsewhere.svc.cluster.local/"},
-                {"serviceName": choose.choice([*services, "missing"])},
-                {"graphName": choose.choice(GRAPHS)},
+                {"serviceName": rng.choice([*services, "missing"])},
+                {"graphName": rng.choice(GRAPHS)},
             )
         )
-        annotations = {"serving.kserve.io/deploymentMode": choose.choice(modes)}
-        annotations |= choose.choice(
+        annotations = {"serving.kserve.io/deploymentMode": rng.choice(modes)}
+        annotations |= rng.choice(
             (
                 {},
                 {},
@@ -131,26 +131,26 @@ def _graphs(made: Generated, ingress: dict[str, Any], modes: tuple[str, ...]) ->
             )
         )
         local = {"networking.kserve.io/visibility": "cluster-local"}
-        made.objects.append(
+        generated.objects.append(
             _object(
                 "serving.kserve.io/v1alpha1",
                 "InferenceGraph",
                 name,
-                space,
-                labels=choose.choice(({}, {}, {}, local)),
+                namespace,
+                labels=rng.choice(({}, {}, {}, local)),
                 annotations=annotations,
-                uid=f"uid-graph-{space}-{name}",
-                created=choose.randint(0, 9),
+                uid=f"uid-graph-{namespace}-{name}",
+                created=rng.randint(0, 9),
                 spec={"nodes": {"root": {"routerType": "Sequence", "steps": [target]}}},
             )
         )
         dash = "-" if ".Name }}-" in ingress["domainTemplate"] else "."
-        made.public.append(f"{name}{dash}{space}.{DOMAIN}")
-        made.likely.append((made.public[-1], "/"))
+        generated.public.append(f"{name}{dash}{namespace}.{DOMAIN}")
+        generated.likely.append((generated.public[-1], "/"))
 
 
-def _mount_graphs(made: Generated, choose: random.Random) -> None:
-    """The configuration with a key for routers, in some worlds with mounted graphs."""
+def _add_router_config(generated: GeneratedCluster, rng: random.Random) -> None:
+    """Add the `router` section, which mounts graphs from ConfigMaps for some seeds."""
     router = {
         "image": "router",
         "memoryRequest": "1Mi",
@@ -158,15 +158,15 @@ def _mount_graphs(made: Generated, choose: random.Random) -> None:
         "cpuRequest": "1m",
         "cpuLimit": "1m",
     }
-    if choose.random() < 0.5:
+    if rng.random() < 0.5:
         router["graphSource"] = "ConfigMap"
-    data = {**made.objects[0]["data"], "router": json.dumps(router)}
-    made.objects[0] = {**made.objects[0], "data": data}
+    data = {**generated.objects[0]["data"], "router": json.dumps(router)}
+    generated.objects[0] = {**generated.objects[0], "data": data}
 
 
-def _ingress(choose: random.Random) -> dict[str, Any]:
+def _generate_ingress_config(rng: random.Random) -> dict[str, Any]:
     ingress: dict[str, Any] = {
-        "enableGatewayApi": choose.random() < 0.5,
+        "enableGatewayApi": rng.random() < 0.5,
         "kserveIngressGateway": KSERVE_GATEWAY,
         "ingressGateway": GATEWAY,
         "localGateway": LOCAL_GATEWAY,
@@ -174,23 +174,23 @@ def _ingress(choose: random.Random) -> dict[str, Any]:
         "knativeLocalGatewayService": LOCAL_SERVICE,
         "ingressDomain": DOMAIN,
         "ingressClassName": CLASS,
-        "domainTemplate": choose.choice(
+        "domainTemplate": rng.choice(
             (
                 "{{ .Name }}-{{ .Namespace }}.{{ .IngressDomain }}",
                 "{{ .Name }}.{{ .Namespace }}.{{ .IngressDomain }}",
             )
         ),
     }
-    if choose.random() < 0.5:
-        ingress["pathTemplate"] = choose.choice(
+    if rng.random() < 0.5:
+        ingress["pathTemplate"] = rng.choice(
             ("/serving/{{ .Namespace }}/{{ .Name }}", "/{{ .Namespace }}/{{ .Name }}/")
         )
-    if choose.random() < 0.3:
+    if rng.random() < 0.3:
         ingress["additionalIngressDomains"] = [EXTRA]
     return ingress
 
 
-def _configuration(ingress: dict[str, Any]) -> list[Raw]:
+def _build_configuration(ingress: dict[str, Any]) -> list[Raw]:
     return [
         _object(
             "v1",
@@ -216,21 +216,21 @@ def _configuration(ingress: dict[str, Any]) -> list[Raw]:
     ]
 
 
-def _gateways() -> list[Raw]:
-    """Istio's gateways with the Services before them, and a Gateway API Gateway."""
+def _build_gateways() -> list[Raw]:
+    """Build the Istio and Gateway API gateways, and the local gateway's Service."""
     objects: list[Raw] = []
     for name, label in (
         (GATEWAY, "ingressgateway"),
         (LOCAL_GATEWAY, "local"),
     ):
-        space, _, bare = name.partition("/")
+        namespace, _, bare = name.partition("/")
         server = {"hosts": ["*"], "port": {"name": "http", "number": 80, "protocol": "HTTP"}}
         objects.append(
             _object(
                 "networking.istio.io/v1",
                 "Gateway",
                 bare,
-                space,
+                namespace,
                 spec={"selector": {"istio": label}, "servers": [server]},
             )
         )
@@ -240,13 +240,13 @@ def _gateways() -> list[Raw]:
         "protocol": "HTTP",
         "allowedRoutes": {"namespaces": {"from": "All"}},
     }
-    space, _, bare = KSERVE_GATEWAY.partition("/")
+    namespace, _, bare = KSERVE_GATEWAY.partition("/")
     objects.append(
         _object(
             "gateway.networking.k8s.io/v1",
             "Gateway",
             bare,
-            space,
+            namespace,
             spec={"gatewayClassName": "envoy", "listeners": [listener]},
         )
     )
@@ -263,10 +263,12 @@ def _gateways() -> list[Raw]:
     return objects
 
 
-def _grant() -> Raw:
-    """Lets HTTPRoutes of the namespaces lead to Knative's local gateway."""
+def _build_reference_grant() -> Raw:
+    """Allow HTTPRoutes in the test namespaces to target Knative's local gateway."""
     group = "gateway.networking.k8s.io"
-    sources = [{"group": group, "kind": "HTTPRoute", "namespace": space} for space in NAMESPACES]
+    sources = [
+        {"group": group, "kind": "HTTPRoute", "namespace": namespace} for namespace in NAMESPACES
+    ]
     return _object(
         f"{group}/v1beta1",
         "ReferenceGrant",
@@ -276,21 +278,21 @@ def _grant() -> Raw:
     )
 
 
-def _service(
-    made: Generated,
+def _add_inference_service(
+    generated: GeneratedCluster,
     ingress: dict[str, Any],
     name: str,
-    space: str,
+    namespace: str,
     mode: str,
-    choose: random.Random,
-    place: int,
+    rng: random.Random,
+    index: int,
 ) -> None:
     spec: dict[str, Any] = {"predictor": {"model": {"modelFormat": {"name": "sklearn"}}}}
-    if choose.random() < 0.3:
-        spec["predictor"]["timeout"] = choose.choice((5, 600))
+    if rng.random() < 0.3:
+        spec["predictor"]["timeout"] = rng.choice((5, 600))
     components = ["predictor"]
     for extra in ("transformer", "explainer"):
-        if choose.random() < 0.4:
+        if rng.random() < 0.4:
             spec[extra] = {"containers": [{"name": "kserve-container", "image": extra}]}
             components.append(extra)
     status: dict[str, Any] = {"conditions": [], "components": {}}
@@ -298,54 +300,54 @@ def _service(
         ready = {"type": f"{component.title()}Ready", "status": "True"}
         status["conditions"].append(ready)
     labels: dict[str, str] = {}
-    if choose.random() < 0.15:
+    if rng.random() < 0.15:
         labels["networking.knative.dev/visibility"] = "cluster-local"
         labels["networking.kserve.io/visibility"] = "cluster-local"
     if mode == "Knative":
-        _knative(made, name, space, components, status, labels, choose)
+        _add_knative_workloads(generated, name, namespace, components, status, labels, rng)
     else:
-        _standard(made, name, space, components, spec, status, choose)
-    made.objects.append(
+        _add_standard_workloads(generated, name, namespace, components, spec, status, rng)
+    generated.objects.append(
         _object(
             "serving.kserve.io/v1beta1",
             "InferenceService",
             name,
-            space,
+            namespace,
             labels=labels,
             annotations={"serving.kserve.io/deploymentMode": mode},
-            uid=f"uid-{space}-{name}",
-            created=place,
+            uid=f"uid-{namespace}-{name}",
+            created=index,
             spec=spec,
             status=status,
         )
     )
-    _ask(made, ingress, name, space, components)
+    _add_request_targets(generated, ingress, name, namespace, components)
 
 
-def _knative(
-    made: Generated,
+def _add_knative_workloads(
+    generated: GeneratedCluster,
     name: str,
-    space: str,
+    namespace: str,
     components: list[str],
     status: dict[str, Any],
     labels: dict[str, str],
-    choose: random.Random,
+    rng: random.Random,
 ) -> None:
     local = bool(labels)
     domain = "svc.cluster.local" if local else DOMAIN
     for component in components:
         full = f"{name}-{component}"
-        status["components"][component] = {"url": f"http://{full}.{space}.{domain}"}
-        split = choose.choice((None, 10, 50)) if component == "predictor" else None
-        made.objects.append(_knative_service(full, space, labels, split))
-        made.local += [f"{full}.{space}.svc.cluster.local"]
+        status["components"][component] = {"url": f"http://{full}.{namespace}.{domain}"}
+        split = rng.choice((None, 10, 50)) if component == "predictor" else None
+        generated.objects.append(_knative_service(full, namespace, labels, split))
+        generated.local += [f"{full}.{namespace}.svc.cluster.local"]
         if split:
-            made.local += [f"prev-{full}.{space}.svc.cluster.local"]
-            made.public += [] if local else [f"prev-{full}.{space}.{domain}"]
-        made.public += [] if local else [f"{full}.{space}.{domain}"]
+            generated.local += [f"prev-{full}.{namespace}.svc.cluster.local"]
+            generated.public += [] if local else [f"prev-{full}.{namespace}.{domain}"]
+        generated.public += [] if local else [f"{full}.{namespace}.{domain}"]
 
 
-def _knative_service(name: str, space: str, labels: dict[str, str], split: int | None) -> Raw:
+def _knative_service(name: str, namespace: str, labels: dict[str, str], split: int | None) -> Raw:
     latest = f"{name}-00001" if split is None else f"{name}-00002"
     traffic: list[dict[str, Any]] = [{"latestRevision": True, "percent": split or 100}]
     if split:
@@ -355,68 +357,74 @@ def _knative_service(name: str, space: str, labels: dict[str, str], split: int |
         "serving.knative.dev/v1",
         "Service",
         name,
-        space,
+        namespace,
         labels=labels,
         spec={"traffic": traffic, "template": {"spec": {"timeoutSeconds": 300}}},
         status={"latestReadyRevisionName": latest, "latestCreatedRevisionName": latest},
     )
 
 
-def _standard(
-    made: Generated,
+def _add_standard_workloads(
+    generated: GeneratedCluster,
     name: str,
-    space: str,
+    namespace: str,
     components: list[str],
     spec: dict[str, Any],
     status: dict[str, Any],
-    choose: random.Random,
+    rng: random.Random,
 ) -> None:
-    ports = choose.choice(({"http": 80}, {"http": 80, "grpc": 9000}))
+    ports = rng.choice(({"http": 80}, {"http": 80, "grpc": 9000}))
     for component in components:
         full = ports if component == "predictor" else {"http": 80}
-        made.objects.append(_service_object(f"{name}-{component}", space, full))
-    for canary in choose.sample(("v2", "v3"), choose.choice((0, 0, 1, 2))):
-        share = choose.choice((0, 10, 25, 50))
+        generated.objects.append(_service_object(f"{name}-{component}", namespace, full))
+    for canary in rng.sample(("v2", "v3"), rng.choice((0, 0, 1, 2))):
+        share = rng.choice((0, 10, 25, 50))
         spec.setdefault("canary", []).append(
             {"trafficPercent": share, "predictor": {"name": canary, **spec["predictor"]}}
         )
-        ready = choose.random() < 0.8
+        ready = rng.random() < 0.8
         status.setdefault("canaryStatuses", []).append({"name": canary, "ready": ready})
-        made.objects.append(_service_object(f"{name}-{canary}-predictor", space, ports))
+        generated.objects.append(_service_object(f"{name}-{canary}-predictor", namespace, ports))
 
 
-def _ask(
-    made: Generated, ingress: dict[str, Any], name: str, space: str, components: list[str]
+def _add_request_targets(
+    generated: GeneratedCluster,
+    ingress: dict[str, Any],
+    name: str,
+    namespace: str,
+    components: list[str],
 ) -> None:
     dash = "-" if ".Name }}-" in ingress["domainTemplate"] else "."
     own = [f"/v1/models/{name}:predict", f"/v1/models/{name}:explain", "/", "/v2/models/m/infer"]
     for part in (name, *(f"{name}-{component}" for component in components)):
         for domain in (DOMAIN, EXTRA):
-            made.public.append(f"{part}{dash}{space}.{domain}")
-            made.likely += [(made.public[-1], path) for path in own]
-    made.local += [f"{name}.{space}{end}" for end in ("", ".svc", ".svc.cluster.local")]
-    made.paths += [f"/v1/models/{name}:predict", f"/v1/models/{name}:explain"]
-    made.paths += ["/v1/models/other.name:explain", f"/v1/models/{name}:explain/more"]
+            generated.public.append(f"{part}{dash}{namespace}.{domain}")
+            generated.likely += [(generated.public[-1], path) for path in own]
+    generated.local += [f"{name}.{namespace}{end}" for end in ("", ".svc", ".svc.cluster.local")]
+    generated.paths += [f"/v1/models/{name}:predict", f"/v1/models/{name}:explain"]
+    generated.paths += ["/v1/models/other.name:explain", f"/v1/models/{name}:explain/more"]
     template = ingress.get("pathTemplate", "/serving/{{ .Namespace }}/{{ .Name }}")
-    below = template.replace("{{ .Namespace }}", space).replace("{{ .Name }}", name).rstrip("/")
+    prefix = (
+        template.replace("{{ .Namespace }}", namespace).replace("{{ .Name }}", name).rstrip("/")
+    )
     rest = ("", "/", "2", f"/v1/models/{name}:predict?raw=1", f"/v1/models/{name}:explain")
-    made.paths += [below + end for end in rest]
-    made.likely += [(DOMAIN, below + end) for end in rest]
+    generated.paths += [prefix + end for end in rest]
+    generated.likely += [(DOMAIN, prefix + end) for end in rest]
 
 
-def _service_object(name: str, space: str, ports: dict[str, int]) -> Raw:
+def _service_object(name: str, namespace: str, ports: dict[str, int]) -> Raw:
     listed = [
         {"name": port, "port": number, "targetPort": number + 8000, "protocol": "TCP"}
         for port, number in ports.items()
     ]
-    return _object("v1", "Service", name, space, spec={"ports": listed})
+    return _object("v1", "Service", name, namespace, spec={"ports": listed})
 
 
 def _object(
     version: str,
     kind: str,
     name: str,
-    space: str,
+    namespace: str,
     *,
     labels: dict[str, str] | None = None,
     annotations: dict[str, str] | None = None,
@@ -428,8 +436,8 @@ def _object(
         "name": name,
         "creationTimestamp": f"2026-01-01T00:00:{created:02d}Z",
     }
-    if space:
-        metadata["namespace"] = space
+    if namespace:
+        metadata["namespace"] = namespace
     if labels:
         metadata["labels"] = dict(labels)
     if annotations:

@@ -1,7 +1,6 @@
-"""The bed: a real cluster out of ordinary packages, started and ended within seconds.
+"""The test bed: a real Kubernetes control plane that starts and stops in seconds.
 
-API server, controller manager, etcd, istiod, kubectl and helm are built from their Go modules
-once a machine (building.py); Envoy comes with its wheel. `bed.Bed` starts the parts a test asks
-for in a folder of its own. There are no nodes and no containers: what runs in pods is another
-package's work.
+The API server, controller manager, etcd, istiod, kubectl and helm are built from their Go modules
+once per machine; Envoy comes from its wheel. `bed.Bed` starts the components that a test needs in a
+temporary directory. There are no nodes or containers: `e2e.pods` runs pods.
 """

@@ -1,57 +1,59 @@
-"""``make e2e`` begins with `build`, ``make e2e-shell`` is `shell`."""
+"""Entry points: `build` for ``make e2e`` and `shell` for ``make e2e-shell``."""
 
 from __future__ import annotations
 
 import sys
 
-from e2e.bed import absence, building, crds, programs, shell, timing
+from e2e.bed import crds, go_build, prerequisites, programs, shell, timing
 
 
 def build() -> int:
-    """Build what is not there yet, each with its time; long, so it is told while it goes on."""
+    """Build the missing programs, printing progress, and return the exit code."""
     code = 0
-    missing = [program for program in programs.ALL if not building.place(program).exists()]
+    missing = [
+        program for program in programs.ALL if not go_build.get_binary_path(program).exists()
+    ]
     try:
         if missing:
-            building.go()
-    except absence.Absent as absent:
-        return _without(absent)
+            go_build.find_go()
+    except prerequisites.UnavailableError as error:
+        return _report_missing(error)
     for program in missing:
         print(f"building {program.name} ...", flush=True)
         try:
-            building.built(program)
-        except absence.Absent as absent:
-            code |= _without(absent)
+            go_build.ensure_built(program)
+        except prerequisites.UnavailableError as error:
+            code |= _report_missing(error)
         else:
-            print(timing.line(*timing.spans[-1]), flush=True)
+            print(timing.format_span(*timing.spans[-1]), flush=True)
     return code | _fetch()
 
 
 def _fetch() -> int:
-    """What is read of modules beside programs; silent where it is there."""
+    """Download the Go modules that contain vendor CRDs, and return the exit code."""
     try:
-        crds.fetched()
-    except absence.Absent as absent:
-        return _without(absent)
+        crds.download_vendor_modules()
+    except prerequisites.UnavailableError as error:
+        return _report_missing(error)
     return 0
 
 
-def _without(absent: absence.Absent) -> int:
-    """Say it; the exit code."""
-    print(f"skipped: {absent}", flush=True)
-    return int(absence.is_failure())
+def _report_missing(error: prerequisites.UnavailableError) -> int:
+    """Report a missing prerequisite and return the exit code."""
+    print(f"skipped: {error}", flush=True)
+    return int(prerequisites.is_failure())
 
 
 def main() -> int:
-    """The exit code."""
-    doing = {"build": build, "shell": shell.run}.get(" ".join(sys.argv[1:]))
-    if doing is None:
+    """Run the requested command and return its exit code."""
+    command = {"build": build, "shell": shell.run}.get(" ".join(sys.argv[1:]))
+    if command is None:
         print("usage: python -m e2e.bed build|shell", file=sys.stderr)
         return 2
     try:
-        return doing()
-    except absence.Absent as absent:
-        return _without(absent)
+        return command()
+    except prerequisites.UnavailableError as error:
+        return _report_missing(error)
     except KeyboardInterrupt:
         return 130
 

@@ -1,46 +1,51 @@
-"""kube-apiserver: RBAC is on, and what asks for nodes or for a cloud is off."""
+"""Run kube-apiserver with RBAC, and without features that need nodes or a cloud."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from pathlib import Path
 
-from e2e.bed import asking, building, programs
-from e2e.bed.certificates import Keys
+from e2e.bed import go_build, http_checks, programs
+from e2e.bed.certificates import ClusterKeys
 from e2e.bed.processes import Process
 
 SERVICES = "10.96.0.0/16"
 ADVERTISED = "192.0.2.1"
-"""It must be given and may not be loopback; nobody asks for it, since no reconciler writes it."""
+"""The advertise address is required and must not be loopback.
+
+It is never published or contacted.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """`priority_and_fairness` makes it queue and refuse requests as a real one under load."""
+    """API server options. `priority_and_fairness` enables throttling under load."""
 
     address: str = "127.0.0.1"
     priority_and_fairness: bool = False
     extra: tuple[str, ...] = ()
 
 
-PLAIN = Settings()
+DEFAULT_SETTINGS = Settings()
 
 
 def start(
-    keys: Keys, *, etcd: str, port: int, log: Path, settings: Settings
+    keys: ClusterKeys, *, etcd: str, port: int, log: Path, settings: Settings
 ) -> tuple[Process, str]:
-    """Running and ready, with its URL."""
+    """Start the API server, wait until it is ready, and return it with its URL."""
     url = f"https://{settings.address}:{port}"
-    program = building.built(programs.APISERVER)
+    program = go_build.ensure_built(programs.APISERVER)
     process = Process(
-        "kube-apiserver", (program, *_flags(keys, etcd, port, log, settings)), log=log
+        "kube-apiserver", (program, *_build_flags(keys, etcd, port, log, settings)), log=log
     )
-    context = asking.trusting(keys)
-    process.start(lambda: asking.is_ok(f"{url}/readyz", context), seconds=120)
+    context = http_checks.create_admin_context(keys)
+    process.start(lambda: http_checks.is_ok(f"{url}/readyz", context), seconds=120)
     return process, url
 
 
-def _flags(keys: Keys, etcd: str, port: int, log: Path, settings: Settings) -> list[str]:
+def _build_flags(
+    keys: ClusterKeys, etcd: str, port: int, log: Path, settings: Settings
+) -> list[str]:
     fairness = str(settings.priority_and_fairness).lower()
     return [
         f"--etcd-servers={etcd}",
@@ -56,7 +61,7 @@ def _flags(keys: Keys, etcd: str, port: int, log: Path, settings: Settings) -> l
         f"--service-cluster-ip-range={SERVICES}",
         "--allow-privileged=true",
         "--authorization-mode=RBAC",
-        "--disable-admission-plugins=ServiceAccount",  # it would want every pod's token mounted
+        "--disable-admission-plugins=ServiceAccount",  # it would mount a token in every pod
         "--enable-aggregator-routing=true",
         "--endpoint-reconciler-type=none",
         f"--enable-priority-and-fairness={fairness}",

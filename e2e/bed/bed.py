@@ -1,4 +1,4 @@
-"""The bed as tests see it: started with the parts they ask for, spoken to by kubectl."""
+"""The test cluster: starts the components a test needs and provides kubectl access."""
 
 from __future__ import annotations
 
@@ -16,41 +16,41 @@ import yaml
 
 from e2e.bed import (
     apiserver,
-    asking,
     certificates,
     controller_manager,
     crds,
     etcd,
-    folders,
+    etcd_snapshots,
     gateways,
+    http_checks,
     istiod,
     kubeconfigs,
+    poll,
     ports,
-    prepared,
+    state_dirs,
     timing,
-    waiting,
 )
 from e2e.bed.kubectl import Kubectl
-from e2e.bed.processes import Part
+from e2e.bed.processes import Component
 
 CRDS, CONTROLLERS, ISTIOD, GATEWAY = "crds", "controllers", "istiod", "gateway"
 ALL = (CRDS, CONTROLLERS, ISTIOD, GATEWAY)
 
-REACHED = ("127.0.0.1", "10.244.0.1")
-"""Addresses of the API server that its certificate is good for: here, and from a pod network."""
+APISERVER_ADDRESSES = ("127.0.0.1", "10.244.0.1")
+"""The addresses in the API server's certificate: loopback and the pod network's host address."""
 
 CRD_SECONDS = 60
 
 
 class Bed:
-    """A running cluster. `stop` ends every process and removes every file but the logs."""
+    """A running test cluster. `stop` terminates it and removes all files except the logs."""
 
     gateway: gateways.Gateway
 
     def __init__(self, logs: Path | None) -> None:
-        self.folder = folders.make()
+        self.folder = state_dirs.create()
         self.logs = logs or self.folder / "logs"
-        self.processes: list[Part] = []
+        self.processes: list[Component] = []
         self._store = self.folder / "etcd"
 
     @classmethod
@@ -59,18 +59,18 @@ class Bed:
         parts: Collection[str] = ALL,
         *,
         logs: Path | None = None,
-        api: apiserver.Settings = apiserver.PLAIN,
-        envoy: gateways.Settings = gateways.HERE,
+        api: apiserver.Settings = apiserver.DEFAULT_SETTINGS,
+        envoy: gateways.Settings = gateways.DEFAULT_SETTINGS,
         istiod_environment: Mapping[str, str] = MappingProxyType({}),
     ) -> Bed:
-        """With etcd, an API server, `parts` and what those need.
+        """Start etcd, an API server, the components in `parts` and their dependencies.
 
-        Logs outlive it if they have a place of their own. Raises absence.Absent if a part cannot
-        be had on this machine.
+        Logs are kept only if `logs` is given. Raises UnavailableError if a component cannot run on
+        this machine.
         """
         bed = cls(logs)
         try:
-            bed._start(_with_needed(parts), api, envoy, istiod_environment)
+            bed._start(_add_dependencies(parts), api, envoy, istiod_environment)
         except BaseException:
             bed.stop()
             raise
@@ -106,140 +106,145 @@ class Bed:
                 self._start_gateway(envoy, xds)
 
     def _start_with_crds(self, api: apiserver.Settings) -> None:
-        """All are served at the end, whether the store began with them or not."""
-        made = crds.everything()
-        kept = prepared.place(made)
-        has_them = prepared.take(kept, self._store)
+        """Start the API server with all CRDs, from a cached etcd snapshot if there is one."""
+        definitions = crds.load_all()
+        snapshot = etcd_snapshots.get_path(definitions)
+        restored = etcd_snapshots.restore(snapshot, self._store)
         self._start_apiserver(api)
-        with timing.measured(f"{'serve' if has_them else 'create'} {len(made)} CRDs"):
-            if not has_them:
-                self._create(made)
-            self._wait_served(crds.paths(made))
-        if not has_them:
-            prepared.keep(kept, self._store, etcd=self.processes[0].pid)
+        with timing.measure(f"{'serve' if restored else 'create'} {len(definitions)} CRDs"):
+            if not restored:
+                self._create_crds(definitions)
+            self._wait_served(crds.list_api_paths(definitions))
+        if not restored:
+            etcd_snapshots.save(snapshot, self._store, etcd=self.processes[0].pid)
 
     def _start_apiserver(self, settings: apiserver.Settings) -> None:
-        self.keys = certificates.make(self.folder / "keys", addresses=REACHED)
-        clients, peers, port = ports.free(3)
-        store, url = etcd.start(self._store, log=self._log("etcd"), ports=(clients, peers))
+        self.keys = certificates.generate(self.folder / "keys", addresses=APISERVER_ADDRESSES)
+        clients, peers, port = ports.allocate(3)
+        store, url = etcd.start(self._store, log=self._get_log_path("etcd"), ports=(clients, peers))
         self.processes.append(store)
         server, self.url = apiserver.start(
-            self.keys, etcd=url, port=port, log=self._log("kube-apiserver"), settings=settings
+            self.keys,
+            etcd=url,
+            port=port,
+            log=self._get_log_path("kube-apiserver"),
+            settings=settings,
         )
         self.processes.append(server)
-        self.kubeconfig = kubeconfigs.admin(
+        self.kubeconfig = kubeconfigs.write_admin(
             self.folder / "admin.kubeconfig", url=self.url, keys=self.keys
         )
         self.kubectl = Kubectl(self.kubeconfig, self.folder / "kubectl")
 
-    def _create(self, made: list[dict[str, Any]]) -> None:
-        text = json.dumps({"apiVersion": "v1", "kind": "List", "items": made}, default=str)
-        # Unchecked: the description to check by is made anew with every CRD.
+    def _create_crds(self, definitions: list[dict[str, Any]]) -> None:
+        text = json.dumps({"apiVersion": "v1", "kind": "List", "items": definitions}, default=str)
+        # Skip validation, because the OpenAPI schema is rebuilt after every CRD.
         self.kubectl("create", "--validate=false", "-f", "-", stdin=text)
 
     def _wait_served(self, paths: Iterable[str]) -> None:
-        """For a moment after they are established, storage answers that it is not ready."""
-        context = asking.trusting(self.keys)
+        """Wait for each CRD's storage, which is briefly unready after it is established."""
+        context = http_checks.create_admin_context(self.keys)
 
         def wait(path: str) -> None:
-            served = functools.partial(asking.is_ok, self.url + path, context)
-            waiting.until(f"{path} is served", served, seconds=CRD_SECONDS, watch=self.check)
+            served = functools.partial(http_checks.is_ok, self.url + path, context)
+            poll.until(f"{path} is served", served, seconds=CRD_SECONDS, watch=self.check)
 
-        with ThreadPoolExecutor(4) as several:
-            list(several.map(wait, paths))
+        with ThreadPoolExecutor(4) as executor:
+            list(executor.map(wait, paths))
 
     def _start_controllers(self) -> None:
         self.processes.append(
             controller_manager.start(
                 self.keys,
                 kubeconfig=self.kubeconfig,
-                port=ports.free(1)[0],
-                log=self._log("kube-controller-manager"),
+                port=ports.allocate(1)[0],
+                log=self._get_log_path("kube-controller-manager"),
             )
         )
 
     def _start_istiod(self, address: str, environment: Mapping[str, str]) -> tuple[str, int]:
-        """Where it serves gateways."""
-        self.apply(_yaml(_namespace(istiod.NAMESPACE)))
-        taken = istiod.Ports(*ports.free(3))
+        """Start istiod and return its xDS host and port."""
+        self.apply(_dump_yaml(_build_namespace(istiod.NAMESPACE)))
+        istiod_ports = istiod.Ports(*ports.allocate(3))
         started = istiod.start(
             self.folder / "istiod",
             kubeconfig=self.kubeconfig,
             address=address,
-            ports=taken,
-            log=self._log("istiod"),
+            ports=istiod_ports,
+            log=self._get_log_path("istiod"),
             environment=environment,
         )
         self.processes.append(started)
-        return address, taken.xds
+        return address, istiod_ports.xds
 
     def _start_gateway(self, settings: gateways.Settings, xds: tuple[str, int]) -> None:
-        named = (gateways.PLAIN, gateways.LOCAL, gateways.SECURE)
+        gateway_ports = (gateways.PLAIN, gateways.LOCAL, gateways.SECURE)
         self.gateway = gateways.start(
             self.folder / "gateway",
             kubectl=self.kubectl,
             xds=xds,
-            ports=settings.ports or dict(zip(named, ports.free(len(named)), strict=True)),
-            log=self._log("gateway"),
+            ports=settings.ports
+            or dict(zip(gateway_ports, ports.allocate(len(gateway_ports)), strict=True)),
+            log=self._get_log_path("gateway"),
             settings=settings,
         )
         self.processes.append(self.gateway.process)
 
-    def _log(self, name: str) -> Path:
+    def _get_log_path(self, name: str) -> Path:
         return self.logs / f"{name}.log"
 
     def apply(self, text: str) -> None:
-        """Make the objects of this YAML be there as they are written."""
+        """Apply YAML manifests server-side, forcing conflicts."""
         self.kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=text)
 
     def check(self) -> None:
-        """Raises processes.Ended if a part ended by itself."""
+        """Raise ProcessExitedError if a component has exited."""
         for process in self.processes:
             process.check()
 
     def account(self, namespace: str, name: str) -> Path:
-        """A kubeconfig of this ServiceAccount, which is made if it is not there.
+        """Return a kubeconfig for a ServiceAccount, creating the account if needed.
 
-        It may do what its bindings allow, which is nothing for a new one.
+        A new account has no permissions until it is bound to a role.
         """
-        self.apply(_yaml(_namespace(namespace), _account(namespace, name)))
+        self.apply(_dump_yaml(_build_namespace(namespace), _build_service_account(namespace, name)))
         token = self.kubectl("create", "token", name, "-n", namespace, "--duration=24h").strip()
         path = self.folder / f"{namespace}.{name}.kubeconfig"
-        return kubeconfigs.account(
+        return kubeconfigs.write_service_account(
             path, url=self.url, ca=self.keys.ca, token=token, namespace=namespace
         )
 
     def kubectl_as(self, kubeconfig: Path) -> Kubectl:
-        """kubectl as whom this kubeconfig names."""
+        """Return a kubectl that uses this kubeconfig."""
         return Kubectl(kubeconfig, self.folder / "kubectl")
 
     def stop(self) -> None:
-        """End all parts, the last started first."""
-        with contextlib.ExitStack() as ending:
-            ending.callback(shutil.rmtree, self.folder, ignore_errors=True)
+        """Stop all components in reverse start order."""
+        with contextlib.ExitStack() as cleanup:
+            cleanup.callback(shutil.rmtree, self.folder, ignore_errors=True)
             for process in self.processes:
-                ending.callback(process.stop)
+                cleanup.callback(process.stop)
             self.processes = []
 
 
-def _with_needed(parts: Collection[str]) -> set[str]:
-    """The gateway's Service has endpoints by a controller; istiod waits for its kinds."""
-    wanted = set(parts)
-    if GATEWAY in wanted:
-        wanted |= {ISTIOD, CONTROLLERS}
-    if ISTIOD in wanted:
-        wanted.add(CRDS)
-    return wanted
+def _add_dependencies(parts: Collection[str]) -> set[str]:
+    """Add required components: the gateway needs endpoints, and istiod needs its CRDs."""
+    required = set(parts)
+    if GATEWAY in required:
+        required |= {ISTIOD, CONTROLLERS}
+    if ISTIOD in required:
+        required.add(CRDS)
+    return required
 
 
-def _namespace(name: str) -> dict[str, Any]:
+def _build_namespace(name: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
 
 
-def _account(namespace: str, name: str) -> dict[str, Any]:
-    place = {"name": name, "namespace": namespace}
-    return {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": place}
+def _build_service_account(namespace: str, name: str) -> dict[str, Any]:
+    metadata = {"name": name, "namespace": namespace}
+    return {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}
 
 
-def _yaml(*objects: dict[str, Any]) -> str:
+def _dump_yaml(*objects: dict[str, Any]) -> str:
     return yaml.safe_dump_all(objects)

@@ -1,4 +1,4 @@
-"""The keys of one bed: a CA, a server certificate, an administrator, keys of service accounts."""
+"""PKI of the test cluster: CA, server and admin certificates, service account keys."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-LIFE = datetime.timedelta(days=2)
+LIFETIME = datetime.timedelta(days=2)
 NAMES = (
     "localhost",
     "kubernetes",
@@ -21,8 +21,8 @@ NAMES = (
     "kubernetes.default.svc.cluster.local",
 )
 SERVICE_ADDRESS = "10.96.0.1"
-"""Of the Service kubernetes: the first address of apiserver.SERVICES."""
-SIGNING = x509.KeyUsage(
+"""The cluster IP of the `kubernetes` Service: the first address of `apiserver.SERVICES`."""
+CA_KEY_USAGE = x509.KeyUsage(
     key_cert_sign=True,
     crl_sign=True,
     digital_signature=True,
@@ -33,11 +33,11 @@ SIGNING = x509.KeyUsage(
     encipher_only=False,
     decipher_only=False,
 )
-"""Newer Pythons refuse a CA that does not say that it is one in this way too."""
+"""Recent Python versions reject a CA certificate without this extension."""
 
 
 @dataclass(frozen=True, slots=True)
-class Pair:
+class KeyPairFiles:
     """A certificate and its key, as files."""
 
     certificate: Path
@@ -45,63 +45,63 @@ class Pair:
 
 
 @dataclass(frozen=True, slots=True)
-class Keys:
-    """All key files of a bed."""
+class ClusterKeys:
+    """The key and certificate files of a test cluster."""
 
     ca: Path
-    server: Pair
-    admin: Pair
+    server: KeyPairFiles
+    admin: KeyPairFiles
     accounts_private: Path
     accounts_public: Path
 
 
 class Authority:
-    """A CA that lives as long as the object; its own certificate is in `certificate`."""
+    """A CA whose key exists only in memory. `certificate` is the path of its certificate."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
         self._key = ec.generate_private_key(ec.SECP256R1())
-        self._name = _name("ingressctl e2e CA")
-        made = _draft(self._name, self._name, self._key)
-        for extension in (x509.BasicConstraints(ca=True, path_length=None), SIGNING):
-            made = made.add_extension(extension, critical=True)
-        own = x509.SubjectKeyIdentifier.from_public_key(self._key.public_key())
-        made = made.add_extension(own, critical=False)
+        self._name = _build_subject("ingressctl e2e CA")
+        builder = _create_builder(self._name, self._name, self._key)
+        for extension in (x509.BasicConstraints(ca=True, path_length=None), CA_KEY_USAGE):
+            builder = builder.add_extension(extension, critical=True)
+        key_id = x509.SubjectKeyIdentifier.from_public_key(self._key.public_key())
+        builder = builder.add_extension(key_id, critical=False)
         self.certificate = folder / "ca.crt"
-        self.certificate.write_bytes(_pem(made.sign(self._key, hashes.SHA256())))
+        self.certificate.write_bytes(_encode_certificate(builder.sign(self._key, hashes.SHA256())))
 
     def issue(
         self, name: str, *, group: str | None = None, addresses: tuple[str, ...] = ()
-    ) -> Pair:
-        """A certificate for a client, or for a server reached by `addresses` and NAMES."""
+    ) -> KeyPairFiles:
+        """Issue a client certificate, or a server certificate if `addresses` are given."""
         key = ec.generate_private_key(ec.SECP256R1())
-        draft = _draft(_name(name, group), self._name, key)
+        builder = _create_builder(_build_subject(name, group), self._name, key)
         usage = ExtendedKeyUsageOID.CLIENT_AUTH
         if addresses:
             usage = ExtendedKeyUsageOID.SERVER_AUTH
-            draft = draft.add_extension(_alternatives(addresses), critical=False)
+            builder = builder.add_extension(_build_alt_names(addresses), critical=False)
         issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         for extension in (x509.ExtendedKeyUsage([usage]), issuer):
-            draft = draft.add_extension(extension, critical=False)
-        pair = Pair(self._folder / f"{name}.crt", self._folder / f"{name}.key")
-        pair.certificate.write_bytes(_pem(draft.sign(self._key, hashes.SHA256())))
-        pair.key.write_bytes(_private(key))
+            builder = builder.add_extension(extension, critical=False)
+        pair = KeyPairFiles(self._folder / f"{name}.crt", self._folder / f"{name}.key")
+        pair.certificate.write_bytes(_encode_certificate(builder.sign(self._key, hashes.SHA256())))
+        pair.key.write_bytes(_encode_key(key))
         return pair
 
 
-def make(folder: Path, *, addresses: tuple[str, ...]) -> Keys:
-    """Write all key files; the server is reached by `addresses`."""
+def generate(folder: Path, *, addresses: tuple[str, ...]) -> ClusterKeys:
+    """Write all key files, with a server certificate that is valid for `addresses`."""
     folder.mkdir(parents=True)
     authority = Authority(folder)
     accounts = rsa.generate_private_key(public_exponent=65537, key_size=2048)
     private, public = folder / "accounts.key", folder / "accounts.pub"
-    private.write_bytes(_private(accounts))
+    private.write_bytes(_encode_key(accounts))
     public.write_bytes(
         accounts.public_key().public_bytes(
             serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo
         )
     )
-    return Keys(
+    return ClusterKeys(
         ca=authority.certificate,
         server=authority.issue("server", addresses=(*addresses, SERVICE_ADDRESS)),
         admin=authority.issue("admin", group="system:masters"),
@@ -110,7 +110,7 @@ def make(folder: Path, *, addresses: tuple[str, ...]) -> Keys:
     )
 
 
-def _draft(
+def _create_builder(
     subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePrivateKey
 ) -> x509.CertificateBuilder:
     now = datetime.datetime.now(datetime.UTC)
@@ -121,27 +121,27 @@ def _draft(
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - datetime.timedelta(hours=1))
-        .not_valid_after(now + LIFE)
+        .not_valid_after(now + LIFETIME)
     )
 
 
-def _name(common: str, group: str | None = None) -> x509.Name:
+def _build_subject(common: str, group: str | None = None) -> x509.Name:
     parts = [x509.NameAttribute(NameOID.COMMON_NAME, common)]
     if group is not None:
         parts.append(x509.NameAttribute(NameOID.ORGANIZATION_NAME, group))
     return x509.Name(parts)
 
 
-def _alternatives(addresses: tuple[str, ...]) -> x509.SubjectAlternativeName:
-    numbers = [x509.IPAddress(ipaddress.ip_address(item)) for item in addresses]
-    return x509.SubjectAlternativeName([*map(x509.DNSName, NAMES), *numbers])
+def _build_alt_names(addresses: tuple[str, ...]) -> x509.SubjectAlternativeName:
+    ips = [x509.IPAddress(ipaddress.ip_address(item)) for item in addresses]
+    return x509.SubjectAlternativeName([*map(x509.DNSName, NAMES), *ips])
 
 
-def _pem(certificate: x509.Certificate) -> bytes:
+def _encode_certificate(certificate: x509.Certificate) -> bytes:
     return certificate.public_bytes(serialization.Encoding.PEM)
 
 
-def _private(key: ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey) -> bytes:
+def _encode_key(key: ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey) -> bytes:
     return key.private_bytes(
         serialization.Encoding.PEM,
         serialization.PrivateFormat.PKCS8,

@@ -1,11 +1,11 @@
-"""kube-controller-manager: those controllers that make something of Deployments and Services."""
+"""Run kube-controller-manager with the controllers for Deployments and Services."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
-from e2e.bed import asking, building, programs
-from e2e.bed.certificates import Keys
+from e2e.bed import go_build, http_checks, programs
+from e2e.bed.certificates import ClusterKeys
 from e2e.bed.processes import Process
 
 CONTROLLERS = (
@@ -18,16 +18,16 @@ CONTROLLERS = (
     "serviceaccount-controller",
     "root-ca-certificate-publisher-controller",
     "horizontal-pod-autoscaler-controller",
-    "clusterrole-aggregation-controller",  # without it the roles view, edit and admin are empty
+    "clusterrole-aggregation-controller",  # fills the view, edit and admin roles
 )
 
 
-def start(keys: Keys, *, kubeconfig: Path, port: int, log: Path) -> Process:
-    """Running; `port` serves its health."""
+def start(keys: ClusterKeys, *, kubeconfig: Path, port: int, log: Path) -> Process:
+    """Start the controller manager and wait until it reports healthy on `port`."""
     process = Process(
         "kube-controller-manager",
         (
-            building.built(programs.CONTROLLER_MANAGER),
+            go_build.ensure_built(programs.CONTROLLER_MANAGER),
             f"--kubeconfig={kubeconfig}",
             "--use-service-account-credentials=false",
             "--leader-elect=false",
@@ -43,5 +43,5 @@ def start(keys: Keys, *, kubeconfig: Path, port: int, log: Path) -> Process:
         log=log,
     )
     url = f"https://127.0.0.1:{port}/healthz"
-    process.start(lambda: asking.is_ok(url, asking.trusting(keys)))
+    process.start(lambda: http_checks.is_ok(url, http_checks.create_admin_context(keys)))
     return process

@@ -1,8 +1,7 @@
-"""The kinds that the cluster serves beside Kubernetes' own.
+"""The CRDs installed in the test cluster.
 
-Vendors' CRDs come from their Go modules, KServe's from crds/ of this project. What neither has
-(Knative's, and KServe's until crds/ holds them) is served by CRDs that accept any field: enough
-to store and watch objects, not to refuse bad ones.
+Vendor CRDs come from their Go modules, and KServe's from this project's crds/ directory. The
+remaining kinds get schemaless CRDs, which can store and watch objects but not validate them.
 """
 
 from __future__ import annotations
@@ -14,9 +13,9 @@ from typing import Any
 
 import yaml
 
-from e2e.bed import modules
+from e2e.bed import go_modules
 
-OWN = Path(__file__).resolve().parents[2] / "crds"
+PROJECT_CRDS = Path(__file__).resolve().parents[2] / "crds"
 
 _GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
 _ISTIO = "istio.io/api@v1.32.0"
@@ -29,12 +28,12 @@ VENDORS = (
     (_OPENSHIFT, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
     (_TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
 )
-"""Module and files in it."""
+"""Each vendor's Go module and the glob of its CRD files."""
 
 
 @dataclass(frozen=True, slots=True)
-class Open:
-    """A kind of which any field is accepted."""
+class Schemaless:
+    """A kind whose CRD accepts any field."""
 
     group: str
     kind: str
@@ -47,17 +46,17 @@ class Open:
 _KSERVE, _SERVING = "serving.kserve.io", "serving.knative.dev"
 _NETWORKING, _AUTOSCALING = "networking.internal.knative.dev", "autoscaling.internal.knative.dev"
 
-OPEN = (
-    Open("keda.sh", "ScaledObject", "scaledobjects", "v1alpha1", short=("so",)),
-    Open(_KSERVE, "TrainedModel", "trainedmodels", "v1alpha1", short=("tm",)),
-    Open(_SERVING, "Service", "services", "v1", short=("ksvc", "kservice")),
-    Open(_SERVING, "Configuration", "configurations", "v1", short=("cfg",)),
-    Open(_SERVING, "Revision", "revisions", "v1", short=("rev",)),
-    Open(_SERVING, "Route", "routes", "v1", short=("rt",)),
-    Open(_SERVING, "DomainMapping", "domainmappings", "v1beta1", short=("dm",)),
-    Open(_NETWORKING, "Ingress", "ingresses", "v1alpha1", short=("kingress", "king")),
-    Open(_NETWORKING, "ServerlessService", "serverlessservices", "v1alpha1", short=("sks",)),
-    Open(
+SCHEMALESS_KINDS = (
+    Schemaless("keda.sh", "ScaledObject", "scaledobjects", "v1alpha1", short=("so",)),
+    Schemaless(_KSERVE, "TrainedModel", "trainedmodels", "v1alpha1", short=("tm",)),
+    Schemaless(_SERVING, "Service", "services", "v1", short=("ksvc", "kservice")),
+    Schemaless(_SERVING, "Configuration", "configurations", "v1", short=("cfg",)),
+    Schemaless(_SERVING, "Revision", "revisions", "v1", short=("rev",)),
+    Schemaless(_SERVING, "Route", "routes", "v1", short=("rt",)),
+    Schemaless(_SERVING, "DomainMapping", "domainmappings", "v1beta1", short=("dm",)),
+    Schemaless(_NETWORKING, "Ingress", "ingresses", "v1alpha1", short=("kingress", "king")),
+    Schemaless(_NETWORKING, "ServerlessService", "serverlessservices", "v1alpha1", short=("sks",)),
+    Schemaless(
         _NETWORKING,
         "ClusterDomainClaim",
         "clusterdomainclaims",
@@ -65,26 +64,30 @@ OPEN = (
         namespaced=False,
         short=("cdc",),
     ),
-    Open(_AUTOSCALING, "PodAutoscaler", "podautoscalers", "v1alpha1", short=("kpa", "pa")),
+    Schemaless(_AUTOSCALING, "PodAutoscaler", "podautoscalers", "v1alpha1", short=("kpa", "pa")),
 )
 
 
-def fetched() -> None:
-    """Have vendors' modules in Go's cache: where pods are there is no way out. Raises Absent."""
+def download_vendor_modules() -> None:
+    """Download vendor modules before the network is isolated. Raises UnavailableError."""
     for module, _ in VENDORS:
-        modules.folder(module)
+        go_modules.download(module)
 
 
-def everything() -> list[dict[str, Any]]:
-    """All CRDs, each once: this project's before the open ones. Raises Absent."""
-    found: dict[str, dict[str, Any]] = {}
-    for crd in (*_vendors(), *_in_files(sorted(OWN.glob("*.yaml"))), *map(make_open, OPEN)):
-        found.setdefault(crd["metadata"]["name"], crd)
-    return list(found.values())
+def load_all() -> list[dict[str, Any]]:
+    """Return all CRDs, preferring real ones to schemaless ones. Raises UnavailableError."""
+    by_name: dict[str, dict[str, Any]] = {}
+    for crd in (
+        *_load_vendor_crds(),
+        *_load_files(sorted(PROJECT_CRDS.glob("*.yaml"))),
+        *map(build_schemaless, SCHEMALESS_KINDS),
+    ):
+        by_name.setdefault(crd["metadata"]["name"], crd)
+    return list(by_name.values())
 
 
-def paths(crds: Iterable[dict[str, Any]]) -> Iterator[str]:
-    """Where the API server lists the objects of each served version."""
+def list_api_paths(crds: Iterable[dict[str, Any]]) -> Iterator[str]:
+    """Yield the list path of every served version of the CRDs."""
     for crd in crds:
         spec = crd["spec"]
         for version in spec["versions"]:
@@ -92,8 +95,8 @@ def paths(crds: Iterable[dict[str, Any]]) -> Iterator[str]:
                 yield f"/apis/{spec['group']}/{version['name']}/{spec['names']['plural']}"
 
 
-def make_open(kind: Open) -> dict[str, Any]:
-    """The CRD of a kind of which any field is accepted."""
+def build_schemaless(kind: Schemaless) -> dict[str, Any]:
+    """Return a CRD that accepts any field."""
     schema = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
     names = {"kind": kind.kind, "plural": kind.plural, "singular": kind.kind.lower()}
     version = {
@@ -116,12 +119,12 @@ def make_open(kind: Open) -> dict[str, Any]:
     }
 
 
-def _vendors() -> Iterator[dict[str, Any]]:
+def _load_vendor_crds() -> Iterator[dict[str, Any]]:
     for module, pattern in VENDORS:
-        yield from _in_files(sorted(modules.folder(module).glob(pattern)))
+        yield from _load_files(sorted(go_modules.download(module).glob(pattern)))
 
 
-def _in_files(files: Iterable[Path]) -> Iterator[dict[str, Any]]:
+def _load_files(files: Iterable[Path]) -> Iterator[dict[str, Any]]:
     for path in files:
         for obj in yaml.load_all(path.read_text(), yaml.CSafeLoader):
             if obj and obj.get("kind") == "CustomResourceDefinition":

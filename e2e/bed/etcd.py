@@ -1,21 +1,21 @@
-"""etcd: where the API server keeps what it is told. Its folder is thrown away with the bed."""
+"""Run a disposable single-member etcd for the API server."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
-from e2e.bed import asking, building, programs
+from e2e.bed import go_build, http_checks, programs
 from e2e.bed.processes import Process
 
 
 def start(folder: Path, *, log: Path, ports: tuple[int, int]) -> tuple[Process, str]:
-    """Running, with its URL. `ports` are those of clients and of peers, of which it has none."""
+    """Start etcd on the (client, peer) `ports` and return it with its client URL."""
     clients, peers = (f"http://127.0.0.1:{port}" for port in ports)
     process = Process(
         "etcd",
         (
-            building.built(programs.ETCD),
-            "--unsafe-no-fsync",  # nothing has to outlive a power cut
+            go_build.ensure_built(programs.ETCD),
+            "--unsafe-no-fsync",  # the data is disposable
             f"--data-dir={folder}",
             f"--listen-client-urls={clients}",
             f"--advertise-client-urls={clients}",
@@ -24,5 +24,5 @@ def start(folder: Path, *, log: Path, ports: tuple[int, int]) -> tuple[Process, 
         ),
         log=log,
     )
-    process.start(lambda: asking.is_ok(f"{clients}/health"))
+    process.start(lambda: http_checks.is_ok(f"{clients}/health"))
     return process, clients

@@ -1,9 +1,8 @@
-"""Envoy as Istio's gateway: it takes its configuration from istiod, as istio-proxy would.
+"""Run Envoy as an Istio gateway that istiod configures like istio-proxy.
 
-istiod makes listeners for a proxy by what it knows of the pod the proxy says to be. So there is
-a Pod object with the proxy's name and address, bound to a Node object and patched Ready, and a
-Service that selects it: its targetPorts are the ports Envoy listens on. Nothing runs in that
-pod; Envoy is a process here, or where `prefix` puts it.
+istiod builds a proxy's listeners from the Pod that it claims to be. So this module creates a Ready
+Pod with the proxy's name and address, a Node, and a Service whose targetPorts are Envoy's ports.
+Nothing runs in that Pod; Envoy is an ordinary process.
 """
 
 from __future__ import annotations
@@ -16,29 +15,32 @@ from typing import Any
 
 import yaml
 
-from e2e.bed import asking, istiod
-from e2e.bed.absence import Absent
+from e2e.bed import http_checks, istiod
 from e2e.bed.kubectl import Kubectl
+from e2e.bed.prerequisites import UnavailableError
 from e2e.bed.processes import Process
-from ingressctl.proxy import envoy
+from ingressctl.proxy.local import envoy
 
 NAME, NODE, SERVICE = "gw-0", "gateway", "gw"
 LABELS = {"istio": "ingressgateway"}
 PLAIN, LOCAL, SECURE = 80, 8081, 443
-"""Ports that Gateways name: public, Knative's local one, and TLS."""
+"""Gateway listener ports: public HTTP, Knative's local gateway, and TLS."""
 
 _HTTP_OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """Where Envoy runs: by default beside the tests, on free ports.
+    """Options for running Envoy. By default it runs next to the tests, on free ports.
 
-    `prefix` goes before its command (ip netns exec NAME); `pod` is its address there, which may
-    not be loopback, or istiod makes no listener; `reached` is its address for the tests; `ports`
-    are those it listens on, by the ports that Gateways name; `xds` is the address at which istiod
-    listens for it. A Gateway of the Gateway API is served if it is in the proxy's `namespace`; one
-    of Istio's may be anywhere.
+    Fields:
+        prefix: Command prefix, such as ``ip netns exec NAME``.
+        pod: The Pod IP. istiod creates no listeners if it is a loopback address.
+        reached: The address at which tests connect to Envoy.
+        ports: Envoy's actual port for each Gateway listener port.
+        xds: The address on which istiod listens.
+        namespace: The proxy's namespace. Gateway API Gateways must be in it; Istio Gateways
+            can be anywhere.
     """
 
     prefix: tuple[str, ...] = ()
@@ -50,16 +52,16 @@ class Settings:
 
     @property
     def hostname(self) -> str:
-        """What a Gateway of the Gateway API names in `addresses` to be served by this Envoy."""
+        """The value for a Gateway API Gateway's `addresses` that selects this Envoy."""
         return f"{SERVICE}.{self.namespace}.svc.cluster.local"
 
 
-HERE = Settings()
+DEFAULT_SETTINGS = Settings()
 
 
 @dataclass(frozen=True, slots=True)
 class Gateway:
-    """A running one. `ports`: where it listens, by the ports that Gateways name."""
+    """A running gateway. `ports` maps Gateway listener ports to Envoy's actual ports."""
 
     process: Process
     reached: str
@@ -68,12 +70,12 @@ class Gateway:
 
     @property
     def address(self) -> str:
-        """HOST:PORT of plain HTTP. It answers once a Gateway object has a listener there."""
+        """The HOST:PORT for plain HTTP, which is open once a Gateway has a listener there."""
         return f"{self.reached}:{self.ports[PLAIN]}"
 
     def admin(self, path: str) -> str:
-        """What Envoy tells of itself: /config_dump, /clusters, /stats."""
-        return asking.at_socket(self.socket, path)[1]
+        """Return the body of an Envoy admin endpoint, such as /config_dump or /stats."""
+        return http_checks.get_from_socket(self.socket, path)[1]
 
 
 def start(
@@ -85,36 +87,36 @@ def start(
     log: Path,
     settings: Settings,
 ) -> Gateway:
-    """Running and connected to istiod at `xds`, with its Pod and Service in the cluster."""
+    """Create the Pod and Service, start Envoy and wait for it to connect to `xds`."""
     folder.mkdir()
     _register(kubectl, settings, ports)
     socket = folder / "admin.sock"
     config = folder / "bootstrap.json"
-    config.write_text(json.dumps(_bootstrap(socket, xds, settings), indent=1))
+    config.write_text(json.dumps(_build_bootstrap(socket, xds, settings), indent=1))
     process = Process(
         "gateway",
-        (_program(), "--config-path", config, "--disable-hot-restart", "--concurrency", "2"),
+        (_find_envoy(), "--config-path", config, "--disable-hot-restart", "--concurrency", "2"),
         log=log,
         prefix=settings.prefix,
     )
-    process.start(_is_live(socket))
+    process.start(_build_readiness_check(socket))
     return Gateway(process, settings.reached, ports, socket)
 
 
-def _program() -> str:
+def _find_envoy() -> str:
     try:
-        return envoy.binary()
-    except envoy.EnvoyFault as fault:
-        raise Absent(fault.text, fault.remedy) from None
+        return envoy.find_binary()
+    except envoy.EnvoyError as error:
+        raise UnavailableError(error.text, error.remedy) from None
 
 
-def _is_live(socket: Path) -> Callable[[], bool]:
-    """Live once it has heard istiod's first answer."""
-    return lambda: socket.exists() and asking.at_socket(socket, "/ready")[0] == 200
+def _build_readiness_check(socket: Path) -> Callable[[], bool]:
+    """Return a check that passes once Envoy has its first configuration from istiod."""
+    return lambda: socket.exists() and http_checks.get_from_socket(socket, "/ready")[0] == 200
 
 
 def _register(kubectl: Kubectl, settings: Settings, ports: Mapping[int, int]) -> None:
-    text = yaml.safe_dump_all(_objects(settings.namespace, ports))
+    text = yaml.safe_dump_all(_build_objects(settings.namespace, ports))
     kubectl("apply", "--server-side", "-f", "-", stdin=text)
     status = {
         "phase": "Running",
@@ -123,25 +125,25 @@ def _register(kubectl: Kubectl, settings: Settings, ports: Mapping[int, int]) ->
         "conditions": [{"type": kind, "status": "True"} for kind in ("Ready", "ContainersReady")],
     }
     patch = json.dumps({"status": status})
-    words = ("patch", "pod", NAME, "-n", settings.namespace, "--subresource=status")
-    kubectl(*words, "--type=merge", "-p", patch)
+    args = ("patch", "pod", NAME, "-n", settings.namespace, "--subresource=status")
+    kubectl(*args, "--type=merge", "-p", patch)
 
 
-def _objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, Any]]:
-    place = {"namespace": namespace}
+def _build_objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, Any]]:
+    metadata = {"namespace": namespace}
     return [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}},
         {"apiVersion": "v1", "kind": "Node", "metadata": {"name": NODE}},
         {
             "apiVersion": "v1",
             "kind": "Pod",
-            "metadata": {"name": NAME, "labels": LABELS, **place},
+            "metadata": {"name": NAME, "labels": LABELS, **metadata},
             "spec": {"nodeName": NODE, "containers": [{"name": "envoy", "image": "envoy"}]},
         },
         {
             "apiVersion": "v1",
             "kind": "Service",
-            "metadata": {"name": SERVICE, **place},
+            "metadata": {"name": SERVICE, **metadata},
             "spec": {
                 "selector": LABELS,
                 "ports": [
@@ -153,7 +155,7 @@ def _objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, Any]]:
     ]
 
 
-def _bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> dict[str, Any]:
+def _build_bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> dict[str, Any]:
     source = {"resource_api_version": "V3", "ads": {}}
     ads = {
         "api_type": "GRPC",
@@ -162,21 +164,21 @@ def _bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> dict[s
         "grpc_services": [{"envoy_grpc": {"cluster_name": "xds-grpc"}}],
     }
     return {
-        "node": _node(settings),
+        "node": _build_node(settings),
         "admin": {"address": {"pipe": {"path": str(socket)}}},
         "dynamic_resources": {"ads_config": ads, "cds_config": source, "lds_config": source},
-        "static_resources": {"clusters": [_xds(*xds)]},
+        "static_resources": {"clusters": [_build_xds_cluster(*xds)]},
     }
 
 
-def _node(settings: Settings) -> dict[str, Any]:
-    place = settings.namespace
+def _build_node(settings: Settings) -> dict[str, Any]:
+    namespace = settings.namespace
     return {
-        "id": f"router~{settings.pod}~{NAME}.{place}~{place}.svc.cluster.local",
-        "cluster": f"{SERVICE}.{place}",
+        "id": f"router~{settings.pod}~{NAME}.{namespace}~{namespace}.svc.cluster.local",
+        "cluster": f"{SERVICE}.{namespace}",
         "metadata": {
             "NAME": NAME,
-            "NAMESPACE": place,
+            "NAMESPACE": namespace,
             "LABELS": LABELS,
             "ISTIO_VERSION": "1.32.0",
             "CLUSTER_ID": "Kubernetes",
@@ -185,7 +187,7 @@ def _node(settings: Settings) -> dict[str, Any]:
     }
 
 
-def _xds(host: str, port: int) -> dict[str, Any]:
+def _build_xds_cluster(host: str, port: int) -> dict[str, Any]:
     address = {"socket_address": {"address": host, "port_value": port}}
     options = {
         "@type": f"type.googleapis.com/{_HTTP_OPTIONS}",

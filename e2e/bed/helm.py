@@ -1,4 +1,4 @@
-"""helm as a person calls it, on the chart of this tree: nothing is installed by it here."""
+"""Lint and render this project's Helm chart, without installing it."""
 
 from __future__ import annotations
 
@@ -11,41 +11,43 @@ from typing import Any
 
 import yaml
 
-from e2e.bed import building, programs
+from e2e.bed import go_build, programs
 
 CHART = Path(__file__).resolve().parents[2] / "templates" / "chart"
 RELEASE = "ingressctl"
-SECONDS = 60
+TIMEOUT_SECONDS = 60
 
 Values = Mapping[str, Any]
 
 
-class Refused(Exception):
-    """helm ended with a fault. The message is what it wrote."""
+class HelmError(Exception):
+    """helm failed. The message is its output."""
 
 
 def lint(values: Values) -> str:
-    """What helm says of the chart with these values. Raises Refused, for a warning as well."""
-    return _helm("lint", "--strict", str(CHART), values=values)
+    """Lint the chart with these values. Raises HelmError, even for a warning."""
+    return _run_helm("lint", "--strict", str(CHART), values=values)
 
 
 def template(values: Values, *flags: str, namespace: str) -> list[dict[str, Any]]:
-    """The objects of a release, with further flags of a command line. Raises Refused."""
+    """Render a release with these values and extra flags. Raises HelmError."""
     version = f"--kube-version={programs.KUBERNETES}"
-    text = _helm("template", RELEASE, str(CHART), "-n", namespace, version, *flags, values=values)
+    text = _run_helm(
+        "template", RELEASE, str(CHART), "-n", namespace, version, *flags, values=values
+    )
     return [obj for obj in yaml.load_all(text, yaml.CSafeLoader) if obj]
 
 
-def _helm(*words: str, values: Values) -> str:
-    ended = subprocess.run(
-        [building.built(programs.HELM), *words, "--values", "-"],
+def _run_helm(*args: str, values: Values) -> str:
+    result = subprocess.run(
+        [go_build.ensure_built(programs.HELM), *args, "--values", "-"],
         input=json.dumps(dict(values)),
         capture_output=True,
         text=True,
-        timeout=SECONDS,
+        timeout=TIMEOUT_SECONDS,
         check=False,
         env={**os.environ, "KUBECONFIG": os.devnull},
     )
-    if ended.returncode:
-        raise Refused(f"{ended.stdout}{ended.stderr}")
-    return ended.stdout
+    if result.returncode:
+        raise HelmError(f"{result.stdout}{result.stderr}")
+    return result.stdout

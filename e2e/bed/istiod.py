@@ -1,7 +1,7 @@
-"""istiod, as the control plane of an Envoy that is not Istio's own build.
+"""Run istiod as the control plane of a stock Envoy.
 
-Everything is switched off that only Istio's Envoy understands (its metadata filters), or that
-only a cluster with nodes needs (injection, certificates, deployments of its own).
+Features are disabled if they need Istio's own Envoy build (metadata filters) or a cluster with
+nodes (injection, certificates, gateway deployments).
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from e2e.bed import asking, building, programs
+from e2e.bed import go_build, http_checks, programs
 from e2e.bed.processes import Process
 
 NAMESPACE = "istio-system"
@@ -38,7 +38,7 @@ ENVIRONMENT = {
 
 @dataclass(frozen=True, slots=True)
 class Ports:
-    """`xds` is the gateway's, the others answer on this machine only."""
+    """istiod's ports. The gateway connects to `xds`; the others are loopback only."""
 
     xds: int
     http: int
@@ -54,9 +54,9 @@ def start(
     log: Path,
     environment: Mapping[str, str],
 ) -> Process:
-    """Running and ready; `address` is where gateways reach it, with plain gRPC.
+    """Start istiod with plaintext xDS on `address` and wait until it is ready.
 
-    `environment` goes over what is set here.
+    `environment` overrides the default variables.
     """
     folder.mkdir()
     mesh = folder / "mesh.yaml"
@@ -64,7 +64,7 @@ def start(
     process = Process(
         "istiod",
         (
-            building.built(programs.ISTIOD),
+            go_build.ensure_built(programs.ISTIOD),
             "discovery",
             "--registries=Kubernetes",
             f"--kubeconfig={kubeconfig}",
@@ -80,7 +80,7 @@ def start(
         ),
         log=log,
         environment={**ENVIRONMENT, **environment},
-        folder=folder,  # it looks for its certificates relative to where it runs
+        folder=folder,  # istiod looks for certificates relative to its working directory
     )
-    process.start(lambda: asking.is_ok(f"http://127.0.0.1:{ports.http}/ready"))
+    process.start(lambda: http_checks.is_ok(f"http://127.0.0.1:{ports.http}/ready"))
     return process

@@ -1,4 +1,4 @@
-"""Kubeconfigs: one file for one person or program."""
+"""Write kubeconfig files for the test cluster."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import json
 from pathlib import Path
 from typing import Any
 
-from e2e.bed.certificates import Keys
+from e2e.bed.certificates import ClusterKeys
 
 
-def admin(path: Path, *, url: str, keys: Keys) -> Path:
-    """Of who may do everything."""
+def write_admin(path: Path, *, url: str, keys: ClusterKeys) -> Path:
+    """Write a kubeconfig for the cluster administrator."""
     user = {
         "client-certificate": str(keys.admin.certificate),
         "client-key": str(keys.admin.key),
@@ -18,8 +18,8 @@ def admin(path: Path, *, url: str, keys: Keys) -> Path:
     return _write(path, url, keys.ca, user)
 
 
-def account(path: Path, *, url: str, ca: Path, token: str, namespace: str) -> Path:
-    """Of a ServiceAccount, whose rights are those of its bindings."""
+def write_service_account(path: Path, *, url: str, ca: Path, token: str, namespace: str) -> Path:
+    """Write a kubeconfig that authenticates with a ServiceAccount token."""
     return _write(path, url, ca, {"token": token}, namespace)
 
 

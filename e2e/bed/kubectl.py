@@ -1,4 +1,4 @@
-"""kubectl of the same build as the API server, patient where a young cluster needs it."""
+"""Run kubectl, retrying the transient errors of a newly started cluster."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from e2e.bed import building, programs
+from e2e.bed import go_build, programs
 
-SECONDS = 60
-PATIENCE = 20
-PAUSE = 0.2
+TIMEOUT_SECONDS = 60
+RETRY_SECONDS = 20
+RETRY_INTERVAL = 0.2
 
-PASSING = (
-    # After CRDs were created, storage and discovery take a moment to know them.
+TRANSIENT_ERRORS = (
+    # Storage and discovery take a moment to pick up new CRDs.
     "storage is (re)initializing",
     "no matches for kind",
     "the server could not find the requested resource",
@@ -23,50 +23,50 @@ PASSING = (
 )
 
 
-class Refused(Exception):
-    """kubectl ended with a fault; `text` is what it wrote."""
+class KubectlError(Exception):
+    """kubectl failed; `text` is its stderr."""
 
-    def __init__(self, words: tuple[str, ...], text: str) -> None:
+    def __init__(self, args: tuple[str, ...], text: str) -> None:
         self.text = text
-        super().__init__(f"kubectl {' '.join(words)}: {text.strip()}")
+        super().__init__(f"kubectl {' '.join(args)}: {text.strip()}")
 
 
 @dataclass(frozen=True, slots=True)
 class Kubectl:
-    """Called as whom its kubeconfig names."""
+    """A callable kubectl bound to one kubeconfig."""
 
     kubeconfig: Path
     cache: Path
 
-    def __call__(self, *words: str, stdin: str = "", patience: float = PATIENCE) -> str:
-        """What it printed. Raises Refused, at once where waiting does not help."""
-        end = time.monotonic() + patience
+    def __call__(self, *args: str, stdin: str = "", patience: float = RETRY_SECONDS) -> str:
+        """Return stdout, retrying transient errors for a while. Raises KubectlError."""
+        deadline = time.monotonic() + patience
         while True:
             try:
-                return self._once(words, stdin)
-            except Refused as refused:
-                passing = any(part in refused.text for part in PASSING)
-                if not passing or time.monotonic() > end:
+                return self._run(args, stdin)
+            except KubectlError as error:
+                transient = any(part in error.text for part in TRANSIENT_ERRORS)
+                if not transient or time.monotonic() > deadline:
                     raise
-            time.sleep(PAUSE)
+            time.sleep(RETRY_INTERVAL)
 
-    def _once(self, words: tuple[str, ...], stdin: str) -> str:
-        where = (f"--kubeconfig={self.kubeconfig}", f"--cache-dir={self.cache}")
-        ended = subprocess.run(
-            [building.built(programs.KUBECTL), *where, *words],
+    def _run(self, args: tuple[str, ...], stdin: str) -> str:
+        global_flags = (f"--kubeconfig={self.kubeconfig}", f"--cache-dir={self.cache}")
+        result = subprocess.run(
+            [go_build.ensure_built(programs.KUBECTL), *global_flags, *args],
             input=stdin,
             capture_output=True,
             text=True,
-            timeout=SECONDS,
+            timeout=TIMEOUT_SECONDS,
             check=False,
-            env=_environment(),
+            env=_build_environment(),
         )
-        if ended.returncode:
-            raise Refused(words, ended.stderr)
-        return ended.stdout
+        if result.returncode:
+            raise KubectlError(args, result.stderr)
+        return result.stdout
 
 
-def _environment() -> dict[str, str]:
-    """Without a proxy, which could not reach this machine."""
-    named = {"http_proxy", "https_proxy", "all_proxy", "kubeconfig"}
-    return {key: value for key, value in os.environ.items() if key.lower() not in named}
+def _build_environment() -> dict[str, str]:
+    """Return the environment without KUBECONFIG or proxies, which cannot reach loopback."""
+    excluded = {"http_proxy", "https_proxy", "all_proxy", "kubeconfig"}
+    return {key: value for key, value in os.environ.items() if key.lower() not in excluded}

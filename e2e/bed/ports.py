@@ -1,7 +1,7 @@
-"""Free ports, all of one bed chosen together.
+"""Allocate free TCP ports.
 
-Below the range from which the kernel takes the ports of outgoing connections: a port of that
-range can be taken between its choice and the start of the part that wants it.
+Ports are chosen below the kernel's ephemeral range, where an outgoing connection could take one
+before its component starts.
 """
 
 from __future__ import annotations
@@ -13,24 +13,24 @@ import socket
 LOWEST, HIGHEST = 20_000, 32_000
 
 
-def free(count: int, address: str = "127.0.0.1") -> list[int]:
-    """So many different ports that nobody listens on."""
+def allocate(count: int, address: str = "127.0.0.1") -> list[int]:
+    """Return `count` distinct unused ports."""
     found: list[int] = []
-    with contextlib.ExitStack() as held:
+    with contextlib.ExitStack() as sockets:
         while len(found) < count:
             port = random.randint(LOWEST, HIGHEST)
             with contextlib.suppress(OSError):
-                # Without SO_REUSEADDR: a port whose last connections linger is not free either.
-                held.enter_context(contextlib.closing(_bound(address, port)))
+                # SO_REUSEADDR is off, so that ports in TIME_WAIT do not count as free.
+                sockets.enter_context(contextlib.closing(_bind(address, port)))
                 found.append(port)
     return found
 
 
-def _bound(address: str, port: int) -> socket.socket:
-    taken = socket.socket()
+def _bind(address: str, port: int) -> socket.socket:
+    sock = socket.socket()
     try:
-        taken.bind((address, port))
+        sock.bind((address, port))
     except OSError:
-        taken.close()
+        sock.close()
         raise
-    return taken
+    return sock

@@ -1,7 +1,7 @@
-"""A part of the bed as a child process: started, watched, ended, its log kept.
+"""Run a component of the test cluster as a child process with a log file.
 
-Each lives no longer than the tests, whatever ends those (ingressctl/proxy/launcher.py), and is
-the leader of a group of its own, so that what it started ends with it.
+The launcher kills each process when the test run exits. Each leads its own process group, so its
+children are stopped with it.
 """
 
 from __future__ import annotations
@@ -16,34 +16,34 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
 
-from e2e.bed import timing, waiting
-from e2e.bed.absence import Absent
-from ingressctl.proxy import launcher
+from e2e.bed import poll, timing
+from e2e.bed.prerequisites import UnavailableError
+from ingressctl.proxy.local import launcher
 
-END_SECONDS = 5
-LINES = 15
-
-
-class Ended(Exception):
-    """A part ended by itself, which none should."""
+STOP_TIMEOUT_SECONDS = 5
+LOG_TAIL_LINES = 15
 
 
-class Part(Protocol):
-    """What a bed ends with itself."""
+class ProcessExitedError(Exception):
+    """A component exited unexpectedly."""
+
+
+class Component(Protocol):
+    """A process that is stopped together with the test cluster."""
 
     @property
     def pid(self) -> int:
-        """0 before the start and after the end."""
+        """The process ID, or 0 if it is not running."""
 
     def check(self) -> None:
-        """Raises Ended if it is no more."""
+        """Raise ProcessExitedError if the process has exited."""
 
     def stop(self) -> None:
-        """End it and all it started."""
+        """Stop the process and its children."""
 
 
 class Process:
-    """One part. `prefix` goes before the command, to run it elsewhere (ip netns exec NAME)."""
+    """A child process. `prefix` precedes the command, such as ``ip netns exec NAME``."""
 
     def __init__(
         self,
@@ -62,27 +62,34 @@ class Process:
 
     @property
     def pid(self) -> int:
-        """0 before the start and after the end."""
+        """The process ID, or 0 if it is not running."""
         return self._process.pid if self._process else 0
 
     def start(self, ready: Callable[[], object], *, seconds: float = 60) -> None:
-        """Start and wait until it is ready. Raises Ended or waiting.Late, with its last words."""
-        with timing.measured(f"start {self.name}"):
+        """Start and wait until ready. Raises ProcessExitedError or WaitTimeoutError."""
+        with timing.measure(f"start {self.name}"):
             self._spawn()
             try:
-                waiting.until("ready", ready, seconds=seconds, watch=self.check)
+                poll.until("ready", ready, seconds=seconds, watch=self.check)
             except BaseException as error:
-                words = self.last_words()
+                log_tail = self.tail_log()
                 self.stop()
-                if isinstance(error, waiting.Late):
-                    raise waiting.Late(f"{self.name}: {error}\n{words}") from None
+                if isinstance(error, poll.WaitTimeoutError):
+                    raise poll.WaitTimeoutError(f"{self.name}: {error}\n{log_tail}") from None
                 raise
 
     def _spawn(self) -> None:
         self.log.parent.mkdir(parents=True, exist_ok=True)
         with self.log.open("wb") as log:
             self._process = subprocess.Popen(
-                [sys.executable, "-I", "-S", launcher.__file__, str(os.getpid()), *self._found()],
+                [
+                    sys.executable,
+                    "-I",
+                    "-S",
+                    launcher.__file__,
+                    str(os.getpid()),
+                    *self._resolve_command(),
+                ],
                 cwd=self._folder,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -91,22 +98,26 @@ class Process:
                 start_new_session=True,
             )
 
-    def _found(self) -> list[str]:
-        """The command with its program's path, as the launcher wants it."""
+    def _resolve_command(self) -> list[str]:
+        """Return the command with the program's full path, which the launcher requires."""
         program, *rest = self._command
         path = shutil.which(program)
         if path is None:
-            raise Absent(f"{program} is missing", f"install it, or run without {self.name}")
+            raise UnavailableError(
+                f"{program} is missing", f"install it, or run without {self.name}"
+            )
         return [path, *rest]
 
     def check(self) -> None:
-        """Raises Ended if the process is no more."""
+        """Raise ProcessExitedError if the process has exited."""
         if self._process is not None and self._process.poll() is not None:
             code = self._process.returncode
-            raise Ended(f"{self.name} ended with {code}; its log ends with:\n{self.last_words()}")
+            raise ProcessExitedError(
+                f"{self.name} ended with {code}; its log ends with:\n{self.tail_log()}"
+            )
 
-    def stop(self, *, seconds: float = END_SECONDS) -> None:
-        """Ask it to end, then make it: it and all it started."""
+    def stop(self, *, seconds: float = STOP_TIMEOUT_SECONDS) -> None:
+        """Send SIGTERM, wait up to `seconds`, then kill the process group."""
         process, self._process = self._process, None
         if process is None:
             return
@@ -117,7 +128,7 @@ class Process:
             os.killpg(process.pid, signal.SIGKILL)
         process.wait()
 
-    def last_words(self, lines: int = LINES) -> str:
-        """The end of the log."""
+    def tail_log(self, lines: int = LOG_TAIL_LINES) -> str:
+        """Return the last lines of the log."""
         text = self.log.read_text(errors="replace") if self.log.exists() else ""
         return "\n".join(text.strip().splitlines()[-lines:])

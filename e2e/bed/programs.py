@@ -1,4 +1,4 @@
-"""The programs of the bed: the module and package of each, and what is linked into it."""
+"""The Go programs of the test cluster, with their modules, packages and linker flags."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _KUBERNETES_STAMPS = (
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """`module` is a folder below tools/; `package` is what go build is asked for."""
+    """A Go program. `module` is a directory under tools/; `package` is the build target."""
 
     name: str
     module: str
@@ -26,17 +26,17 @@ class Program:
 
     @property
     def ldflags(self) -> str:
-        """No symbols, no debug tables: a quarter of the size."""
+        """Linker flags. Symbols and debug tables are stripped to reduce the size."""
         return " ".join(("-s", "-w", *self.stamps))
 
 
-def _kubernetes(name: str) -> Program:
+def _define_kubernetes_program(name: str) -> Program:
     return Program(name, "kubernetes", f"k8s.io/kubernetes/cmd/{name}", _KUBERNETES_STAMPS)
 
 
-APISERVER = _kubernetes("kube-apiserver")
-KUBECTL = _kubernetes("kubectl")
-CONTROLLER_MANAGER = _kubernetes("kube-controller-manager")
+APISERVER = _define_kubernetes_program("kube-apiserver")
+KUBECTL = _define_kubernetes_program("kubectl")
+CONTROLLER_MANAGER = _define_kubernetes_program("kube-controller-manager")
 ETCD = Program("etcd", "etcd", "go.etcd.io/etcd/server/v3")
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 HELM = Program("helm", "helm", "helm.sh/helm/v3/cmd/helm")

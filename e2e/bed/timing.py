@@ -1,4 +1,4 @@
-"""How long each part took to build and to start, in the order in which it happened."""
+"""Record how long each component takes to build and start."""
 
 from __future__ import annotations
 
@@ -7,17 +7,17 @@ import time
 from collections.abc import Iterator
 
 spans: list[tuple[str, float]] = []
-"""What was done, and its seconds. make e2e prints them after the tests."""
+"""(label, seconds) in order of completion, printed after the tests."""
 
 
 @contextlib.contextmanager
-def measured(what: str) -> Iterator[None]:
-    """Remember how long the body took, if it ended well."""
+def measure(label: str) -> Iterator[None]:
+    """Record the duration of the block if it succeeds."""
     begin = time.monotonic()
     yield
-    spans.append((what, time.monotonic() - begin))
+    spans.append((label, time.monotonic() - begin))
 
 
-def line(what: str, seconds: float) -> str:
-    """For a person."""
-    return f"{what}: {seconds:.1f} s"
+def format_span(label: str, seconds: float) -> str:
+    """Format one duration for display."""
+    return f"{label}: {seconds:.1f} s"

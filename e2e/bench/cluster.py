@@ -1,7 +1,7 @@
-"""A cluster of a size: InferenceServices, and somebody who says that what they stand on is ready.
+"""Populate a benchmark cluster with InferenceServices and fake their readiness.
 
-No pods: Deployments are said to be available and HTTPRoutes accepted as soon as they are there,
-as in the yardstick (spec/kserve-observed.md 3).
+No pods run. Deployments are marked available and HTTPRoutes accepted as soon as they appear, as
+they were when KServe was measured for comparison.
 """
 
 from __future__ import annotations
@@ -13,84 +13,86 @@ from pathlib import Path
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cluster import answers
-from ingressctl.cluster.answers import Answered
-from ingressctl.cluster.client import APPLY, MERGE, Client, Lost
-from ingressctl.cluster.connection import Choice
-from ingressctl.cluster.informers import Informer, State, Timing
-from ingressctl.core import packing
+from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
+from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, TransportError
+from ingressctl.core.store import serialization
 from ingressctl.plan.kinds import BY_IDENTITY, Resource
-from tests.apiserver import made
+from tests.apiserver import builders
 
-AT_ONCE = 48
-FAREWELL = 0.25
-"""Seconds that connections over TLS may take to end, lest they outlive their loop."""
-WORDS_AT_ONCE = 8
-"""What others say is not to take the API server for itself."""
+MAX_CONCURRENCY = 48
+TLS_CLOSE_SECONDS = 0.25
+"""Time for TLS connections to close, so that they do not outlive their event loop."""
+STATUS_WORKERS = 8
+"""Kept low so that the fake status updates do not saturate the API server."""
 NAMESPACES = 20
 CANARIES = 100
-"""So many services have a canary."""
+"""The number of services that have a canary."""
 INFERENCE_SERVICE = ("serving.kserve.io", "InferenceService")
 DEPLOYMENT = ("apps", "Deployment")
 HTTP_ROUTE = ("gateway.networking.k8s.io", "HTTPRoute")
 
-AVAILABLE = made.AVAILABLE["status"]
+AVAILABLE = builders.AVAILABLE["status"]
 
 
-def namespace(number: int) -> str:
-    """Where a service lies."""
+def get_namespace(number: int) -> str:
+    """Return the namespace of the numbered service."""
     return f"team-{number % NAMESPACES:02d}"
 
 
-def name(number: int) -> str:
-    """What a service is called."""
+def get_name(number: int) -> str:
+    """Return the name of the numbered service."""
     return f"model-{number:05d}"
 
 
-def service(number: int) -> dict[str, Any]:
-    """A predictor with one container; the first have a canary, whose share is edited."""
-    spec: dict[str, Any] = {"predictor": _predictor("model:v1")}
+def build_service(number: int) -> dict[str, Any]:
+    """Return a single-container InferenceService; the first `CANARIES` have a canary."""
+    spec: dict[str, Any] = {"predictor": _build_predictor("model:v1")}
     if number < CANARIES:
-        spec["canary"] = canary(0)
+        spec["canary"] = build_canary(0)
     return {
         "apiVersion": "serving.kserve.io/v1beta1",
         "kind": "InferenceService",
         "metadata": {
-            "name": name(number),
-            "namespace": namespace(number),
-            "labels": {"team": namespace(number)},
+            "name": get_name(number),
+            "namespace": get_namespace(number),
+            "labels": {"team": get_namespace(number)},
             "annotations": {"owner": "ml@example.com"},
         },
         "spec": spec,
     }
 
 
-def canary(percent: int) -> list[dict[str, Any]]:
-    """The canaries of a service: one, with that share of the traffic."""
-    return [{"trafficPercent": percent, "predictor": {"name": "v2", **_predictor("model:v2")}}]
+def build_canary(percent: int) -> list[dict[str, Any]]:
+    """Return a `spec.canary` list with one canary at this traffic percentage."""
+    return [
+        {"trafficPercent": percent, "predictor": {"name": "v2", **_build_predictor("model:v2")}}
+    ]
 
 
-def _predictor(image: str) -> dict[str, Any]:
+def _build_predictor(image: str) -> dict[str, Any]:
     ports = [{"containerPort": 8080}]
     return {"containers": [{"name": "kserve-container", "image": image, "ports": ports}]}
 
 
 @contextlib.asynccontextmanager
-async def connected(kubeconfig: Path) -> AsyncIterator[Client]:
-    """A client with all rights."""
-    async with Client(Choice(kubeconfig=str(kubeconfig)), seconds=60) as client:
+async def connect(kubeconfig: Path) -> AsyncIterator[RestClient]:
+    """Open a client for the kubeconfig."""
+    async with RestClient(KubeOptions(kubeconfig=str(kubeconfig)), seconds=60) as client:
         yield client
-    await asyncio.sleep(FAREWELL)
+    await asyncio.sleep(TLS_CLOSE_SECONDS)
 
 
-def path(ref: Ref, version: str = "") -> str:
-    """The path of an object."""
+def get_object_path(ref: Ref, version: str = "") -> str:
+    """Return the URL path of an object."""
     resource = BY_IDENTITY[ref.group, ref.kind]
-    return f"{root(resource, ref.namespace, version)}/{ref.name}"
+    return f"{get_list_path(resource, ref.namespace, version)}/{ref.name}"
 
 
-def root(resource: Resource, space: str = "", version: str = "") -> str:
-    """The path of a kind, in a namespace or everywhere."""
+def get_list_path(resource: Resource, space: str = "", version: str = "") -> str:
+    """Return the URL path of a kind, in one namespace or in all."""
     served = version or resource.versions[0]
     start = f"/apis/{resource.group}/{served}" if resource.group else f"/api/{served}"
     return (
@@ -98,98 +100,100 @@ def root(resource: Resource, space: str = "", version: str = "") -> str:
     )
 
 
-async def all_at_once(jobs: Iterable[Any]) -> None:
-    """Await many, a bounded number at a time."""
-    limit = asyncio.Semaphore(AT_ONCE)
+async def run_concurrently(jobs: Iterable[Any]) -> None:
+    """Await jobs with bounded concurrency."""
+    limit = asyncio.Semaphore(MAX_CONCURRENCY)
 
-    async def one(job: Any) -> None:
+    async def run_one(job: Any) -> None:
         async with limit:
             await job
 
-    await asyncio.gather(*(one(job) for job in jobs))
+    await asyncio.gather(*(run_one(job) for job in jobs))
 
 
-async def create(client: Client, obj: Raw) -> None:
-    """One object that was not there, or has been made by an earlier try."""
+async def create(client: RestClient, obj: Raw) -> None:
+    """Create an object, unless an earlier attempt already did."""
     ref = ref_of(obj)
-    where = root(BY_IDENTITY[ref.group, ref.kind], ref.namespace)
-    with contextlib.suppress(_Conflict):
-        await _sent(client, "POST", where, None, obj)
+    collection = get_list_path(BY_IDENTITY[ref.group, ref.kind], ref.namespace)
+    with contextlib.suppress(_AlreadyExistsError):
+        await _send_with_retry(client, "POST", collection, None, obj)
 
 
-async def apply(client: Client, obj: Raw) -> None:
-    """One object, written as a controller writes it: by server-side apply."""
+async def apply(client: RestClient, obj: Raw) -> None:
+    """Write an object with server-side apply, as the controller does."""
     version = obj["apiVersion"].rpartition("/")[2]
     query = {"fieldManager": "loop", "fieldValidation": "Ignore"}
-    await _sent(client, "PATCH", path(ref_of(obj), version), query, obj, APPLY)
+    await _send_with_retry(
+        client, "PATCH", get_object_path(ref_of(obj), version), query, obj, APPLY_PATCH
+    )
 
 
-class _Conflict(Exception):
-    """Something of that name is there."""
+class _AlreadyExistsError(Exception):
+    """An object with this name already exists."""
 
 
-async def _sent(client: Client, *request: Any) -> None:
-    """A write, sent again while the server is busy. Raises _Conflict, Answered."""
+async def _send_with_retry(client: RestClient, *request: Any) -> None:
+    """Send a write, retrying transient errors. Raises _AlreadyExistsError, ApiStatusError."""
     while True:
         try:
             await client.send(*request)
-        except Answered as answered:
-            if answered.status == answers.CONFLICT:
-                raise _Conflict from None
-            if not answered.passes:
+        except ApiStatusError as error:
+            if error.status == api_errors.CONFLICT:
+                raise _AlreadyExistsError from None
+            if not error.is_transient:
                 raise
             await asyncio.sleep(0.2)
         else:
             return
 
 
-async def count(client: Client, kind: tuple[str, str]) -> int:
-    """How many objects of a kind the server has."""
-    body = await client.get(root(BY_IDENTITY[kind]), {"limit": "1", "resourceVersion": ""})
+async def count(client: RestClient, kind: tuple[str, str]) -> int:
+    """Return the number of objects of a kind."""
+    body = await client.get(get_list_path(BY_IDENTITY[kind]), {"limit": "1", "resourceVersion": ""})
     meta = body.get("metadata") or {}
     return len(body.get("items") or ()) + int(meta.get("remainingItemCount") or 0)
 
 
-class Marker:
-    """Follows Deployments and HTTPRoutes, and says that each is ready."""
+class ReadinessMarker:
+    """An `InformerHandler` that marks every Deployment and HTTPRoute as ready."""
 
-    def __init__(self, client: Client) -> None:
+    def __init__(self, client: RestClient) -> None:
         self._client = client
         self._seen: set[Ref] = set()
         self._queue: asyncio.Queue[Raw] = asyncio.Queue()
         self.marked = 0
 
     async def run(self) -> None:
-        """Until cancelled."""
-        ended = asyncio.Event()
+        """Watch and mark objects until cancelled."""
+        stop = asyncio.Event()
         async with asyncio.TaskGroup() as group:
             for kind in (DEPLOYMENT, HTTP_ROUTE):
-                informer = Informer(self._client, BY_IDENTITY[kind], "", self, Timing())
-                group.create_task(informer.run(ended))
-            for _ in range(WORDS_AT_ONCE):
+                informer = Informer(self._client, BY_IDENTITY[kind], "", self, InformerTiming())
+                group.create_task(informer.run(stop))
+            for _ in range(STATUS_WORKERS):
                 group.create_task(self._work())
 
-    def put(self, item: packing.Item, *, whatever_was: bool = False) -> None:
-        """As informers.Listener."""
-        obj = packing.unpacked(item)
+    def put(self, item: serialization.StoreItem, *, whatever_was: bool = False) -> None:
+        """Queue an object that is not ready yet."""
+        obj = serialization.deserialize(item)
         status = obj.get("status") or {}
         is_deployment = ref_of(obj)[:2] == DEPLOYMENT
-        ready = status.get("conditions") if is_deployment else _read(obj)
+        ready = status.get("conditions") if is_deployment else _is_status_current(obj)
         if not ready:
             self._queue.put_nowait(obj)
 
     def remove(self, ref: Ref, version: str) -> None:
-        """As informers.Listener."""
+        """Ignore deletions."""
 
     def known(self, resource: Resource, space: str, label: str) -> tuple[Ref, ...]:
-        """As informers.Listener."""
+        """Return nothing, as no objects are cached."""
         return ()
 
-    def state(self, informer: Informer, state: State, message: str) -> None:
-        """As informers.Listener."""
+    def state(self, informer: Informer, state: InformerState, message: str) -> None:
+        """Ignore informer state changes."""
 
-    async def caught_up(self) -> None:
-        """Return when a gateway has said its word about all there is."""
+    async def wait_until_idle(self) -> None:
+        """Wait until every queued object has been marked."""
         while not self._queue.empty():
             await asyncio.sleep(0.1)
         await asyncio.sleep(1)
@@ -198,27 +202,29 @@ class Marker:
         while True:
             obj = await self._queue.get()
             ref = ref_of(obj)
-            status = AVAILABLE if ref[:2] == DEPLOYMENT else accepted(obj)
-            with contextlib.suppress(Answered, Lost):
+            status = AVAILABLE if ref[:2] == DEPLOYMENT else build_accepted_status(obj)
+            with contextlib.suppress(ApiStatusError, TransportError):
                 await self._client.send(
-                    "PATCH", f"{path(ref)}/status", None, {"status": status}, MERGE
+                    "PATCH", f"{get_object_path(ref)}/status", None, {"status": status}, MERGE_PATCH
                 )
                 self.marked += 1
 
 
-def _read(route: Raw) -> bool:
-    """Whether the gateway's word is about the route as it is."""
+def _is_status_current(route: Raw) -> bool:
+    """Return whether a route's status is for its current generation."""
     generation = route["metadata"].get("generation") or 1
-    words = [
-        word
+    conditions = [
+        condition
         for parent in (route.get("status") or {}).get("parents") or ()
-        for word in parent["conditions"]
+        for condition in parent["conditions"]
     ]
-    return bool(words) and all(word["observedGeneration"] == generation for word in words)
+    return bool(conditions) and all(
+        condition["observedGeneration"] == generation for condition in conditions
+    )
 
 
-def accepted(obj: Raw) -> dict[str, Any]:
-    """What a gateway says of a route that it took."""
+def build_accepted_status(obj: Raw) -> dict[str, Any]:
+    """Return the status that a gateway writes when it accepts a route."""
     generation = int(obj["metadata"].get("generation") or 1)
     conditions = [
         {

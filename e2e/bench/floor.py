@@ -1,9 +1,8 @@
-"""The least that a start, or all routes made anew, may cost: the same requests and nothing else.
+"""Benchmark baseline: send the controller's API requests and do nothing else.
 
-``python -m e2e.bench.floor KUBECONFIG`` lists what the controller lists and keeps nothing;
-with ``FILE``, JSON lines of objects, it applies them as fast as the API server takes them.
-Prints the CPU seconds of the process, imports and connection included, and the seconds that
-the requests took.
+``python -m e2e.bench.floor KUBECONFIG`` lists the same kinds as the controller and discards them.
+Given a ``FILE`` of JSON lines, it instead applies those objects as fast as possible. It prints the
+process's total CPU seconds and the duration of the requests.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ import orjson
 import uvloop
 
 from e2e.bench import cluster
-from ingressctl.cluster.running import THRESHOLDS
+from ingressctl.cluster.controller.manager import GC_THRESHOLDS
 from ingressctl.plan.kinds import BY_IDENTITY
 
 KINDS = (
@@ -30,35 +29,35 @@ KINDS = (
 )
 
 
-async def read(kubeconfig: Path) -> float:
-    """Seconds to list all objects of the kinds."""
-    async with cluster.connected(kubeconfig) as client:
+async def time_lists(kubeconfig: Path) -> float:
+    """Return the seconds taken to list all objects."""
+    async with cluster.connect(kubeconfig) as client:
         began = time.monotonic()
         for kind in KINDS:
-            async for _items, _ in client.pages(cluster.root(BY_IDENTITY[kind]), len):
+            async for _items, _ in client.list_pages(cluster.get_list_path(BY_IDENTITY[kind]), len):
                 pass
         return time.monotonic() - began
 
 
-async def write(kubeconfig: Path, file: Path) -> float:
-    """Seconds to apply all objects of a file."""
+async def time_applies(kubeconfig: Path, file: Path) -> float:
+    """Return the seconds taken to apply all objects in a file."""
     bodies = [orjson.loads(line) for line in file.read_bytes().splitlines()]
-    async with cluster.connected(kubeconfig) as client:
+    async with cluster.connect(kubeconfig) as client:
         began = time.monotonic()
-        await cluster.all_at_once(cluster.apply(client, body) for body in bodies)
+        await cluster.run_concurrently(cluster.apply(client, body) for body in bodies)
         return time.monotonic() - began
 
 
-async def requests(kubeconfig: Path, files: list[Path]) -> float:
-    """As asked for on the command line."""
-    return await (write(kubeconfig, files[0]) if files else read(kubeconfig))
+async def time_requests(kubeconfig: Path, files: list[Path]) -> float:
+    """Time applies if a file is given, otherwise lists."""
+    return await (time_applies(kubeconfig, files[0]) if files else time_lists(kubeconfig))
 
 
 def main() -> None:
-    """Ask, and print what it cost."""
-    gc.set_threshold(*THRESHOLDS)
+    """Send the requests and print their cost."""
+    gc.set_threshold(*GC_THRESHOLDS)
     kubeconfig, *files = map(Path, sys.argv[1:])
-    took = uvloop.run(requests(kubeconfig, files))
+    took = uvloop.run(time_requests(kubeconfig, files))
     print(json.dumps({"cpu": time.process_time(), "seconds": took}))
 
 

@@ -1,4 +1,4 @@
-"""What a process has used so far, as the kernel counts it."""
+"""Read the CPU and memory usage of a process from /proc."""
 
 from __future__ import annotations
 
@@ -11,38 +11,38 @@ IDLE_SECONDS = 2.0
 IDLE_SHARE = 0.03
 
 
-def cpu(pid: int) -> float:
-    """Seconds of CPU, user and system."""
+def read_cpu_seconds(pid: int) -> float:
+    """Return the user and system CPU seconds used so far."""
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / TICKS
 
 
-def peak(pid: int) -> float:
-    """The greatest resident memory so far, in MiB."""
+def read_peak_rss(pid: int) -> float:
+    """Return the peak resident memory in MiB."""
     for line in Path(f"/proc/{pid}/status").read_text().splitlines():
         if line.startswith("VmHWM:"):
             return int(line.split()[1]) / 1024
     return 0.0
 
 
-def resident(pid: int) -> float:
-    """The resident memory, in MiB."""
+def read_rss(pid: int) -> float:
+    """Return the current resident memory in MiB."""
     for line in Path(f"/proc/{pid}/status").read_text().splitlines():
         if line.startswith("VmRSS:"):
             return int(line.split()[1]) / 1024
     return 0.0
 
 
-def until_idle(pid: int, *, seconds: float) -> tuple[float, float]:
-    """CPU seconds and wall seconds until the process has nothing to do any more.
+def wait_until_idle(pid: int, *, seconds: float) -> tuple[float, float]:
+    """Wait until a process is idle; return its CPU seconds and the seconds waited.
 
-    It counts as idle when it uses next to nothing for two seconds, which are taken off.
+    Idle means almost no CPU use for two seconds, which are excluded from the result.
     """
     began = time.monotonic()
-    quiet_since, used = began, cpu(pid)
+    quiet_since, used = began, read_cpu_seconds(pid)
     while time.monotonic() - began < seconds:
         time.sleep(0.1)
-        now = cpu(pid)
+        now = read_cpu_seconds(pid)
         if now - used > IDLE_SHARE * (time.monotonic() - quiet_since) + 0.05:
             quiet_since, used = time.monotonic(), now
         elif time.monotonic() - quiet_since > IDLE_SECONDS:

@@ -1,1 +1,1 @@
-"""A model in use while its service is changed and its controller dies: nobody notices."""
+"""Helpers for testing that rollouts and controller crashes never fail a request."""

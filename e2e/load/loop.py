@@ -1,4 +1,4 @@
-"""An event loop beside the test, so that traffic goes on whatever the test waits for."""
+"""A background event loop that keeps traffic flowing while the test blocks."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ Value = TypeVar("Value")
 SECONDS = 60
 
 
-class Loop:
-    """Use as a context manager: all that still runs in it is cancelled at its end."""
+class BackgroundLoop:
+    """An event loop in a thread. Leaving the context cancels its remaining tasks."""
 
-    def __enter__(self) -> Loop:
+    def __enter__(self) -> BackgroundLoop:
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._loop.run_forever, name="load", daemon=True)
         self._thread.start()
@@ -26,7 +26,7 @@ class Loop:
     def __exit__(
         self,
         kind: type[BaseException] | None,
-        fault: BaseException | None,
+        error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
         self.run(_cancel_all())
@@ -35,11 +35,11 @@ class Loop:
         self._loop.close()
 
     def begin(self, work: Coroutine[Any, Any, Value]) -> concurrent.futures.Future[Value]:
-        """Let it go on beside the caller."""
+        """Schedule a coroutine without waiting for it."""
         return asyncio.run_coroutine_threadsafe(work, self._loop)
 
     def run(self, work: Coroutine[Any, Any, Value], *, seconds: float = SECONDS) -> Value:
-        """What comes of it. Raises what it raises, and TimeoutError."""
+        """Run a coroutine and return its result. Raises TimeoutError after `seconds`."""
         return self.begin(work).result(seconds)
 
 

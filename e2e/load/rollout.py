@@ -1,9 +1,8 @@
-"""The story of one rollout under load: canary at 0, 10, 50, 100, promoted, rolled, renamed.
+"""A rollout under load: canary at 0, 10, 50 and 100%, promotion, update, new domain.
 
-After each step the world has to come to rest in what the step asked for, with the shares of
-traffic it asked for, while every request is answered and no stream is cut. The rename is that
-of the domain of all hosts. A client asks at the host that status.url tells: at the old one
-until the very moment at which the new status.url is stored, at the new one from then on.
+After each step the cluster must converge to the requested state and traffic split, with no failed
+request or broken stream. The client follows status.url: it uses the old host until the moment the
+new URL is stored, and the new host from then on.
 """
 
 from __future__ import annotations
@@ -15,29 +14,29 @@ from typing import Any
 
 import yaml
 
-from e2e.bed import waiting
+from e2e.bed import poll
 from e2e.bed.bed import Bed
-from e2e.load import pictures, service
-from e2e.load.loop import Loop
-from e2e.load.pictures import Picture
-from e2e.load.replicas import Replicas
+from e2e.load import service, snapshots
+from e2e.load.crash_proxy import CrashProxy
+from e2e.load.loop import BackgroundLoop
+from e2e.load.snapshots import ServiceSnapshot
 from e2e.load.streams import Streams
-from e2e.load.switch import Switch
+from e2e.load.supervisor import ControllerSupervisor
 from e2e.load.traffic import Traffic
 
 SECONDS = 120
-REST = 1.5
-"""Seconds without a change after which nothing more is coming."""
+QUIET_SECONDS = 1.5
+"""Time without changes after which the cluster counts as converged."""
 
-ASKED = 300
+SAMPLE_SIZE = 300
 STEPS = (0, 10, 50, 100)
 NEXT = "next"
-"""The canary. A predictor that gets its name takes its pods over; one of another name rolls."""
+"""The canary's name. A predictor promoted under this name adopts its pods; any other name rolls."""
 
 
 @dataclass(slots=True)
-class Told:
-    """What came of a rollout."""
+class RolloutReport:
+    """The results of a rollout."""
 
     sent: int = 0
     answered: int = 0
@@ -50,7 +49,7 @@ class Told:
     took: dict[str, float] = field(default_factory=dict)
 
     def line(self) -> str:
-        """The figures."""
+        """Return a one-line summary."""
         return (
             f"{self.sent} requests, {len(self.failures)} failed; {self.streams} streams, "
             f"{len(self.cut)} cut; {len(self.writes)} writes, {self.kills} kills; {self.took}"
@@ -58,16 +57,16 @@ class Told:
 
 
 class Rollout:
-    """Of one service, named after the run. `stable` is the predictor's name once promoted.
+    """The rollout of one service. `stable` is the predictor's name after promotion.
 
-    `drains` tells that a predictor stays as long as a stream to it is open, which here is
-    until all steps are done.
+    With `drains`, an old predictor is kept while a stream to it is open, which here means until all
+    steps are done.
     """
 
     def __init__(
         self,
         bed: Bed,
-        loop: Loop,
+        loop: BackgroundLoop,
         *,
         name: str,
         address: str,
@@ -79,164 +78,170 @@ class Rollout:
         self._bed, self._loop, self._name = bed, loop, name
         self._old, self._new = domains
         self._drain, self._stable, self._drains = drain, stable, drains
-        self._hosts = tuple(service.host(name, domain) for domain in domains)
+        self._hosts = tuple(service.format_host(name, domain) for domain in domains)
         self.traffic = Traffic(address, self._hosts[0], ["v1"])
         self._streams = Streams(address)
-        self.told = Told()
+        self.report = RolloutReport()
 
-    def heard(self, path: str, obj: Any) -> None:
-        """A write that the API server took: clients follow status.url."""
+    def observe_write(self, path: str, obj: Any) -> None:
+        """Switch the client to the new host when a write stores it in status.url."""
         if path.endswith(f"/inferenceservices/{self._name}/status"):
             url = str((obj.get("status") or {}).get("url") or "")
             if url == f"http://{self._hosts[1]}":
                 self.traffic.host = self._hosts[1]
 
-    def run(self, replicas: Replicas, switch: Switch) -> Told:
-        """All steps. What failed is in what is told; raises waiting.Late if a step does not end."""
-        self._replicas = replicas
+    def run(self, supervisor: ControllerSupervisor, proxy: CrashProxy) -> RolloutReport:
+        """Run all steps and report failures. Raises WaitTimeoutError if a step stalls."""
+        self._supervisor = supervisor
         self._prepare()
         self._loop.run(self.traffic.start())
         try:
-            self._steps()
+            self._run_steps()
         finally:
             self._loop.run(self.traffic.stop())
             self._loop.run(self._streams.close())
-            self._sum_up(switch)
-        return self.told
+            self._fill_report(proxy)
+        return self.report
 
-    def _sum_up(self, switch: Switch) -> None:
-        told, traffic = self.told, self.traffic
-        told.sent, told.answered = traffic.sent, traffic.answered
-        told.failures = [str(failure) for failure in traffic.failures]
-        told.streams, told.cut = len(self._streams.opened), list(self._streams.cut)
-        told.writes, told.kills = list(switch.writes), len(switch.killed)
+    def _fill_report(self, proxy: CrashProxy) -> None:
+        report, traffic = self.report, self.traffic
+        report.sent, report.answered = traffic.sent, traffic.answered
+        report.failures = [str(failure) for failure in traffic.failures]
+        report.streams, report.cut = len(self._streams.opened), list(self._streams.cut)
+        report.writes, report.kills = list(proxy.writes), len(proxy.killed)
 
     def _prepare(self) -> None:
-        """The service without a canary, ready."""
-        self._apply(self._service("v1"))
+        """Create the service without a canary and wait until it is ready."""
+        self._apply(self._build_service("v1"))
         self._wait("made", _is_ready)
 
-    def _steps(self) -> None:
-        canary = self._predictor("v2", NEXT)
-        self._hold("at first")
+    def _run_steps(self) -> None:
+        canary = self._build_predictor("v2", NEXT)
+        self._open_streams("at first")
         for percent in STEPS:
-            changed = self._service("v1", canary=canary, percent=percent)
-            self._step(f"canary {percent}", changed, _weighted(percent), percent)
+            changed = self._build_service("v1", canary=canary, percent=percent)
+            self._run_step(f"canary {percent}", changed, _build_weight_check(percent), percent)
         only = f"{self._stable}-predictor".removeprefix("-")
-        promoted = service.service(self._name, self._predictor("v2", self._stable))
-        self._step("promoted", promoted, self._has_only(only), 100)
-        rolled = service.service(self._name, self._predictor("v3", self._stable))
-        self._step("rolled", rolled, self._has_only(only), 100, ("v2", "v3"))
-        self._step("renamed", service.config(self._new), self._is_renamed, 100, ("v3", "v3"))
+        promoted = service.build_service(self._name, self._build_predictor("v2", self._stable))
+        self._run_step("promoted", promoted, self._has_only(only), 100)
+        rolled = service.build_service(self._name, self._build_predictor("v3", self._stable))
+        self._run_step("rolled", rolled, self._has_only(only), 100, ("v2", "v3"))
+        self._run_step(
+            "renamed", service.build_config(self._new), self._is_renamed, 100, ("v3", "v3")
+        )
         if self._drains:
             self._loop.run(self._streams.close())
             self._wait("drained", self._has_no_other(only))
 
-    def _step(
+    def _run_step(
         self,
         name: str,
         changed: dict[str, Any],
-        is_reached: Callable[[Picture], bool],
+        is_reached: Callable[[ServiceSnapshot], bool],
         percent: int,
         versions: tuple[str, str] = ("v1", "v2"),
     ) -> None:
-        """Change something, and wait until the share of the second version is as wanted."""
+        """Apply a change and wait until the second version gets `percent` of the traffic."""
         began = time.monotonic()
         old, new = versions
         after = {old, new} if 0 < percent < 100 else {new if percent else old}
         self.traffic.versions |= after
         self._apply(changed)
         self._wait(name, is_reached)
-        waiting.until(
+        poll.until(
             f"{name}: {percent} %",
             lambda: self._has_share(new, percent),
             seconds=SECONDS,
-            watch=self._replicas.tend,
+            watch=self._supervisor.restart_if_killed,
         )
         self.traffic.versions = frozenset(after)
-        self._hold(name)
-        self.told.took[name] = round(time.monotonic() - began, 1)
+        self._open_streams(name)
+        self.report.took[name] = round(time.monotonic() - began, 1)
 
-    def _wait(self, what: str, is_reached: Callable[[Picture], bool]) -> None:
-        """Until it is so, the service is ready and nothing changes any more."""
+    def _wait(self, what: str, is_reached: Callable[[ServiceSnapshot], bool]) -> None:
+        """Wait until the condition holds, the service is ready and nothing is changing."""
         seen: tuple[dict[str, str], float] = ({}, 0.0)
 
         def is_settled() -> bool:
             nonlocal seen
-            picture = self._picture()
-            versions, now = picture.versions(), time.monotonic()
+            snapshot = self._take_snapshot()
+            versions, now = snapshot.versions(), time.monotonic()
             if versions != seen[0]:
                 seen = (versions, now)
-            return now - seen[1] > REST and _is_ready(picture) and is_reached(picture)
+            return now - seen[1] > QUIET_SECONDS and _is_ready(snapshot) and is_reached(snapshot)
 
         try:
-            waiting.until(what, is_settled, seconds=SECONDS, watch=self._replicas.tend)
-        except waiting.Late:
-            raise waiting.Late(f"{what} is not reached: {self._picture()}") from None
-        words = {self._name: "NAME", self._old: "OLD", self._new: "NEW"}
-        self.told.objects[what] = self._picture().lasting(words)
+            poll.until(what, is_settled, seconds=SECONDS, watch=self._supervisor.restart_if_killed)
+        except poll.WaitTimeoutError:
+            raise poll.WaitTimeoutError(f"{what} is not reached: {self._take_snapshot()}") from None
+        replacements = {self._name: "NAME", self._old: "OLD", self._new: "NEW"}
+        self.report.objects[what] = self._take_snapshot().normalize(replacements)
 
     def _has_share(self, version: str, percent: int) -> bool:
-        """Of as many requests as tell it."""
+        """Sample new requests and return whether `version` gets about `percent` of them."""
         before = self.traffic.answered
-        while self.traffic.answered < before + ASKED:
-            self._replicas.tend()
+        while self.traffic.answered < before + SAMPLE_SIZE:
+            self._supervisor.restart_if_killed()
             time.sleep(0.1)
         counted = self.traffic.since(before)
         share = 100 * counted[version] / counted.total()
         exact = percent in (0, 100)
         return share == percent if exact else abs(share - percent) < 5 + percent / 10
 
-    def _hold(self, when: str) -> None:
+    def _open_streams(self, when: str) -> None:
         opened = self._loop.begin(self._streams.open(self.traffic.host, when))
-        waiting.until(f"streams {when}", opened.done, seconds=SECONDS, watch=self._replicas.tend)
+        poll.until(
+            f"streams {when}",
+            opened.done,
+            seconds=SECONDS,
+            watch=self._supervisor.restart_if_killed,
+        )
         opened.result()
 
-    def _picture(self) -> Picture:
-        work = pictures.taken(self._bed.kubeconfig, service.NAMESPACE, self._name)
+    def _take_snapshot(self) -> ServiceSnapshot:
+        work = snapshots.take_snapshot(self._bed.kubeconfig, service.NAMESPACE, self._name)
         return self._loop.run(work)
 
     def _apply(self, *objects: dict[str, Any]) -> None:
         self._bed.apply(yaml.safe_dump_all(objects))
 
-    def _predictor(self, version: str, name: str = "") -> dict[str, Any]:
-        return service.predictor(version, drain=self._drain, name=name)
+    def _build_predictor(self, version: str, name: str = "") -> dict[str, Any]:
+        return service.build_predictor(version, drain=self._drain, name=name)
 
-    def _service(self, version: str, **canary: Any) -> dict[str, Any]:
-        return service.service(self._name, self._predictor(version), **canary)
+    def _build_service(self, version: str, **canary: Any) -> dict[str, Any]:
+        return service.build_service(self._name, self._build_predictor(version), **canary)
 
-    def _has_only(self, name: str) -> Callable[[Picture], bool]:
-        """Whether all pods of this Deployment are new, and it is the only one as far as streams
-        let go of others."""
-        own = f"{self._name}-{name}"
+    def _has_only(self, name: str) -> Callable[[ServiceSnapshot], bool]:
+        """Return a check that this Deployment is rolled out and, unless draining, alone."""
+        deployment = f"{self._name}-{name}"
         is_alone = self._has_no_other(name)
 
-        def has(picture: Picture) -> bool:
-            is_rolled = _is_rolled(picture[f"Deployment/{own}"])
-            return is_rolled and (self._drains or is_alone(picture))
+        def has(snapshot: ServiceSnapshot) -> bool:
+            is_rolled = _is_rolled(snapshot[f"Deployment/{deployment}"])
+            return is_rolled and (self._drains or is_alone(snapshot))
 
         return has
 
-    def _has_no_other(self, name: str) -> Callable[[Picture], bool]:
-        """Whether this Deployment and its Service are the only ones."""
-        wanted = {f"{self._name}-{name}"}
+    def _has_no_other(self, name: str) -> Callable[[ServiceSnapshot], bool]:
+        """Return a check that this Deployment and its Service are the only ones."""
+        expected = {f"{self._name}-{name}"}
 
-        def has(picture: Picture) -> bool:
+        def has(snapshot: ServiceSnapshot) -> bool:
             return (
-                picture.names("Deployment") == picture.names("Service") == wanted
-                and picture.condition("TrafficSettled") != "False"
+                snapshot.names("Deployment") == snapshot.names("Service") == expected
+                and snapshot.condition("TrafficSettled") != "False"
             )
 
         return has
 
-    def _is_renamed(self, picture: Picture) -> bool:
-        """Nothing of the old domain is left in the service's status and its routes."""
-        told = str([picture.status, *_routes(picture)])
-        return self._new in told and self._old not in told
+    def _is_renamed(self, snapshot: ServiceSnapshot) -> bool:
+        """Return whether the status and routes mention only the new domain."""
+        text = str([snapshot.status, *_list_route_specs(snapshot)])
+        return self._new in text and self._old not in text
 
 
-def _is_ready(picture: Picture) -> bool:
-    return picture.condition("Ready") == "True"
+def _is_ready(snapshot: ServiceSnapshot) -> bool:
+    return snapshot.condition("Ready") == "True"
 
 
 def _is_rolled(deployment: dict[str, Any]) -> bool:
@@ -246,25 +251,27 @@ def _is_rolled(deployment: dict[str, Any]) -> bool:
     ) == spec["replicas"] == status.get("replicas")
 
 
-def _routes(picture: Picture) -> Iterable[dict[str, Any]]:
+def _list_route_specs(snapshot: ServiceSnapshot) -> Iterable[dict[str, Any]]:
     kinds = ("HTTPRoute/", "VirtualService/")
-    return [obj["spec"] for key, obj in picture.items() if key.startswith(kinds)]
+    return [obj["spec"] for key, obj in snapshot.items() if key.startswith(kinds)]
 
 
-def _weighted(percent: int) -> Callable[[Picture], bool]:
-    """Whether every route gives the canary its share. Our own Envoy is told without objects:
-    there the traffic alone tells."""
+def _build_weight_check(percent: int) -> Callable[[ServiceSnapshot], bool]:
+    """Return a check that every route gives the canary `percent`.
 
-    def is_weighted(picture: Picture) -> bool:
-        ready = (picture.status.get("canaryStatuses") or [{}])[0]
-        rules = [rule for spec in _routes(picture) for rule in spec.get("rules") or ()]
-        rules += [rule for spec in _routes(picture) for rule in spec.get("http") or ()]
-        found = {_weights(rule) for rule in rules}
+    The built-in Envoy has no route objects, so for it only the traffic sample verifies the split.
+    """
+
+    def is_weighted(snapshot: ServiceSnapshot) -> bool:
+        ready = (snapshot.status.get("canaryStatuses") or [{}])[0]
+        rules = [rule for spec in _list_route_specs(snapshot) for rule in spec.get("rules") or ()]
+        rules += [rule for spec in _list_route_specs(snapshot) for rule in spec.get("http") or ()]
+        found = {_get_weights(rule) for rule in rules}
         return bool(ready.get("ready")) and found <= {(100 - percent, percent)}
 
     return is_weighted
 
 
-def _weights(rule: dict[str, Any]) -> tuple[int, ...]:
+def _get_weights(rule: dict[str, Any]) -> tuple[int, ...]:
     targets = rule.get("backendRefs") or rule.get("route") or ()
     return tuple(target.get("weight", 0) for target in targets)

@@ -1,4 +1,4 @@
-"""Rollouts on one bed, one after the other, each of a service and with controllers of its own."""
+"""Run rollouts one at a time on a cluster, each with its own service and controllers."""
 
 from __future__ import annotations
 
@@ -12,104 +12,108 @@ import yaml
 from e2e import charts, controllers
 from e2e.bed.bed import Bed
 from e2e.load import rollout, service
-from e2e.load.loop import Loop
-from e2e.load.replicas import Replicas
-from e2e.load.rollout import Rollout, Told
-from e2e.load.switch import Deadly, Switch
-from e2e.load.ways import Way
+from e2e.load.crash_proxy import CrashPredicate, CrashProxy
+from e2e.load.loop import BackgroundLoop
+from e2e.load.rollout import Rollout, RolloutReport
+from e2e.load.supervisor import ControllerSupervisor
+from e2e.load.traffic_paths import TrafficPath
 
 DOMAINS = ("one.example.com", "two.example.com")
-"""What hosts are below, in turn: each rollout renames them to the other one."""
+"""Ingress domains. Each rollout moves from one to the other."""
 
 
-def nobody(_write: int) -> bool:
-    """No controller dies."""
+def never_crash(_write: int) -> bool:
+    """Return False, so that no controller is killed."""
     return False
 
 
 @dataclass(frozen=True, slots=True)
-class Pace:
-    """Seconds: the settle time of controllers, and how long an ending pod still serves."""
+class RolloutTiming:
+    """The controller's settle time and the time a terminating pod keeps serving (seconds)."""
 
     settle: float = 2.0
     drain: float = 5.0
 
 
-class Runs:
-    """On one way to the pods, with the rights of a release for it."""
+class RolloutRunner:
+    """Runs rollouts over one traffic path, with the chart's RBAC for its provider."""
 
-    def __init__(self, bed: Bed, loop: Loop, way: Way, pace: Pace) -> None:
-        self._bed, self._loop, self._way, self._pace = bed, loop, way, pace
+    def __init__(
+        self, bed: Bed, loop: BackgroundLoop, traffic_path: TrafficPath, pace: RolloutTiming
+    ) -> None:
+        self._bed, self._loop, self._traffic_path, self._pace = bed, loop, traffic_path, pace
         self._numbers = itertools.count(10)
-        self._account = controllers.account(bed, way.values)
+        self._account = controllers.create_account(bed, traffic_path.values)
 
     def run(
-        self, deadly: Deadly = nobody, *, before: bool = True, stable: str = rollout.NEXT
-    ) -> Told:
-        """One rollout whose controllers die where `deadly` says."""
+        self,
+        should_crash: CrashPredicate = never_crash,
+        *,
+        before: bool = True,
+        stable: str = rollout.NEXT,
+    ) -> RolloutReport:
+        """Run one rollout, killing the controller at the writes that the predicate selects."""
         number = next(self._numbers)
         domains = DOMAINS if number % 2 else DOMAINS[::-1]
-        name = f"{self._way.provider[0]}{number}"
-        story = Rollout(
+        name = f"{self._traffic_path.provider[0]}{number}"
+        scenario = Rollout(
             self._bed,
             self._loop,
             name=name,
-            address=self._way.address,
+            address=self._traffic_path.address,
             domains=domains,
             drain=self._pace.drain,
             stable=stable,
-            drains=self._way.drains,
+            drains=self._traffic_path.drains,
         )
-        self._bed.apply(yaml.safe_dump(service.config(domains[0])))
-        switch = Switch(self._bed, deadly, before=before, written=story.heard)
+        self._bed.apply(yaml.safe_dump(service.build_config(domains[0])))
+        proxy = CrashProxy(self._bed, should_crash, before=before, on_write=scenario.observe_write)
         try:
-            with self._running(switch, name) as replicas:
-                self._way.begin()
-                told = story.run(replicas, switch)
+            with self._supervise(proxy, name) as supervisor:
+                self._traffic_path.begin()
+                report = scenario.run(supervisor, proxy)
         finally:
             self._bed.kubectl("delete", "isvc", name, "-n", service.NAMESPACE)
-        self._keep(name, told)
-        return told
+        self._save_report(name, report)
+        return report
 
     @contextmanager
-    def _running(self, switch: Switch, name: str) -> Iterator[Replicas]:
-        """Controllers of which one always lives, behind the switch."""
-        self._loop.run(switch.__aenter__())
+    def _supervise(self, proxy: CrashProxy, name: str) -> Iterator[ControllerSupervisor]:
+        """Keep a controller running behind the crash proxy."""
+        self._loop.run(proxy.__aenter__())
         try:
-            replicas = Replicas(
+            supervisor = ControllerSupervisor(
                 self._bed,
-                switch,
-                self._flags(),
-                kubeconfig=switch.kubeconfig(
-                    self._account, self._bed.folder / f"{name}.kubeconfig"
-                ),
+                proxy,
+                self._build_flags(),
+                kubeconfig=proxy.kubeconfig(self._account, self._bed.folder / f"{name}.kubeconfig"),
                 name=name,
             )
             try:
-                yield replicas
+                yield supervisor
             finally:
-                replicas.stop()
+                supervisor.stop()
         finally:
-            self._loop.run(switch.__aexit__(None, None, None))
+            self._loop.run(proxy.__aexit__(None, None, None))
 
-    def _flags(self) -> tuple[str, ...]:
+    def _build_flags(self) -> tuple[str, ...]:
         return (
             "--config-namespace=kserve",
             "--write=routes,workloads",
-            f"--providers={self._way.provider}",
-            f"--provider={self._way.provider}",
-            *self._way.flags,
+            f"--providers={self._traffic_path.provider}",
+            f"--provider={self._traffic_path.provider}",
+            *self._traffic_path.flags,
             "--no-leader-elect",
             f"--settle-seconds={self._pace.settle:g}",
         )
 
-    def _keep(self, name: str, told: Told) -> None:
-        """Its figures, for the report of the tests and beside the logs."""
-        print(f"{name}: {told.line()}")
-        (self._bed.logs / f"{name}.writes").write_text("\n".join(told.writes))
+    def _save_report(self, name: str, report: RolloutReport) -> None:
+        """Print a rollout's summary and save its writes next to the logs."""
+        print(f"{name}: {report.line()}")
+        (self._bed.logs / f"{name}.writes").write_text("\n".join(report.writes))
 
 
 def prepare(bed: Bed) -> None:
-    """What has to be there before the first rollout."""
-    charts.need_helm()
+    """Check for helm and create the namespaces that rollouts need."""
+    charts.require_helm()
     charts.make_namespaces(bed)

@@ -1,21 +1,21 @@
-"""The service that is rolled out: its objects, and where it is asked for."""
+"""Manifests and host names of the service under test."""
 
 from __future__ import annotations
 
 import json
 from typing import Any
 
-from e2e import doors
+from e2e import gateway_config
 
 Object = dict[str, Any]
 
 NAMESPACE = "team-a"
 GRACE = 600
-"""Seconds that a pod has for streams that are still open when it is to end."""
+"""Seconds that a terminating pod gets to finish its open streams."""
 
 
-def container(version: str, *, drain: float) -> Object:
-    """The image `echo`, which serves for `drain` seconds after it was asked to end."""
+def build_container(version: str, *, drain: float) -> Object:
+    """Return an `echo` container that keeps serving for `drain` seconds after SIGTERM."""
     variables = {"VERSION": version, "DRAIN": f"{drain:g}", "GRPC_PORT": "8081"}
     return {
         "name": "kserve-container",
@@ -33,18 +33,20 @@ def container(version: str, *, drain: float) -> Object:
     }
 
 
-def predictor(version: str, *, drain: float, name: str = "") -> Object:
-    """A predictor whose streams may last an hour."""
+def build_predictor(version: str, *, drain: float, name: str = "") -> Object:
+    """Return a predictor that allows hour-long streams."""
     return {
         **({"name": name} if name else {}),
         "timeout": 3600,
         "terminationGracePeriodSeconds": GRACE,
-        "containers": [container(version, drain=drain)],
+        "containers": [build_container(version, drain=drain)],
     }
 
 
-def service(name: str, stable: Object, canary: Object | None = None, percent: int = 0) -> Object:
-    """An InferenceService, with a canary that has its share."""
+def build_service(
+    name: str, stable: Object, canary: Object | None = None, percent: int = 0
+) -> Object:
+    """Return an InferenceService, optionally with a canary at `percent`."""
     spec: Object = {"predictor": stable}
     if canary is not None:
         spec["canary"] = [{"trafficPercent": percent, "predictor": canary}]
@@ -60,19 +62,19 @@ def service(name: str, stable: Object, canary: Object | None = None, percent: in
     }
 
 
-def config(domain: str) -> Object:
-    """KServe's ConfigMap, with this domain for hosts."""
+def build_config(domain: str) -> Object:
+    """Return KServe's ConfigMap with this ingress domain."""
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {"name": "inferenceservice-config", "namespace": "kserve"},
         "data": {
             "deploy": '{"defaultDeploymentMode": "Standard"}',
-            "ingress": json.dumps({**doors.INGRESS, "ingressDomain": domain}),
+            "ingress": json.dumps({**gateway_config.INGRESS, "ingressDomain": domain}),
         },
     }
 
 
-def host(name: str, domain: str) -> str:
-    """Where the service is asked for, while hosts are below that domain."""
+def format_host(name: str, domain: str) -> str:
+    """Return the service's public host under a domain."""
     return f"{name}.{NAMESPACE}.{domain}"

@@ -1,6 +1,6 @@
-"""Streams that are held open: events, a WebSocket and a gRPC call in both directions.
+"""Long-lived streams: server-sent events, a WebSocket and a bidirectional gRPC call.
 
-Each has a beat. One that ends, or of which nothing is heard, before `close` was cut.
+Each carries a heartbeat. A stream that ends or goes silent before `close` counts as cut.
 """
 
 from __future__ import annotations
@@ -11,12 +11,12 @@ from collections.abc import AsyncIterator, Callable
 import aiohttp
 import grpc.aio
 
-EVERY, SILENCE = 0.5, 20.0
+HEARTBEAT_SECONDS, TIMEOUT_SECONDS = 0.5, 20.0
 METHOD = "/inference.GRPCInferenceService/ModelStreamInfer"
 
 
 class Streams:
-    """All that were opened, and what became of them."""
+    """Opens streams and records which of them were cut."""
 
     def __init__(self, address: str) -> None:
         self._address = address
@@ -25,60 +25,66 @@ class Streams:
         self.cut: list[str] = []
 
     async def open(self, host: str, when: str) -> None:
-        """One of each sort, which have all begun to beat. Raises TimeoutError."""
-        sorts: tuple[Callable[[str], AsyncIterator[None]], ...] = (
+        """Open one stream of each type and wait for their heartbeats. Raises TimeoutError."""
+        openers: tuple[Callable[[str], AsyncIterator[None]], ...] = (
             self._events,
             self._socket,
             self._call,
         )
         await asyncio.gather(
-            *(self._hold(f"{sort.__name__[1:]} {when}", sort(host)) for sort in sorts)
+            *(self._hold(f"{opener.__name__[1:]} {when}", opener(host)) for opener in openers)
         )
 
     async def close(self) -> None:
-        """End them all."""
+        """Close all streams."""
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
 
     async def _hold(self, name: str, beats: AsyncIterator[None]) -> None:
-        begun = asyncio.Event()
-        task = asyncio.create_task(self._listen(name, beats, begun))
+        started = asyncio.Event()
+        task = asyncio.create_task(self._listen(name, beats, started))
         self._tasks.append(task)
-        async with asyncio.timeout(SILENCE):
-            await begun.wait()
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            await started.wait()
 
-    async def _listen(self, name: str, beats: AsyncIterator[None], begun: asyncio.Event) -> None:
+    async def _listen(self, name: str, beats: AsyncIterator[None], started: asyncio.Event) -> None:
         self.opened.append(name)
-        why = "it ended"
+        reason = "it ended"
         try:
             while True:
-                async with asyncio.timeout(SILENCE):
+                async with asyncio.timeout(TIMEOUT_SECONDS):
                     await anext(beats)
-                begun.set()
+                started.set()
         except StopAsyncIteration:
             pass
-        except Exception as fault:
-            why = f"{type(fault).__name__}: {fault}"
-        self.cut.append(f"{name}: {why}")
+        except Exception as error:
+            reason = f"{type(error).__name__}: {error}"
+        self.cut.append(f"{name}: {reason}")
 
     async def _events(self, host: str) -> AsyncIterator[None]:
-        url = f"http://{self._address}/events?count=100000&every={EVERY}"
-        async with _session() as session, session.get(url, headers={"Host": host}) as answer:
-            answer.raise_for_status()
-            async for line in answer.content:
+        url = f"http://{self._address}/events?count=100000&every={HEARTBEAT_SECONDS}"
+        async with (
+            _create_session() as session,
+            session.get(url, headers={"Host": host}) as response,
+        ):
+            response.raise_for_status()
+            async for line in response.content:
                 if line.startswith(b"data: "):
                     yield
 
     async def _socket(self, host: str) -> AsyncIterator[None]:
         url = f"http://{self._address}/socket"
-        async with _session() as session, session.ws_connect(url, headers={"Host": host}) as socket:
+        async with (
+            _create_session() as session,
+            session.ws_connect(url, headers={"Host": host}) as socket,
+        ):
             while True:
                 await socket.send_str("beat")
                 if await socket.receive_str() != "beat":
                     return
                 yield
-                await asyncio.sleep(EVERY)
+                await asyncio.sleep(HEARTBEAT_SECONDS)
 
     async def _call(self, host: str) -> AsyncIterator[None]:
         options = [("grpc.default_authority", host), ("grpc.use_local_subchannel_pool", 1)]
@@ -89,8 +95,8 @@ class Streams:
                 if await call.read() != b"beat":
                     return
                 yield
-                await asyncio.sleep(EVERY)
+                await asyncio.sleep(HEARTBEAT_SECONDS)
 
 
-def _session() -> aiohttp.ClientSession:
+def _create_session() -> aiohttp.ClientSession:
     return aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=None))

@@ -1,5 +1,5 @@
-"""Real pods without a container engine: processes in network namespaces of their own.
+"""Run pods without a container engine, as processes in their own network namespaces.
 
-`network` gives them addresses, Services and names; `kubelet` makes them what their Pod objects
-say; `images` tells which program stands for an image. `python -m e2e.pods` runs all of it.
+`network` provides addresses, Services and DNS, `kubelet` runs Pod objects, and `images` maps image
+names to local programs. `python -m e2e.pods` runs them together.
 """

@@ -1,7 +1,7 @@
-"""Pods for a cluster, until its input ends or SIGTERM comes: `python -m e2e.pods --kubeconfig F`.
+"""Run a cluster's pods: `python -m e2e.pods --kubeconfig FILE`.
 
-A process of its own, so that the load of tests does not slow its probes. It prints `ready` when
-pods can run. Its life hangs on its input: whoever started it and dies, ends it too.
+This is a separate process so that test load does not delay its probes. It prints `ready` once pods
+can run. It exits on SIGTERM or when stdin closes, so it does not outlive its parent.
 """
 
 from __future__ import annotations
@@ -17,43 +17,43 @@ from pathlib import Path
 
 from e2e.pods import api
 from e2e.pods.images import table
-from e2e.pods.kubelet import serving
-from e2e.pods.network import addresses, commands, following, lock, namespaces
+from e2e.pods.kubelet import pod_manager
+from e2e.pods.network import addresses, commands, lock, namespaces, service_sync
 
 SERVER_SECONDS = 60
 
 
 def main() -> None:
-    """Read the arguments and serve."""
+    """Parse the arguments and run pods until shutdown."""
     parser = argparse.ArgumentParser(prog="python -m e2e.pods", description=__doc__)
     parser.add_argument("--kubeconfig", type=Path, required=True)
     parser.add_argument("--node", default="node", help="name of the Node object")
-    parser.add_argument("--host-address", action="append", default=[], help="10.244.0.x, also ours")
-    parser.add_argument("--images", type=Path, help="JSON: pattern to command line")
-    parser.add_argument("--folder", type=Path, help="logs and volumes of pods stay here")
+    parser.add_argument("--host-address", action="append", default=[], help="extra 10.244.0.x IP")
+    parser.add_argument("--images", type=Path, help="JSON map of image patterns to commands")
+    parser.add_argument("--folder", type=Path, help="directory for pod logs and volumes")
     args = parser.parse_args()
     logging.basicConfig(format="%(name)s: %(message)s")
-    why = commands.missing()
-    if why:
-        sys.exit(f"skipped: {why}")
-    with lock.held(), contextlib.ExitStack() as stack:
+    reason = commands.check_prerequisites()
+    if reason:
+        sys.exit(f"skipped: {reason}")
+    with lock.acquire(), contextlib.ExitStack() as stack:
         folder = args.folder or Path(stack.enter_context(tempfile.TemporaryDirectory()))
         asyncio.run(_serve(args, folder))
 
 
 async def _serve(args: argparse.Namespace, folder: Path) -> None:
-    images = table.Table(table.read(args.images) if args.images else None)
+    images = table.ImageTable(table.read(args.images) if args.images else None)
     node = namespaces.Node(args.host_address)
-    ending = asyncio.create_task(_end())
+    shutdown = asyncio.create_task(_wait_for_shutdown())
     async with api.connect(args.kubeconfig) as client:
-        room = serving.Room(client, node, args.node, folder, images)
+        context = pod_manager.NodeContext(client, node, args.node, folder, images)
         try:
             await node.start()
-            await serving.wait_for_server(client, SERVER_SECONDS)
-            await serving.register(client, args.node, addresses.NODE)
-            running = asyncio.create_task(_run(room))
+            await pod_manager.wait_for_server(client, SERVER_SECONDS)
+            await pod_manager.register(client, args.node, addresses.NODE)
+            running = asyncio.create_task(_run(context))
             print("ready", flush=True)
-            await asyncio.wait({running, ending}, return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait({running, shutdown}, return_when=asyncio.FIRST_COMPLETED)
             if running.done():
                 running.result()
             running.cancel()
@@ -62,14 +62,14 @@ async def _serve(args: argparse.Namespace, folder: Path) -> None:
             await node.stop()
 
 
-async def _run(room: serving.Room) -> None:
+async def _run(context: pod_manager.NodeContext) -> None:
     async with asyncio.TaskGroup() as tasks:
-        tasks.create_task(following.Following(room.client, room.node).run())
-        tasks.create_task(serving.serve(room))
+        tasks.create_task(service_sync.ServiceSync(context.client, context.node).run())
+        tasks.create_task(pod_manager.serve(context))
 
 
-async def _end() -> None:
-    """Until SIGTERM, SIGINT, or the end of the input."""
+async def _wait_for_shutdown() -> None:
+    """Wait for SIGTERM, SIGINT or the end of stdin."""
     loop = asyncio.get_running_loop()
     end = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):

@@ -1,4 +1,4 @@
-"""Objects that tests of pods begin with: pods, Services, and a Deployment of the image `echo`."""
+"""Manifest builders for pod tests: Pods, Services and an `echo` Deployment."""
 
 from __future__ import annotations
 
@@ -9,23 +9,23 @@ import yaml
 Object = dict[str, Any]
 
 
-def pod(name: str, container: Object, **spec: Any) -> Object:
-    """A pod with one container, named c unless it has a name."""
+def build_pod(name: str, container: Object, **spec: Any) -> Object:
+    """Return a Pod with one container, named `c` by default."""
     containers = {"containers": [{"name": "c", **container}], "terminationGracePeriodSeconds": 5}
     meta = {"name": name, "labels": {"app": name}}
     return {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": containers | spec}
 
 
-def service(name: str, *, namespace: str = "default", **spec: Any) -> Object:
-    """A Service with this spec."""
+def build_service(name: str, *, namespace: str = "default", **spec: Any) -> Object:
+    """Return a Service with this spec."""
     meta = {"name": name, "namespace": namespace}
     return {"apiVersion": "v1", "kind": "Service", "metadata": meta, "spec": spec}
 
 
-def echo(
+def build_echo(
     name: str, *, replicas: int = 1, namespace: str = "default", version: str = "v1"
 ) -> list[Object]:
-    """A Deployment of `echo` and its Service, which has port 80."""
+    """Return an `echo` Deployment and its Service on port 80."""
     labels = {"app": name}
     ready = {"httpGet": {"path": "/ready", "port": "http"}}
     container = {
@@ -46,14 +46,14 @@ def echo(
         },
     }
     ports = [{"name": "http", "port": 80, "targetPort": "http"}]
-    return [deployment, service(name, namespace=namespace, selector=labels, ports=ports)]
+    return [deployment, build_service(name, namespace=namespace, selector=labels, ports=ports)]
 
 
-def namespace(name: str) -> Object:
-    """A namespace."""
+def build_namespace(name: str) -> Object:
+    """Return a Namespace."""
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
 
 
-def text(*objects: Object) -> str:
-    """YAML of all of them."""
+def dump_yaml(*objects: Object) -> str:
+    """Return the objects as multi-document YAML."""
     return yaml.safe_dump_all(objects)

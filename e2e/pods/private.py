@@ -1,8 +1,8 @@
-"""A network of its own for a command: `python -m e2e.pods.private COMMAND ARGUMENTS`.
+"""Run a command in an isolated network: `python -m e2e.pods.private COMMAND ARGS`.
 
-Addresses and routes of pods then meet neither those of the machine nor those of other runs, and
-whoever is not root is root there. There is no way out of it: everything that has to be fetched
-must be there before. What the machine does not allow is left out, with a word why.
+Pod addresses and routes then cannot conflict with the host or with other runs, and an unprivileged
+user is root inside. There is no outside connectivity, so download everything first. If the machine
+does not allow isolation, the command runs without it, with a warning.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import sys
 
 from e2e.pods.network import commands
 
-# Names of network namespaces and files for them live below /run and /etc, here on layers.
+# `ip netns` keeps its state under /run and /etc, so mount private layers over both.
 PREPARE = """
 set -e
 mount -t tmpfs none /run
@@ -23,23 +23,23 @@ ip link set lo up
 """
 
 
-def prefix() -> list[str]:
-    """What goes before a command to give it a network of its own. Raises OSError."""
-    own = ["--map-root-user"] if os.geteuid() else []
-    return [commands.found("unshare"), *own, "--net", "--mount"]
+def build_prefix() -> list[str]:
+    """Return the command prefix that creates new network and mount namespaces."""
+    user_flags = ["--map-root-user"] if os.geteuid() else []
+    return [commands.find_tool("unshare"), *user_flags, "--net", "--mount"]
 
 
 def main() -> None:
-    """Become the command."""
+    """Exec the command, isolated if possible."""
     command = sys.argv[1:]
     os.environ["PATH"] = commands.PATH
-    tried = subprocess.run(
-        [*prefix(), "sh", "-c", PREPARE], capture_output=True, text=True, check=False
+    trial = subprocess.run(
+        [*build_prefix(), "sh", "-c", PREPARE], capture_output=True, text=True, check=False
     )
-    if tried.returncode == 0:
-        command = [*prefix(), "sh", "-c", f'{PREPARE} exec "$@"', "sh", *command]
+    if trial.returncode == 0:
+        command = [*build_prefix(), "sh", "-c", f'{PREPARE} exec "$@"', "sh", *command]
     else:
-        print(f"pods share the machine's network: {tried.stderr.strip()}", file=sys.stderr)
+        print(f"pods share the machine's network: {trial.stderr.strip()}", file=sys.stderr)
     os.execvp(command[0], command)
 
 

@@ -1,1 +1,1 @@
-"""Cases of tests/cases, played on a real API server."""
+"""Replay the cases of tests/cases against a real API server."""

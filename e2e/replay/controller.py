@@ -1,7 +1,7 @@
-"""`ingressctl run` inside of the test's process: begun, waited for until it rests, ended.
+"""Run the controller inside the test process and wait for it to become idle.
 
-Many cases one after the other, each under its own settings, would spend their time starting
-interpreters. It is the whole of `running.run` all the same: only its end is not a signal.
+Each case has its own settings, and starting an interpreter for each would dominate the run time.
+This still runs all of `manager.run`, but cancels it instead of sending a signal.
 """
 
 from __future__ import annotations
@@ -18,108 +18,108 @@ from typing import Any
 from unittest import mock
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cluster import running
-from ingressctl.cluster.connection import Choice
-from ingressctl.cluster.controller import Controller, Options
-from ingressctl.cluster.installation import Plan
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.controller import manager
+from ingressctl.cluster.controller.manager_config import ManagerConfig
+from ingressctl.cluster.controller.reconcile_loop import Controller, ControllerOptions
 from ingressctl.core.outcome import Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan import registry
-from ingressctl.plan.cascade import Reconcile
+from ingressctl.plan.simulate.engine import Reconcile
 
 PROVIDERS = ("gateway_api", "ingress", "istio")
 SECONDS = 30.0
 PAUSE = 0.01
 
 
-class Restless(AssertionError):
-    """The controller has always something to do."""
+class NotIdleError(AssertionError):
+    """The controller did not become idle."""
 
 
-class Replica:
-    """A controller under way; `faults` are those of the last reconcile of each object."""
+class InProcessReplica:
+    """A running controller. `errors` holds those of each object's latest reconcile."""
 
-    def __init__(self, faults: Mapping[Ref, tuple[str, ...]], lines: list[str]) -> None:
-        self.faults = faults
+    def __init__(self, errors: Mapping[Ref, tuple[str, ...]], lines: list[str]) -> None:
+        self.errors = errors
         self.lines = lines
         self.controller: Controller | None = None
         self.task: asyncio.Task[None]
 
-    async def rest(self) -> None:
-        """Wait until it has nothing to do. Raises Restless, and whatever it ended by."""
-        end = time.monotonic() + SECONDS
-        while not self._rests():
+    async def wait_until_idle(self) -> None:
+        """Wait until the queue is empty. Raises NotIdleError or the controller's own error."""
+        deadline = time.monotonic() + SECONDS
+        while not self._is_idle():
             if self.task.done():
                 self.task.result()
-                raise Restless("it ended by itself")
-            if time.monotonic() > end:
-                raise Restless("\n".join((f"not at rest in {SECONDS:g} s:", *self.lines[-20:])))
+                raise NotIdleError("the controller exited")
+            if time.monotonic() > deadline:
+                raise NotIdleError("\n".join((f"not idle after {SECONDS:g} s:", *self.lines[-20:])))
             await asyncio.sleep(PAUSE)
 
-    async def look_again(self) -> None:
-        """Have it look at every object once more, as SIGHUP does."""
+    async def resync(self) -> None:
+        """Reconcile every object again, as SIGHUP does, and wait until idle."""
         assert self.controller is not None
         self.controller.resync()
-        await self.rest()
+        await self.wait_until_idle()
 
-    def _rests(self) -> bool:
+    def _is_idle(self) -> bool:
         controller = self.controller
         return (
             controller is not None
-            and controller.mirror.running
+            and controller.cache.running
             and controller.queue.idle
             and not controller.queue.timers
         )
 
 
 @contextlib.asynccontextmanager
-async def replica(
+async def run_replica(
     kubeconfig: Path, settings: Settings, sources: Mapping[Kind, Reconcile]
-) -> AsyncIterator[Replica]:
-    """A controller that starts now and ends with the block."""
-    faults: dict[Ref, tuple[str, ...]] = {}
-    with _listening() as lines:
-        made = Replica(faults, lines)
+) -> AsyncIterator[InProcessReplica]:
+    """Run a controller for the duration of the block."""
+    errors: dict[Ref, tuple[str, ...]] = {}
+    with _capture_logs() as lines:
+        instance = InProcessReplica(errors, lines)
 
         def build(*args: Any, **kwargs: Any) -> Controller:
-            made.controller = Controller(*args, **kwargs)
-            return made.controller
+            instance.controller = Controller(*args, **kwargs)
+            return instance.controller
 
-        plan = Plan(
+        config = ManagerConfig(
             settings=settings,
-            providers={name: registry.providers()[name] for name in PROVIDERS},
-            sources={kind: _noting(source, faults) for kind, source in sources.items()},
-            options=Options(settle=0.0),
+            providers={name: registry.load_providers()[name] for name in PROVIDERS},
+            sources={kind: _record_errors(source, errors) for kind, source in sources.items()},
+            options=ControllerOptions(settle=0.0),
             elect=False,
             health_port=0,
             metrics_port=0,
         )
-        with mock.patch.object(running, "Controller", build), _collecting():
-            run = running.run(plan, Choice(kubeconfig=str(kubeconfig)))
-            made.task = asyncio.create_task(run)
+        with mock.patch.object(manager, "Controller", build), _restore_gc():
+            run = manager.run(config, KubeOptions(kubeconfig=str(kubeconfig)))
+            instance.task = asyncio.create_task(run)
             try:
-                yield made
+                yield instance
             finally:
-                made.task.cancel()
+                instance.task.cancel()
                 with contextlib.suppress(asyncio.CancelledError):
-                    await made.task
+                    await instance.task
 
 
-def _noting(source: Reconcile, faults: dict[Ref, tuple[str, ...]]) -> Reconcile:
-    """The source, with the faults of its last outcome written down."""
+def _record_errors(source: Reconcile, errors: dict[Ref, tuple[str, ...]]) -> Reconcile:
+    """Wrap a reconciler to record the errors of each object's latest outcome."""
 
     def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         outcome = source(obj, reads=reads, now=now)
-        faults[ref_of(obj)] = tuple(str(fault.message) for fault in outcome.faults)
+        errors[ref_of(obj)] = tuple(str(error.message) for error in outcome.faults)
         return outcome
 
     return reconcile
 
 
 @contextlib.contextmanager
-def _collecting() -> Iterator[None]:
-    """The garbage collector as it was, when a run that bent it to its needs is over."""
+def _restore_gc() -> Iterator[None]:
+    """Restore the garbage collector settings that the controller changes."""
     before = gc.get_threshold()
     try:
         yield
@@ -129,8 +129,8 @@ def _collecting() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def _listening() -> Iterator[list[str]]:
-    """What the controller logs, each line as a text that names its object."""
+def _capture_logs() -> Iterator[list[str]]:
+    """Collect the controller's log lines, including their fields."""
     lines: list[str] = []
 
     class Listener(logging.Handler):

@@ -1,8 +1,8 @@
-"""Field cases that need the controller over time: `ingressctl run` and `preview` as processes.
+"""Run multi-step field cases with `ingressctl run` and `preview` as real processes.
 
-The block of a case is that of tests/cases/suites/field/README.md. What was asked is taken from
-the API server's audit, time and memory from the kernel. Beside the objects of a case stands
-what a cluster with KServe and Knative has of them: runtimes, and workloads that are ready.
+The case format is described in tests/cases/suites/field/README.md. Requests are read from the audit
+log, and CPU and memory from the kernel. Each case also gets what KServe and Knative would add:
+serving runtimes and ready workloads.
 """
 
 from __future__ import annotations
@@ -18,31 +18,33 @@ from pathlib import Path
 from typing import Any
 
 from e2e import audit, charts, controllers
-from e2e.audit import Asked, Audit
+from e2e.audit import AuditEntry, AuditLog
 from e2e.bed.bed import Bed
 from e2e.bench import processes
-from e2e.bench.cluster import AVAILABLE, HTTP_ROUTE, Marker
+from e2e.bench.cluster import AVAILABLE, HTTP_ROUTE, ReadinessMarker
 from e2e.controllers import Controller
-from e2e.replay.cluster import Cluster
-from e2e.replay.previewing import READER, Previewing
+from e2e.replay.cluster import CaseCluster
+from e2e.replay.preview_runner import READER, PreviewRunner
 from ingressctl.api import admission
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cluster.client import Client
-from ingressctl.core import managed, packing
+from ingressctl.cluster.client.rest import RestClient
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.store import serialization
 from ingressctl.core.world import World
-from ingressctl.plan import cascade, kinds
+from ingressctl.plan import kinds
+from ingressctl.plan.simulate import engine
 from tests.cases import (
     admission_stage,
     checks,
-    comparing,
+    comparison,
     field_stage,
     field_state,
-    selecting,
+    select_stage,
     stages,
 )
-from tests.cases.loading import Run
+from tests.cases.case_loader import CaseRun
 
-CONTROLLER = audit.account(charts.NAMESPACE, "ingressctl")
+CONTROLLER = audit.format_username(charts.NAMESPACE, "ingressctl")
 VALUES: Mapping[str, Any] = {
     "providers": ["istio", "ingress", "gateway_api"],
     "replicas": 1,
@@ -50,14 +52,14 @@ VALUES: Mapping[str, Any] = {
 }
 FLAGS = ("--config-namespace=kserve", "--settle-seconds=0", "--no-leader-elect")
 SECONDS = 180.0
-BLOCK = frozenset("checks preview steps copies runs manual".split())
-STEP = frozenset("name apply observe delete reconcile restart within checks preview".split())
-"""What of the language these cases use; anything else is a fault."""
+BLOCK_KEYS = frozenset("checks preview steps copies runs manual".split())
+STEP_KEYS = frozenset("name apply observe delete reconcile restart within checks preview".split())
+"""The supported keys of the case format. Any other key fails the case."""
 
 
 @dataclass
-class Since:
-    """The beginning of a state: what was before does not count."""
+class Baseline:
+    """The counters at the start of a step, against which the step is measured."""
 
     mark: int
     cpu: float
@@ -65,192 +67,204 @@ class Since:
     events: frozenset[str]
 
 
-class Player:
-    """One case on one bed, whose API server notes what it is asked."""
+class FieldCaseRunner:
+    """Runs one case on a test cluster that has audit logging enabled."""
 
-    def __init__(self, run: Run, bed: Bed, noted: Audit, client: Client, place: Path) -> None:
-        self._run, self._bed, self._audit, self._client = run, bed, noted, client
-        self._cluster = Cluster(client)
-        self._preview = Previewing(bed, run.compat, place)
+    def __init__(
+        self, run: CaseRun, bed: Bed, audit_log: AuditLog, client: RestClient, work_dir: Path
+    ) -> None:
+        self._run, self._bed, self._audit, self._client = run, bed, audit_log, client
+        self._cluster = CaseCluster(client)
+        self._preview = PreviewRunner(bed, run.compat, work_dir)
         self._controller: Controller | None = None
-        self._given: dict[Ref, Raw] = {}
+        self._inputs: dict[Ref, Raw] = {}
 
     async def play(self) -> list[str]:
-        """Every reason why the case does not hold."""
-        block = field_stage.block_of(self._run.expect["assert"])
-        unknown = set(block) - BLOCK
+        """Run the case and return its failures."""
+        block = field_stage.parse_assert_block(self._run.expect["assert"])
+        unknown = set(block) - BLOCK_KEYS
         if unknown:
             return [f"not judged on a cluster: {sorted(unknown)}"]
-        self._given = {ref_of(obj): obj for obj in field_stage.input_of(self._run, block)}
-        objects = [*self._given.values()]
-        stored = [self._admitted(obj) for obj in objects]
-        await self._cluster.put([*stored, *_beside(stored, self._run)], manager="somebody")
-        gateway = asyncio.create_task(_Gateway(self._client).run())
+        self._inputs = {ref_of(obj): obj for obj in field_stage.load_input(self._run, block)}
+        objects = [*self._inputs.values()]
+        stored = [self._admit(obj) for obj in objects]
+        await self._cluster.put(
+            [*stored, *_build_supporting_objects(stored, self._run)], manager="somebody"
+        )
+        gateway = asyncio.create_task(_FakeGateway(self._client).run())
         try:
-            faults = await self._first(block)
+            failures = await self._run_initial(block)
             for number, step in enumerate(block.get("steps") or ()):
                 title = step.get("name") or f"step {number}"
-                faults += [f"{title}: {why}" for why in await self._step(step)]
+                failures += [f"{title}: {reason}" for reason in await self._run_step(step)]
         finally:
             gateway.cancel()
             await asyncio.gather(gateway, return_exceptions=True)
-            await self._end()
+            await self._stop_controller()
         if "runs" in block:
-            faults += field_stage.runs(objects, self._run.compat, int(block["runs"]))
-        return faults
+            failures += field_stage.check_determinism(objects, self._run.compat, int(block["runs"]))
+        return failures
 
-    def _admitted(self, obj: Raw) -> Raw:
-        """As KServe's webhook has it stored."""
+    def _admit(self, obj: Raw) -> Raw:
+        """Return an object as KServe's webhook would store it."""
         if ref_of(obj)[:2] != kinds.INFERENCE_SERVICE:
             return obj
         admitted = admission.admit(
             obj,
             old=None,
             operation="create",
-            config=admission_stage.config_of(self._given.values()),
-            differs=admission_stage.differs_of(self._run),
+            config=admission_stage.get_config_data(self._inputs.values()),
+            differs=admission_stage.get_switch_predicate(self._run),
         )
         return admitted.stored
 
-    async def _first(self, block: Mapping[str, Any]) -> list[str]:
-        """The input, from nothing to quiet."""
-        since = await self._since()
-        wanted = block.get("preview") or {}
-        if wanted:
-            await self._preview.of(self._given.values())
-        await self._begin()
-        await self._quiet()
-        return [*await self._checked(block, since), *await self._previewed(wanted)]
+    async def _run_initial(self, block: Mapping[str, Any]) -> list[str]:
+        """Start the controller on the input objects and check the state once it is idle."""
+        baseline = await self._take_baseline()
+        expected = block.get("preview") or {}
+        if expected:
+            await self._preview.run(self._inputs.values())
+        await self._start_controller()
+        await self._wait_until_idle()
+        return [*await self._run_checks(block, baseline), *await self._check_preview(expected)]
 
-    async def _step(self, step: Mapping[str, Any]) -> list[str]:
-        unknown = set(step) - STEP
+    async def _run_step(self, step: Mapping[str, Any]) -> list[str]:
+        unknown = set(step) - STEP_KEYS
         if unknown:
             return [f"not judged on a cluster: {sorted(unknown)}"]
-        since = await self._since()
-        if "preview" in step:  # asked before anything is applied: that is what it is for
-            new = comparing.documents(step.get("apply"))
-            await self._preview.of([*self._given.values(), *new])
-            return await self._previewed(step["preview"])
-        since = await self._change(step, since)
+        baseline = await self._take_baseline()
+        if "preview" in step:  # a preview runs without applying the change
+            new = comparison.parse_documents(step.get("apply"))
+            await self._preview.run([*self._inputs.values(), *new])
+            return await self._check_preview(step["preview"])
+        baseline = await self._change(step, baseline)
         if "within" not in step:
-            await self._quiet()
-            return await self._checked(step, since)
-        end = time.monotonic() + float(str(step["within"]).removesuffix("s"))
-        while (faults := await self._checked(step, since)) and time.monotonic() < end:
+            await self._wait_until_idle()
+            return await self._run_checks(step, baseline)
+        deadline = time.monotonic() + float(str(step["within"]).removesuffix("s"))
+        while (failures := await self._run_checks(step, baseline)) and time.monotonic() < deadline:
             await asyncio.sleep(0.1)
-        await self._quiet()
-        return faults or await self._checked(step, since)
+        await self._wait_until_idle()
+        return failures or await self._run_checks(step, baseline)
 
-    async def _change(self, step: Mapping[str, Any], since: Since) -> Since:
+    async def _change(self, step: Mapping[str, Any], baseline: Baseline) -> Baseline:
         """Apply, observe, delete, restart, reconcile, in this order."""
-        for obj in comparing.documents(step.get("apply")):
-            await self._cluster.replace(self._admitted(obj))
-        for obj in comparing.documents(step.get("observe")):
+        for obj in comparison.parse_documents(step.get("apply")):
+            await self._cluster.replace(self._admit(obj))
+        for obj in comparison.parse_documents(step.get("observe")):
             await self._cluster.observe(obj)
         for text in step.get("delete") or ():
-            await self._cluster.remove([_named(text)])
+            await self._cluster.remove([_parse_ref(text)])
         if step.get("restart"):
-            await self._end()
-            await self._begin()
-            since = replace(since, cpu=0.0, errors=0.0)
+            await self._stop_controller()
+            await self._start_controller()
+            baseline = replace(baseline, cpu=0.0, errors=0.0)
         for _ in range(int(step.get("reconcile") or 0)):
             assert self._controller is not None
             os.kill(self._controller.pid, signal.SIGHUP)
-            await self._quiet()
-        return since
+            await self._wait_until_idle()
+        return baseline
 
-    async def _begin(self) -> None:
+    async def _start_controller(self) -> None:
         flags = (*FLAGS, f"--compat={self._run.compat}")
         self._controller = await asyncio.to_thread(
-            controllers.started, self._bed, *flags, values=VALUES
+            controllers.start_controller, self._bed, *flags, values=VALUES
         )
 
-    async def _end(self) -> None:
+    async def _stop_controller(self) -> None:
         controller, self._controller = self._controller, None
         if controller is not None:
             controller.check()
             self._bed.processes.remove(controller)
             await asyncio.to_thread(controller.stop)
 
-    async def _quiet(self) -> None:
+    async def _wait_until_idle(self) -> None:
         assert self._controller is not None
-        end = time.monotonic() + SECONDS
+        deadline = time.monotonic() + SECONDS
         before = -1
-        while before != self._audit.mark:  # a busy machine may keep it from using any CPU
+        while before != self._audit.mark:  # on a busy machine, no CPU use does not mean idle
             before = self._audit.mark
-            await asyncio.to_thread(processes.until_idle, self._controller.pid, seconds=SECONDS)
+            await asyncio.to_thread(
+                processes.wait_until_idle, self._controller.pid, seconds=SECONDS
+            )
             await asyncio.sleep(1)
-            assert time.monotonic() < end, "it is never quiet"
+            assert time.monotonic() < deadline, "the controller never became idle"
         self._controller.check()
 
-    async def _since(self) -> Since:
+    async def _take_baseline(self) -> Baseline:
         controller = self._controller
-        return Since(
+        return Baseline(
             self._audit.mark,
-            processes.cpu(controller.pid) if controller else 0.0,
+            processes.read_cpu_seconds(controller.pid) if controller else 0.0,
             controller.value(ERRORS) if controller else 0.0,
-            frozenset([name async for name, _ in self._warnings()]),
+            frozenset([name async for name, _ in self._list_warnings()]),
         )
 
-    async def _warnings(self) -> Any:
-        """Name and object of each Warning event."""
-        for event in await self._cluster.all_events():
+    async def _list_warnings(self) -> Any:
+        """Yield the name and involved object of each Warning Event."""
+        for event in await self._cluster.list_all_events():
             if event["type"] == "Warning":
                 about = event["regarding"]
-                place = f"{about.get('namespace', '')}/{about['name']}".lstrip("/")
-                yield event["metadata"]["name"], f"{about['kind']} {place}"
+                key = f"{about.get('namespace', '')}/{about['name']}".lstrip("/")
+                yield event["metadata"]["name"], f"{about['kind']} {key}"
 
-    async def _checked(self, entry: Mapping[str, Any], since: Since) -> list[str]:
+    async def _run_checks(self, entry: Mapping[str, Any], baseline: Baseline) -> list[str]:
         if not entry.get("checks"):
             return []
         world = await self._cluster.world()
         user = READER if "preview" in entry else CONTROLLER
-        warned = [about async for name, about in self._warnings() if name not in since.events]
-        seen = checks.Seen(
+        warned = [
+            about async for name, about in self._list_warnings() if name not in baseline.events
+        ]
+        seen = checks.CheckContext(
             objects=tuple(world),
-            generated=tuple(obj for obj in world if managed.written_at(obj)),
-            measure=lambda word, of: self._measure(word, of, since, user, warned),
-            admitted=_nobody_asks,
-            xds=_nobody_asks,
-            router_configs=_nobody_asks,
+            generated=tuple(obj for obj in world if managed_fields.get_last_write_time(obj)),
+            measure=lambda metric, subject: self._measure(metric, subject, baseline, user, warned),
+            admitted=_reject_unsupported,
+            xds=_reject_unsupported,
+            router_configs=_reject_unsupported,
             providers=frozenset(),
         )
-        return [why for check in entry["checks"] for why in checks.judge(check, seen)]
+        return [reason for check in entry["checks"] for reason in checks.evaluate(check, seen)]
 
-    def _measure(self, word: str, of: str, since: Since, user: str, warned: list[str]) -> Any:
-        """As field_state.State.measure. `user` is who is looked at. Raises LookupError."""
+    def _measure(
+        self, metric: str, subject: str, baseline: Baseline, user: str, warned: list[str]
+    ) -> Any:
+        """Return a measurement, counting the requests of `user`. Raises LookupError."""
         controller = self._controller
         assert controller is not None
-        requests = self._audit.since(since.mark, user)
-        if word == "writes":
-            return sum(asked.writes and of in ("", _object(asked)) for asked in requests)
-        if word == "verbs":
-            return sorted({asked.verb for asked in requests} - {"watch"})
-        if word == "events":
+        requests = self._audit.since(baseline.mark, user)
+        if metric == "writes":
+            return sum(
+                request.writes and subject in ("", _format_object(request)) for request in requests
+            )
+        if metric == "verbs":
+            return sorted({request.verb for request in requests} - {"watch"})
+        if metric == "events":
             return warned
-        if word == "errors":
-            return controller.value(ERRORS) - since.errors
-        if word == "seconds":
-            return processes.cpu(controller.pid) - since.cpu
-        if word == "memoryMiB":
-            return processes.peak(controller.pid)
-        raise LookupError(f"measure {word} is not taken")
+        if metric == "errors":
+            return controller.value(ERRORS) - baseline.errors
+        if metric == "seconds":
+            return processes.read_cpu_seconds(controller.pid) - baseline.cpu
+        if metric == "memoryMiB":
+            return processes.read_peak_rss(controller.pid)
+        raise LookupError(f"measure {metric} is not taken")
 
-    async def _previewed(self, wanted: Mapping[str, Any]) -> list[str]:
-        return self._preview.judge(wanted, await self._cluster.world()) if wanted else []
+    async def _check_preview(self, expected: Mapping[str, Any]) -> list[str]:
+        return self._preview.check(expected, await self._cluster.world()) if expected else []
 
 
-class _Gateway(Marker):
-    """Takes every route, and again when it has changed."""
+class _FakeGateway(ReadinessMarker):
+    """Accepts every generation of every HTTPRoute."""
 
-    def put(self, item: packing.Item, *, whatever_was: bool = False) -> None:
-        """As informers.Listener."""
-        obj = packing.unpacked(item)
+    def put(self, item: serialization.StoreItem, *, whatever_was: bool = False) -> None:
+        """Queue an HTTPRoute whose status is out of date."""
+        obj = serialization.deserialize(item)
         generation = obj["metadata"].get("generation")
         seen = [
-            told.get("observedGeneration")
+            condition.get("observedGeneration")
             for parent in (obj.get("status") or {}).get("parents") or ()
-            for told in parent["conditions"]
+            for condition in parent["conditions"]
         ]
         if ref_of(obj)[:2] == HTTP_ROUTE and set(seen) != {generation}:
             self._queue.put_nowait(obj)
@@ -259,45 +273,48 @@ class _Gateway(Marker):
 ERRORS = "controller_runtime_reconcile_errors_total"
 
 
-def _beside(objects: Iterable[Raw], run: Run) -> Iterator[Raw]:
-    """Runtimes, and the workloads that KServe makes of the services, as they are when ready."""
-    there = {ref_of(obj) for obj in objects}
-    shipped = [*comparing.documents(field_state.RUNTIMES.read_text()), selecting.KNATIVE_AUTOSCALER]
+def _build_supporting_objects(objects: Iterable[Raw], run: CaseRun) -> Iterator[Raw]:
+    """Yield the serving runtimes and the ready workloads that KServe would create."""
+    existing = {ref_of(obj) for obj in objects}
+    shipped = [
+        *comparison.parse_documents(field_state.RUNTIMES.read_text()),
+        select_stage.KNATIVE_AUTOSCALER,
+    ]
     settings = replace(stages.settings_of(run), write=frozenset({"workloads"}))
-    done = cascade.run(World.of([*objects, *shipped]), settings, now=datetime.now(UTC), passes=1)
-    made = World.of(
+    done = engine.run(World.of([*objects, *shipped]), settings, now=datetime.now(UTC), passes=1)
+    workloads = World.of(
         child.body
         for step in done.steps
         for child in step.outcome.children
-        if child.part == "workloads" and child.ref not in there
+        if child.part == "workloads" and child.ref not in existing
     )
     yield from shipped
-    for obj in made.overlay(selecting.marked(made)):
-        # The server wants to be told of replicas that are there before some are available.
+    for obj in workloads.overlay(select_stage.mark_ready(workloads)):
+        # The API server rejects available replicas unless the total is set too.
         deployed = ref_of(obj)[:2] == ("apps", "Deployment")
         yield {**obj, "status": AVAILABLE} if deployed else obj
 
 
-def _named(text: str) -> Ref:
-    """The object that `Kind namespace/name` names."""
-    kind, _, place = text.partition(" ")
-    namespace, _, name = place.rpartition("/")
+def _parse_ref(text: str) -> Ref:
+    """Parse `Kind namespace/name`."""
+    kind, _, key = text.partition(" ")
+    namespace, _, name = key.rpartition("/")
     (found,) = [item for item in kinds.RESOURCES if item.kind == kind]
     return Ref(found.group, kind, namespace, name)
 
 
-def _object(asked: Asked) -> str:
-    """The object of a request, as a case names it."""
+def _format_object(request: AuditEntry) -> str:
+    """Format the object of a request as `Kind namespace/name`."""
     kind = next(
         (
             item.kind
             for item in kinds.RESOURCES
-            if (item.group, item.plural) == (asked.group, asked.resource)
+            if (item.group, item.plural) == (request.group, request.resource)
         ),
-        asked.resource,
+        request.resource,
     )
-    return f"{kind} {asked.namespace}/{asked.name}"
+    return f"{kind} {request.namespace}/{request.name}"
 
 
-def _nobody_asks(*_: Any) -> Any:
+def _reject_unsupported(*_: Any) -> Any:
     raise LookupError("not judged on a cluster")

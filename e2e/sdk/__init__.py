@@ -1,1 +1,1 @@
-"""PyPI's kserve as a client: its SDK makes objects and waits, its clients ask models."""
+"""Drive the kserve Python SDK from tests, to manage services and query models."""

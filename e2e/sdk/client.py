@@ -1,4 +1,4 @@
-"""The side of the tests: a session with the SDK, which is a process of its own."""
+"""The test side of a session with the kserve SDK, which runs in a subprocess."""
 
 from __future__ import annotations
 
@@ -9,18 +9,15 @@ from pathlib import Path
 from typing import Any
 
 SCRIPT = Path(__file__).with_name("session.py")
-END_SECONDS = 10
+STOP_TIMEOUT_SECONDS = 10
 
 
-class Faulty(AssertionError):
-    """The SDK raised: what it said."""
+class SdkError(AssertionError):
+    """The SDK raised an exception or exited."""
 
 
 class Sdk:
-    """One client, run by the interpreter that has kserve. Every call raises Faulty if the SDK does.
-
-    `stop` is that of a bed's part.
-    """
+    """An SDK session, usable as a component of the test cluster. Calls may raise SdkError."""
 
     name = "kserve SDK"
 
@@ -31,7 +28,7 @@ class Sdk:
 
     @property
     def pid(self) -> int:
-        """0 before the start and after the end."""
+        """The process ID, or 0 if it is not running."""
         return self._process.pid if self._process else 0
 
     def start(self) -> None:
@@ -44,56 +41,56 @@ class Sdk:
                 stderr=log,
                 text=True,
             )
-        self._told()
+        self._read_response()
 
     def check(self) -> None:
-        """It may end only by `stop`."""
+        """Assert that the process has not exited."""
         assert self._process is None or self._process.poll() is None, self._log.read_text()[-2000:]
 
     def stop(self) -> None:
-        """End it."""
+        """Kill the process."""
         process, self._process = self._process, None
         if process is not None:
             process.kill()
-            process.communicate(timeout=END_SECONDS)
+            process.communicate(timeout=STOP_TIMEOUT_SECONDS)
 
     def create(self, body: dict[str, Any]) -> int:
-        """The generation of a new InferenceService."""
-        return int(self._do("create", body=body))
+        """Create an InferenceService and return its generation."""
+        return int(self._call("create", body=body))
 
     def patch(self, body: dict[str, Any]) -> int:
-        """The generation after a patch."""
-        return int(self._do("patch", body=body))
+        """Patch an InferenceService and return its new generation."""
+        return int(self._call("patch", body=body))
 
     def delete(self, name: str, namespace: str) -> None:
         """Delete an InferenceService."""
-        self._do("delete", name=name, namespace=namespace)
+        self._call("delete", name=name, namespace=namespace)
 
     def wait(self, name: str, namespace: str, *, seconds: float) -> None:
-        """`wait_isvc_ready`."""
-        self._do("wait", name=name, namespace=namespace, seconds=seconds)
+        """Wait for an InferenceService with the SDK's `wait_isvc_ready`."""
+        self._call("wait", name=name, namespace=namespace, seconds=seconds)
 
     def predict(
         self, protocol: str, address: str, host: str, values: Sequence[int], *, model: str
     ) -> list[Any]:
-        """What a model answers by ``v1``, ``v2`` or ``grpc``."""
-        asked = {"address": address, "host": host, "model": model, "values": list(values)}
-        return list(self._do("predict", protocol=protocol, **asked))
+        """Return a model's prediction over ``v1``, ``v2`` or ``grpc``."""
+        arguments = {"address": address, "host": host, "model": model, "values": list(values)}
+        return list(self._call("predict", protocol=protocol, **arguments))
 
-    def _do(self, what: str, **asked: Any) -> Any:
+    def _call(self, method: str, **arguments: Any) -> Any:
         assert self._process is not None
         assert self._process.stdin is not None
-        self._process.stdin.write(json.dumps({"do": what, **asked}) + "\n")
+        self._process.stdin.write(json.dumps({"do": method, **arguments}) + "\n")
         self._process.stdin.flush()
-        return self._told()
+        return self._read_response()
 
-    def _told(self) -> Any:
+    def _read_response(self) -> Any:
         assert self._process is not None
         assert self._process.stdout is not None
         line = self._process.stdout.readline()
         if not line:
-            raise Faulty(f"the SDK ended: {self._log.read_text()[-2000:]}")
-        answer = json.loads(line)
-        if "fault" in answer:
-            raise Faulty(answer["fault"])
-        return answer["told"]
+            raise SdkError(f"the SDK ended: {self._log.read_text()[-2000:]}")
+        response = json.loads(line)
+        if "error" in response:
+            raise SdkError(response["error"])
+        return response["result"]

@@ -1,7 +1,7 @@
-"""The side of the SDK, run by the interpreter that has kserve: a JSON request a line.
+"""The SDK side of a session, run in the kserve virtual environment.
 
-Each line is ``{"do": NAME, ...}`` and each answer ``{"told": ...}`` or ``{"fault": TEXT}``. What
-kserve itself prints goes to standard error, so that standard output holds answers only.
+Each input line is ``{"do": METHOD, ...}`` and each response is ``{"result": ...}`` or ``{"error":
+TEXT}``. kserve's own output is redirected to stderr.
 """
 
 from __future__ import annotations
@@ -21,26 +21,26 @@ POLL_SECONDS = 0.05
 
 
 class Session:
-    """One client of a cluster, and of the gateway at `address`."""
+    """The SDK operations that tests can call."""
 
     def __init__(self, kubeconfig: str) -> None:
         self._client = kserve.KServeClient(config_file=kubeconfig)
 
     def create(self, body: dict[str, Any]) -> Any:
-        """A new InferenceService, as an object of the SDK."""
-        return self._client.create(_model(body))["metadata"]["generation"]
+        """Create an InferenceService and return its generation."""
+        return self._client.create(_build_service(body))["metadata"]["generation"]
 
     def patch(self, body: dict[str, Any]) -> Any:
-        """A merge into the one of that name; the generation that it has then."""
-        made = self._client.patch(body["metadata"]["name"], _model(body))
-        return made["metadata"]["generation"]
+        """Patch an InferenceService and return its new generation."""
+        patched = self._client.patch(body["metadata"]["name"], _build_service(body))
+        return patched["metadata"]["generation"]
 
     def delete(self, name: str, namespace: str) -> Any:
-        """Delete it."""
+        """Delete an InferenceService."""
         self._client.delete(name, namespace=namespace)
 
     def wait(self, name: str, namespace: str, seconds: float) -> Any:
-        """Until it is Ready, looking often."""
+        """Poll frequently until an InferenceService is Ready."""
         self._client.wait_isvc_ready(
             name,
             namespace=namespace,
@@ -49,13 +49,13 @@ class Session:
         )
 
     def predict(self, protocol: str, address: str, host: str, model: str, values: list[Any]) -> Any:
-        """What a model answers, asked once: nothing is tried again."""
-        ask = _grpc if protocol == "grpc" else _rest
-        return asyncio.run(ask(protocol, address, host, model, values))
+        """Return a model's prediction, without retries."""
+        infer = _infer_grpc if protocol == "grpc" else _infer_rest
+        return asyncio.run(infer(protocol, address, host, model, values))
 
 
-def _model(body: dict[str, Any]) -> kserve.V1beta1InferenceService:
-    spec = {key: _component(part) for key, part in body["spec"].items()}
+def _build_service(body: dict[str, Any]) -> kserve.V1beta1InferenceService:
+    spec = {key: _build_component(part) for key, part in body["spec"].items()}
     return kserve.V1beta1InferenceService(
         api_version="serving.kserve.io/v1beta1",
         kind="InferenceService",
@@ -64,54 +64,54 @@ def _model(body: dict[str, Any]) -> kserve.V1beta1InferenceService:
     )
 
 
-def _component(part: dict[str, Any]) -> kserve.V1beta1PredictorSpec:
-    names = {kserve.V1beta1PredictorSpec.attribute_map[key]: key for key in _attributes()}
+def _build_component(part: dict[str, Any]) -> kserve.V1beta1PredictorSpec:
+    names = {kserve.V1beta1PredictorSpec.attribute_map[key]: key for key in _list_attributes()}
     return kserve.V1beta1PredictorSpec(**{names[key]: value for key, value in part.items()})
 
 
-def _attributes() -> list[str]:
+def _list_attributes() -> list[str]:
     return list(kserve.V1beta1PredictorSpec.attribute_map)
 
 
-def _request(model: str, values: list[Any]) -> InferRequest:
-    given = InferInput("x", [len(values)], "INT32", values)
-    return InferRequest(model_name=model, infer_inputs=[given])
+def _build_request(model: str, values: list[Any]) -> InferRequest:
+    tensor = InferInput("x", [len(values)], "INT32", values)
+    return InferRequest(model_name=model, infer_inputs=[tensor])
 
 
-async def _rest(protocol: str, address: str, host: str, model: str, values: list[Any]) -> Any:
+async def _infer_rest(protocol: str, address: str, host: str, model: str, values: list[Any]) -> Any:
     client = InferenceRESTClient(RESTConfig(protocol=protocol, retries=0))
     is_v1 = protocol == "v1"
-    data = {"instances": values} if is_v1 else _request(model, values)
+    data = {"instances": values} if is_v1 else _build_request(model, values)
     try:
-        answer = await client.infer(
+        response = await client.infer(
             f"http://{address}", data, model_name=model, headers={"Host": host}
         )
     finally:
         await client.close()
-    return answer["predictions"] if is_v1 else answer.outputs[0].data
+    return response["predictions"] if is_v1 else response.outputs[0].data
 
 
-async def _grpc(_: str, address: str, host: str, model: str, values: list[Any]) -> Any:
+async def _infer_grpc(_: str, address: str, host: str, model: str, values: list[Any]) -> Any:
     options = [("grpc.default_authority", host), ("grpc.enable_retries", 0)]
     async with InferenceGRPCClient(address, channel_args=options, retries=0) as client:
-        answer = await client.infer(_request(model, values))
-    return list(answer.outputs[0].data)
+        response = await client.infer(_build_request(model, values))
+    return list(response.outputs[0].data)
 
 
 def main() -> None:
-    """Answer until the input ends."""
-    answers = os.fdopen(os.dup(sys.stdout.fileno()), "w", buffering=1)
+    """Handle requests until stdin closes."""
+    responses = os.fdopen(os.dup(sys.stdout.fileno()), "w", buffering=1)
     os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
     session = Session(sys.argv[1])
-    answers.write(json.dumps({"told": "ready"}) + "\n")
+    responses.write(json.dumps({"result": "ready"}) + "\n")
     for line in sys.stdin:
-        asked = json.loads(line)
-        act: Callable[..., Any] = getattr(session, asked.pop("do"))
+        request = json.loads(line)
+        method: Callable[..., Any] = getattr(session, request.pop("do"))
         try:
-            told = {"told": act(**asked)}
-        except Exception as fault:
-            told = {"fault": f"{type(fault).__name__}: {fault}"}
-        answers.write(json.dumps(told) + "\n")
+            reply = {"result": method(**request)}
+        except Exception as error:
+            reply = {"error": f"{type(error).__name__}: {error}"}
+        responses.write(json.dumps(reply) + "\n")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""The random worlds of the property tests on a real API server, all of them at once.
+"""Load the property tests' random configurations ("worlds") into one real cluster.
 
-Each world gets namespaces and domains of its own, so that none of its hosts or paths is
-another's. What cannot be had twice, KServe's ConfigMap, stays in the picture of each world; it
-is read by ingressctl alone. Objects keep the identities and times that the API server gave them.
+Each world gets its own namespaces and domains, so hosts and paths never collide. KServe's ConfigMap
+is a singleton that only ingressctl reads, so each world keeps its copy in memory. Objects keep the
+UIDs and timestamps that the API server assigns.
 """

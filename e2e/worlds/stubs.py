@@ -1,7 +1,7 @@
-"""One server that stands for every port of every Service: by the loopback address it is asked at.
+"""One stub server for all Services, which it tells apart by loopback address.
 
-All of 127.0.0.0/8 is this machine, so thousands of Services need a listening port for each port
-number only. The address is the server's own, not something that a route could write.
+All of 127.0.0.0/8 is local, so thousands of Services need only one listener per port number. The
+address comes from the socket, so a route cannot fake it.
 """
 
 from __future__ import annotations
@@ -13,21 +13,21 @@ from typing import Any
 
 from aiohttp import web
 
-from ingressctl.proxy import stub_h2
+from ingressctl.proxy.local import echo_h2
 
 Identity = Mapping[str, Any]
 
 H2_PORTS = frozenset({81, 9000})
-"""Ports whose names tell gRPC or HTTP/2 in clear text; the others speak HTTP/1.1."""
+"""Ports that are named as gRPC or cleartext HTTP/2. All others use HTTP/1.1."""
 
 
-def address(number: int) -> str:
-    """The loopback address of the Service of that number."""
+def get_address(number: int) -> str:
+    """Return the loopback address of the numbered Service."""
     return f"127.{1 + number // 62500}.{number // 250 % 250}.{1 + number % 250}"
 
 
 class Stubs:
-    """Listens for each of the ports. `ports` tells where."""
+    """The stub listeners. `ports` maps each Service port to its actual port."""
 
     def __init__(self) -> None:
         self.ports: dict[int, int] = {}
@@ -35,48 +35,48 @@ class Stubs:
         self._open: set[asyncio.Transport] = set()
 
     async def start(self, numbers: Iterable[int]) -> None:
-        """Listen for these ports of Services."""
+        """Start a listener for each Service port."""
         loop = asyncio.get_running_loop()
         for number in numbers:
-            inner = stub_h2.protocol if number in H2_PORTS else _http1
-            make = functools.partial(_Asked, number, inner, self._open)
+            inner = echo_h2.create_protocol if number in H2_PORTS else _create_http1_handler
+            make = functools.partial(_Dispatcher, number, inner, self._open)
             server = await loop.create_server(make, "0.0.0.0", 0)
             self.ports[number] = server.sockets[0].getsockname()[1]
             self._servers.append(server)
 
     def stop(self) -> None:
-        """Listen no more, and end every connection."""
+        """Close all listeners and connections."""
         for server in self._servers:
             server.close()
         for transport in self._open:
             transport.abort()
 
 
-class _Asked(asyncio.Protocol):
-    """A connection: only once it is there, its own address tells whom it stands for."""
+class _Dispatcher(asyncio.Protocol):
+    """Identifies the Service from a connection's local address and starts its handler."""
 
     def __init__(
         self,
         port: int,
         inner: Callable[[Identity], asyncio.Protocol],
-        kept: set[asyncio.Transport],
+        connections: set[asyncio.Transport],
     ) -> None:
-        self._port, self._inner, self._kept = port, inner, kept
+        self._port, self._inner, self._connections = port, inner, connections
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         assert isinstance(transport, asyncio.Transport)
-        self._kept.add(transport)
+        self._connections.add(transport)
         address = transport.get_extra_info("sockname")[0]
         inner = self._inner({"address": address, "port": self._port})
         transport.set_protocol(inner)
         inner.connection_made(transport)
 
 
-def _http1(identity: Identity) -> asyncio.Protocol:
-    async def answer(request: web.BaseRequest) -> web.StreamResponse:
+def _create_http1_handler(identity: Identity) -> asyncio.Protocol:
+    async def handle(request: web.BaseRequest) -> web.StreamResponse:
         await request.read()
         headers = {name.lower(): ",".join(request.headers.getall(name)) for name in request.headers}
         seen = {"host": request.headers.get("Host", ""), "path": request.raw_path}
         return web.json_response({**identity, **seen, "headers": headers})
 
-    return web.Server(answer, access_log=None)()
+    return web.Server(handle, access_log=None)()

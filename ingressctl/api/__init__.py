@@ -1,1 +1,1 @@
-"""What people write: kinds, ConfigMaps, their defaults and their validation."""
+"""API types, ConfigMap parsing, defaulting and validation."""

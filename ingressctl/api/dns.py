@@ -1,4 +1,4 @@
-"""What DNS and Kubernetes accept as names (RFC 1035, RFC 1123). Every 63-character rule."""
+"""DNS name validation and length limits (RFC 1035, RFC 1123)."""
 
 from __future__ import annotations
 
@@ -9,42 +9,45 @@ LABEL_LIMIT = 63
 SUBDOMAIN_LIMIT = 253
 
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
-_FITTING = rf"[a-z0-9][-a-z0-9]{{0,{LABEL_LIMIT - 1}}}(?<!-)"
-_FQDN = re.compile(rf"{_FITTING}(?:\.{_FITTING})+")
-_CONSISTS = (
+_BOUNDED_LABEL = rf"[a-z0-9][-a-z0-9]{{0,{LABEL_LIMIT - 1}}}(?<!-)"
+_FQDN = re.compile(rf"{_BOUNDED_LABEL}(?:\.{_BOUNDED_LABEL})+")
+_CHARSET_MESSAGE = (
     "must consist of lower case alphanumeric characters or '-', and must start and end "
     "with an alphanumeric character"
 )
 
 
 def label_fault(label: str) -> str:
-    """Why `label` is no DNS-1123 label; "" if it is one."""
+    """Return the reason `label` is not a DNS-1123 label, or "" if it is valid."""
     if not _LABEL.fullmatch(label):
-        return f"label {label!r} {_CONSISTS}"
+        return f"label {label!r} {_CHARSET_MESSAGE}"
     if len(label) > LABEL_LIMIT:
         return f"label {label!r} has {len(label)} characters: must be no more than 63 characters"
     return ""
 
 
 def subdomain_fault(name: str) -> str:
-    """Why `name` is no DNS-1123 subdomain; "" if it is one. Labels may be long."""
+    """Return the reason `name` is not a DNS-1123 subdomain, or "" if it is valid.
+
+    The length of individual labels is not checked.
+    """
     if len(name) > SUBDOMAIN_LIMIT:
         return f"{len(name)} characters: must be no more than {SUBDOMAIN_LIMIT} characters"
     bad = next((label for label in name.split(".") if not _LABEL.fullmatch(label)), None)
-    return "" if bad is None else f"label {bad!r} {_CONSISTS}"
+    return "" if bad is None else f"label {bad!r} {_CHARSET_MESSAGE}"
 
 
 def fqdn_fault(host: str) -> str:
-    """Why `host` is no fully qualified domain name; "" if it is one.
+    """Return the reason `host` is not a fully qualified domain name, or "" if it is.
 
-    At least two labels of at most 63 characters; one trailing dot is tolerated.
+    It needs at least two labels of at most 63 characters. One trailing dot is allowed.
     """
     bare = host[:-1] if host.endswith(".") else host
     if len(bare) <= SUBDOMAIN_LIMIT and _FQDN.fullmatch(bare):
         return ""
-    fault = subdomain_fault(bare)
-    if fault:
-        return fault
+    problem = subdomain_fault(bare)
+    if problem:
+        return problem
     labels = bare.split(".")
     if len(labels) < 2:
         return "should be a domain with at least two segments separated by dots"
@@ -52,7 +55,7 @@ def fqdn_fault(host: str) -> str:
 
 
 def cut(name: str, limit: int = LABEL_LIMIT) -> str:
-    """`name`, or its beginning with a hash of the whole, so that it fits `limit`."""
+    """Truncate `name` to `limit` characters if needed, ending it with a hash."""
     if len(name) <= limit:
         return name
     digest = hashlib.blake2b(name.encode(), digest_size=4).hexdigest()

@@ -1,8 +1,7 @@
-"""Identity of Kubernetes objects, and the few questions asked of every raw object.
+"""Object references and accessors for common metadata.
 
-Objects stay raw mappings from the file or the API server to the diff: unknown fields
-survive, nothing is copied. The version is not part of an identity, because one object
-is served under several.
+Objects stay raw mappings from input to diff, which preserves unknown fields and avoids copies. A
+reference has no API version, because one object can be served under several.
 """
 
 from __future__ import annotations
@@ -12,20 +11,20 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 
 Raw = Mapping[str, Any]
-"""A Kubernetes object as JSON would spell it. Never changed in place."""
+"""A Kubernetes object as decoded JSON. It is never mutated."""
 
 MAPPINGS = (dict, Mapping)
-"""For isinstance, dict first: whether something is a Mapping takes ten times as long to ask."""
+"""Types for isinstance. dict comes first because the Mapping check is ten times slower."""
 
 Kind = tuple[str, str]
 """(group, kind)"""
 
 INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
-"""The annotation that named the class of an Ingress before there was a field for it."""
+"""The legacy annotation that preceded spec.ingressClassName."""
 
 
 class Ref(NamedTuple):
-    """Names one object. Cluster-scoped objects have the namespace ``""``."""
+    """A reference to an object. The namespace is empty for cluster-scoped objects."""
 
     group: str
     kind: str
@@ -33,9 +32,9 @@ class Ref(NamedTuple):
     name: str
 
     def __str__(self) -> str:
-        """``Kind namespace/name``, the form findings and checks use."""
-        place = f"{self.namespace}/{self.name}" if self.namespace else self.name
-        return f"{display_kind(self.group, self.kind)} {place}"
+        """Return ``Kind namespace/name``, as shown in findings."""
+        qualified_name = f"{self.namespace}/{self.name}" if self.namespace else self.name
+        return f"{display_kind(self.group, self.kind)} {qualified_name}"
 
 
 _DISPLAY = {
@@ -45,60 +44,60 @@ _DISPLAY = {
 
 
 def display_kind(group: str, kind: str) -> str:
-    """The kind as people read it: Knative's Service and Ingress are told apart."""
+    """Return the kind for display, using KService and KIngress for Knative's kinds."""
     return _DISPLAY.get((group, kind), kind)
 
 
 @lru_cache(maxsize=1024)
 def group_of(api_version: str) -> str:
-    """``networking.istio.io/v1`` -> ``networking.istio.io``; the core group is ``""``."""
+    """Return the group of an apiVersion, which is empty for the core group."""
     group, slash, _ = api_version.partition("/")
     return group if slash else ""
 
 
 def ref_of(obj: Raw) -> Ref:
-    """The identity of a raw object. Missing parts become empty text."""
-    try:  # asked for dozens of times an object, and nearly all have all four parts
+    """Return a reference to the object, with empty strings for missing parts."""
+    try:  # hot path: nearly all objects have all four parts
         meta = obj["metadata"]
         parts = (group_of(obj["apiVersion"]), obj["kind"], meta["namespace"], meta["name"])
     except (KeyError, TypeError, AttributeError):
-        parts = _parts(obj)
-    return _new_ref(Ref, _parts(obj) if None in parts else parts)
+        parts = _get_ref_parts(obj)
+    return _new_ref(Ref, _get_ref_parts(obj) if None in parts else parts)
 
 
 _new_ref = tuple.__new__
-"""The generated constructor costs as much as the rest."""
+"""Bypasses the NamedTuple constructor, which would double the cost of `ref_of`."""
 
 
-def _parts(obj: Raw) -> tuple[str, str, str, str]:
-    """The parts of an identity, some of which may be missing or null."""
+def _get_ref_parts(obj: Raw) -> tuple[str, str, str, str]:
+    """Return group, kind, namespace and name, tolerating missing or null values."""
     meta = obj.get("metadata") or {}
     group, kind = group_of(obj.get("apiVersion") or ""), obj.get("kind") or ""
     return group, kind, meta.get("namespace") or "", meta.get("name") or ""
 
 
 def labels_of(obj: Raw) -> Mapping[str, str]:
-    """The labels of a raw object, empty if it has none."""
+    """Return the object's labels, or an empty mapping."""
     return (obj.get("metadata") or {}).get("labels") or {}
 
 
 def annotations_of(obj: Raw) -> Mapping[str, str]:
-    """The annotations of a raw object, empty if it has none."""
+    """Return the object's annotations, or an empty mapping."""
     return (obj.get("metadata") or {}).get("annotations") or {}
 
 
 def uid_of(obj: Raw) -> str:
-    """The uid of a raw object, "" for one that exists only in files."""
+    """Return the object's UID, or "" if it exists only in a file."""
     return str((obj.get("metadata") or {}).get("uid") or "")
 
 
 def version_of(obj: Raw) -> str:
-    """The resourceVersion of a raw object, "" for one that exists only in files."""
+    """Return the object's resourceVersion, or "" if it exists only in a file."""
     return str((obj.get("metadata") or {}).get("resourceVersion") or "")
 
 
 def controller_of(obj: Raw) -> Raw | None:
-    """The owner reference with ``controller: true``, or None."""
+    """Return the owner reference with ``controller: true``, or None."""
     owners: Iterable[Raw] = (obj.get("metadata") or {}).get("ownerReferences") or ()
     for owner in owners:
         if owner.get("controller"):
@@ -107,7 +106,7 @@ def controller_of(obj: Raw) -> Raw | None:
 
 
 def controller_ref(obj: Raw) -> Ref | None:
-    """The identity of the object's controller, which lies in the same namespace; or None."""
+    """Return a reference to the object's controller in the same namespace, or None."""
     owner = controller_of(obj)
     if owner is None:
         return None
@@ -116,12 +115,12 @@ def controller_ref(obj: Raw) -> Ref | None:
 
 
 def is_alias(obj: Raw) -> bool:
-    """Whether a Service is only another name (ExternalName): it routes and has no pods."""
+    """Return whether a Service is of type ExternalName, and so has no pods."""
     return (obj.get("spec") or {}).get("type") == "ExternalName"
 
 
 class Owner(NamedTuple):
-    """Who an object belongs to. ``uid`` is ``""`` for objects that exist only in files."""
+    """The owner of generated objects. `uid` is empty if it exists only in a file."""
 
     ref: Ref
     uid: str
@@ -129,9 +128,9 @@ class Owner(NamedTuple):
     created: str = ""
 
     def controls(self, obj: Raw) -> bool:
-        """Whether `obj` names this owner as its controller.
+        """Return whether this owner is the controller of `obj`.
 
-        A uid on both sides decides; without one (files) kind and name do.
+        UIDs are compared if both are known; otherwise group, kind and name are.
         """
         owner = controller_of(obj)
         if owner is None:
@@ -145,7 +144,7 @@ class Owner(NamedTuple):
         )
 
     def reference(self) -> dict[str, Any]:
-        """The owner reference to put on a child."""
+        """Return the owner reference to set on a child object."""
         return {
             "apiVersion": self.api_version,
             "kind": self.ref.kind,
@@ -157,7 +156,7 @@ class Owner(NamedTuple):
 
 
 def owner_of(obj: Raw) -> Owner:
-    """`obj` as the owner of what is made from it."""
+    """Return `obj` as the owner of the objects generated from it."""
     meta = obj.get("metadata") or {}
     return Owner(
         ref_of(obj),

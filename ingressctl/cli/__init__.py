@@ -1,1 +1,1 @@
-"""Thin commands: each parses its flags, asks the plan and prints."""
+"""The command line. Each command parses its flags, calls a lower layer and prints."""

@@ -1,6 +1,4 @@
-"""The command tree. A command's file is imported when the command is asked for, so that
-``ingressctl --help`` stays fast.
-"""
+"""The entry point and command tree. Commands are imported lazily to keep --help fast."""
 
 from __future__ import annotations
 
@@ -19,28 +17,28 @@ from typer.core import TyperCommand, TyperGroup
 from typer.main import get_command
 
 from ingressctl import __version__
-from ingressctl.api import wording
-from ingressctl.cli import shells, suggesting
-from ingressctl.cli.problems import CommandFault
+from ingressctl.api.formats import pydantic_errors
+from ingressctl.cli import suggestions, typer_completion
+from ingressctl.cli.exit_status import CommandError
 
 COMMANDS: Mapping[str, str] = MappingProxyType(
     {
         "preview": "Show what applying files would change.",
-        "check": "Find faults in files, folders or a cluster.",
-        "explain": "Say where a request would go, and why.",
-        "describe": "Tell why an object is not ready, and what it is made of.",
-        "get": "List routes, or the objects of a kind.",
-        "wait": "Wait until an object is ready, with reasons.",
-        "graph": "Draw the steps of an InferenceGraph, or an object and what it makes.",
-        "render": "Print the objects that routes become.",
-        "up": "Serve the routes of files with an Envoy on this machine.",
-        "run": "Make and keep the routes of a cluster.",
+        "check": "Find problems in files, directories or a cluster.",
+        "explain": "Show where a request would be routed, and why.",
+        "describe": "Show why an object is not ready.",
+        "get": "List routes or the objects of a kind.",
+        "wait": "Wait until an object is ready.",
+        "graph": "Draw an InferenceGraph, or an object and its dependents.",
+        "render": "Print the generated routing objects.",
+        "up": "Serve the routes in files with a local Envoy.",
+        "run": "Run the controller against a cluster.",
         "router": "Route requests through an InferenceGraph.",
         "version": "Print the version, or the differences from KServe.",
-        "completion": "Print a completion script for a shell.",
+        "completion": "Print a shell completion script.",
     }
 )
-"""Commands in the order of help, with their first line; the file is cli/NAME.py."""
+"""Each command's summary, in help order. Its module is `commands/NAME.py`."""
 
 HELP = """Traffic routing for model serving on Kubernetes.
 
@@ -54,80 +52,83 @@ Examples:
 Every flag has an environment variable: --config-namespace is INGRESSCTL_CONFIG_NAMESPACE.
 
 \b
-Exit codes: 0 nothing to change and no finding; 1 differences or findings;
-2 any fault of usage, input or cluster, and an object that is refused or
-cannot be derived (for check that is a finding); 3 waited and not ready.
+Exit codes: 0 no changes or findings; 1 changes or findings; 2 a usage,
+input or cluster error, or an object that is rejected or fails to reconcile
+(check reports that as a finding); 3 wait ended before the object was ready.
 """
 
 
 class Commands(TyperGroup):
-    """Commands by name, imported one at a time."""
+    """A command group that imports each command on first use."""
 
     def list_commands(self, ctx: Any) -> list[str]:
-        """All names."""
+        """Return the command names."""
         return list(COMMANDS)
 
     def get_command(self, ctx: Any, cmd_name: str) -> Any:
-        """One command, or None."""
+        """Load a command by name, or return None."""
         return load(cmd_name) if cmd_name in COMMANDS else None
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
-        """The command, or a usage mistake that names what is near."""
-        named = args[0] if args and not ctx.resilient_parsing else "-"
-        if not named.startswith("-") and named not in COMMANDS:
-            found = suggesting.near(named, COMMANDS)
-            meant = f" Did you mean {' or '.join(found)}?" if found else ""
-            ctx.fail(f"No such command {named!r}.{meant}")
+        """Resolve the command, suggesting similar names if it is unknown."""
+        name = args[0] if args and not ctx.resilient_parsing else "-"
+        if not name.startswith("-") and name not in COMMANDS:
+            found = suggestions.find_similar(name, COMMANDS)
+            suggestion = f" Did you mean {' or '.join(found)}?" if found else ""
+            ctx.fail(f"No such command {name!r}.{suggestion}")
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
-        """The list of commands from the table, without importing them."""
+        """List the commands in the help without importing them."""
         with formatter.section("Commands"):
             formatter.write_dl(list(COMMANDS.items()))
 
     def shell_complete(self, ctx: Any, incomplete: str) -> list[Any]:
-        """Names of commands, without importing them."""
-        item = shells.of_typer().item
+        """Complete command names without importing the commands."""
+        item = typer_completion.load().item
         return [
             item(name, help=text) for name, text in COMMANDS.items() if name.startswith(incomplete)
         ]
 
 
 class Command(TyperCommand):
-    """A command that suggests only what is near when a flag is unknown, and names no exception."""
+    """A command with clearer usage errors than typer's defaults."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        """As typer's: there --foo suggests --color, for the dashes are counted as well."""
+        """Parse arguments and improve the error messages.
+
+        typer counts dashes when it suggests flags, so it would offer --color for --foo.
+        """
         try:
             return super().parse_args(ctx, args)
-        except Exception as fault:
-            if getattr(fault, "possibilities", None):
+        except Exception as exc:
+            if getattr(exc, "possibilities", None):
                 flags = [flag for param in self.params for flag in param.opts]
-                fault.possibilities = suggesting.near(fault.option_name, flags)  # type: ignore[attr-defined]
-            if isinstance(fault, typer.BadParameter):
-                fault.message = wording.bare(fault.message)
-            elif "unexpected extra argument" in str(getattr(fault, "message", "")):
-                fault.message += self._instead()  # type: ignore[attr-defined]
+                exc.possibilities = suggestions.find_similar(exc.option_name, flags)  # type: ignore[attr-defined]
+            if isinstance(exc, typer.BadParameter):
+                exc.message = pydantic_errors.strip_prefix(exc.message)
+            elif "unexpected extra argument" in str(getattr(exc, "message", "")):
+                exc.message += self._suggest_syntax()  # type: ignore[attr-defined]
             raise
 
-    def _instead(self) -> str:
-        """How what stands too many is meant to be written."""
-        if any(param.metavar == suggesting.TARGET for param in self.params):
-            return f". An object is written {suggesting.TARGET}, such as isvc/model"
+    def _suggest_syntax(self) -> str:
+        """Return a hint for an unexpected extra argument."""
+        if any(param.metavar == suggestions.TARGET for param in self.params):
+            return f". Specify an object as {suggestions.TARGET}, such as isvc/model"
         if any("--filename" in param.opts for param in self.params):
-            return ". Files are named with -f"
+            return ". Pass files with -f"
         return ""
 
 
 def load(name: str) -> Any:
-    """The command of cli/NAME.py as typer's parser sees it."""
-    module = importlib.import_module(f"ingressctl.cli.{name}")
-    holder = typer.Typer(add_completion=False, rich_markup_mode=None)
-    holder.command(name=name, cls=Command)(module.command)
-    made: Any = get_command(holder)
-    for param in made.params:
-        param.split_envvar_value = str.splitlines  # headers and paths have spaces in them
-    return made
+    """Import a command's module and return its click command."""
+    module = importlib.import_module(f"ingressctl.cli.commands.{name}")
+    wrapper = typer.Typer(add_completion=False, rich_markup_mode=None)
+    wrapper.command(name=name, cls=Command)(module.command)
+    command: Any = get_command(wrapper)
+    for param in command.params:
+        param.split_envvar_value = str.splitlines  # headers and paths can contain spaces
+    return command
 
 
 app = typer.Typer(
@@ -142,8 +143,8 @@ app = typer.Typer(
 )
 
 
-def _tell_version(asked: bool) -> None:
-    if asked:
+def _print_version(requested: bool) -> None:
+    if requested:
         sys.stdout.write(f"ingressctl {__version__}\n")
         raise typer.Exit
 
@@ -153,84 +154,89 @@ def root(
     *,
     version: Annotated[
         bool,
-        typer.Option("--version", is_eager=True, callback=_tell_version, help="Print the version."),
+        typer.Option(
+            "--version", is_eager=True, callback=_print_version, help="Print the version."
+        ),
     ] = False,
 ) -> None:
-    """Only holds the commands."""
+    """Declare the global options."""
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
-    """Entry point of ``ingressctl`` and ``kubectl-ingressctl``. Ends the process.
+    """Run ``ingressctl`` or ``kubectl-ingressctl``, then exit the process.
 
-    Nothing that is imported or that an answer is made of is garbage before the end, so nobody
-    looks for any, at the end neither; `up`, which stays, turns that on again.
+    Short-lived commands create almost no cyclic garbage, so the collector is disabled for speed.
+    Long-running commands enable it again.
     """
     gc.disable()
-    atexit.register(gc.freeze)  # the end of the process frees everything without a search
-    _open_what_is_closed()
+    atexit.register(gc.freeze)  # skip the final collection at exit
+    _reopen_closed_streams()
     try:
         _run(arguments)
     finally:
         gc.enable()
 
 
-def _open_what_is_closed() -> None:
-    """Wrappers start programs without streams; what is said to nobody must not end a command,
-    and no file that is opened later may take the place of a stream."""
+def _reopen_closed_streams() -> None:
+    """Point a closed stdout or stderr at /dev/null.
+
+    Some wrappers start programs without them. Printing must not fail, and a file opened later must
+    not reuse their descriptors.
+    """
     for name in ("stdout", "stderr"):
         if getattr(sys, name) is None:
-            setattr(sys, name, open(os.devnull, "w", encoding="utf-8"))  # noqa: SIM115 - it stays
+            setattr(sys, name, open(os.devnull, "w", encoding="utf-8"))  # noqa: SIM115 - kept open
 
 
 def _run(arguments: Sequence[str] | None) -> None:
     words = list(sys.argv[1:] if arguments is None else arguments)
-    if completion_variable() in os.environ:
+    if get_completion_variable() in os.environ:
         try:
-            shells.of_typer().start()
-        except CommandFault as fault:
-            sys.exit(f"error: {fault}")
+            typer_completion.load().start()
+        except CommandError as exc:
+            sys.exit(f"error: {exc}")
     try:
-        app(words, prog_name=_program())
+        app(words, prog_name=_get_program_name())
     except KeyboardInterrupt:
         sys.exit(130)
     except BrokenPipeError:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         sys.exit(141)
-    except OSError as error:  # such as a full disk that the answer is to be written to
-        sys.exit(_refused(error, debug="--debug" in words))
-    except Exception as error:  # the last guard: people see a sentence, never a traceback
-        sys.exit(_internal(error, debug="--debug" in words))
+    except OSError as error:  # for example, stdout is on a full disk
+        sys.exit(_report_os_error(error, debug="--debug" in words))
+    except Exception as error:  # print a message instead of a traceback
+        sys.exit(_report_internal_error(error, debug="--debug" in words))
 
 
-def tree() -> Any:
-    """The whole command tree as typer's parser sees it."""
+def build_tree() -> Any:
+    """Return the root click command."""
     return get_command(app)
 
 
-def completion_variable() -> str:
-    """The environment variable by which a shell asks for candidates."""
+def get_completion_variable() -> str:
+    """Return the environment variable that a shell sets to request completions."""
     return "_INGRESSCTL_COMPLETE"
 
 
-def _program() -> str:
-    """How the program was called: kubectl runs plugins by their own name."""
+def _get_program_name() -> str:
+    """Return the name for usage messages, which differs when run as a kubectl plugin."""
     name = os.path.basename(sys.argv[0])
     return "kubectl ingressctl" if name.startswith("kubectl") else "ingressctl"
 
 
-def _refused(error: OSError, *, debug: bool) -> int:
+def _report_os_error(error: OSError, *, debug: bool) -> int:
     if debug:
         traceback.print_exception(error)
     where = f" ({error.filename})" if error.filename else ""
-    sys.stderr.write(f"error: the system refuses: {error.strerror or error}{where}\n")
-    sys.stderr.write("  help: mend what it names, and run again\n")
+    sys.stderr.write(f"error: system call failed: {error.strerror or error}{where}\n")
+    sys.stderr.write("  help: fix the problem and run the command again\n")
     return 2
 
 
-def _internal(error: Exception, *, debug: bool) -> int:
+def _report_internal_error(error: Exception, *, debug: bool) -> int:
     if debug:
         traceback.print_exception(error)
     text = str(error).splitlines()[0] if str(error) else ""
-    sys.stderr.write(f"error: internal fault {type(error).__name__}: {text}\n")
-    sys.stderr.write("  help: run again with --debug and report what it prints\n")
+    sys.stderr.write(f"error: unexpected {type(error).__name__}: {text}\n")
+    sys.stderr.write("  help: run again with --debug and include the output in a bug report\n")
     return 2

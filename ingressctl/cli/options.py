@@ -1,7 +1,7 @@
-"""The flags that several commands share, each written once.
+"""Flags that several commands share.
 
-A group of flags is a frozen dataclass; a command takes it as one argument and `command`
-spreads it out for typer. Every flag has an environment variable: ``--config-namespace`` is
+A flag group is a frozen dataclass. A command takes it as one argument, and the `command` decorator
+expands it for typer. Every flag has an environment variable: ``--config-namespace`` is
 INGRESSCTL_CONFIG_NAMESPACE.
 """
 
@@ -21,32 +21,30 @@ Level = Literal["info", "warning", "error"]
 PREFIX = "INGRESSCTL_"
 G = TypeVar("G")
 
-LogFormat = Annotated[
-    Literal["json", "text"], typer.Option("--log-format", help="A JSON object a line, or text.")
-]
+LogFormat = Annotated[Literal["json", "text"], typer.Option("--log-format", help="Log format.")]
 LogLevel = Annotated[
     Literal["debug", "info", "warning", "error"],
-    typer.Option("--log-level", help="The least level that is told."),
+    typer.Option("--log-level", help="Minimum log level."),
 ]
 
 
-def provider_names(incomplete: str) -> list[str]:
-    """Names of providers for completion."""
-    from ingressctl.cli import plugins  # noqa: PLC0415 - only shells ask for it
+def complete_provider(incomplete: str) -> list[str]:
+    """Complete a provider name."""
+    from ingressctl.cli import plugins
 
-    return [name for name in plugins.providers() if name.startswith(incomplete)]
+    return [name for name in plugins.load_providers() if name.startswith(incomplete)]
 
 
-def two_providers(incomplete: str) -> list[str]:
-    """``A,B`` for completion, the second once the first is written."""
-    first, comma, begun = incomplete.partition(",")
+def complete_provider_pair(incomplete: str) -> list[str]:
+    """Complete a pair of provider names, ``A,B``."""
+    first, comma, prefix = incomplete.partition(",")
     if not comma:
-        return [f"{name}," for name in provider_names(first)]
-    return [f"{first},{name}" for name in provider_names(begun) if name != first]
+        return [f"{name}," for name in complete_provider(first)]
+    return [f"{first},{name}" for name in complete_provider(prefix) if name != first]
 
 
-def values(*names: str) -> Callable[[str], list[str]]:
-    """Completion of a flag that has these values, maybe among others."""
+def complete_from(*names: str) -> Callable[[str], list[str]]:
+    """Return a completion function that offers these values."""
 
     def complete(incomplete: str) -> list[str]:
         return [name for name in names if name.startswith(incomplete)]
@@ -55,8 +53,8 @@ def values(*names: str) -> Callable[[str], list[str]]:
 
 
 @dataclass(frozen=True, slots=True)
-class Inputs:
-    """What a person wrote."""
+class InputFlags:
+    """Flags that select the input manifests."""
 
     filename: Annotated[
         list[str],
@@ -64,11 +62,11 @@ class Inputs:
             "-f",
             "--filename",
             metavar="FILE",
-            help="File, folder, URL, or - for standard input (repeat).",
+            help="File, directory, URL, or - for standard input (repeatable).",
         ),
     ] = field(default_factory=list)
     recursive: Annotated[
-        bool, typer.Option("-R", "--recursive", help="Read subfolders of -f as well.")
+        bool, typer.Option("-R", "--recursive", help="Read -f directories recursively.")
     ] = False
     kustomize: Annotated[
         str,
@@ -85,24 +83,24 @@ class Inputs:
             "-n",
             "--namespace",
             metavar="NAMESPACE",
-            help="Namespace of objects that carry none [default: that of the kubeconfig, "
+            help="Namespace for objects that do not set one [default: from the kubeconfig, "
             "else default].",
         ),
     ] = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
-    """How routes follow from what a cluster holds."""
+class ReconcileFlags:
+    """Flags that control how objects are reconciled."""
 
     compat: Annotated[
         str,
         typer.Option(
             "--compat",
             metavar="COMPAT",
-            autocompletion=values("better", "kserve"),
-            help="better or kserve, with single differences added or removed: kserve,+F29 or "
-            "better,-Q4; see version --differences.",
+            autocompletion=complete_from("better", "kserve"),
+            help="Compatibility mode, better or kserve, optionally with switches turned on or off, "
+            "as in better,-prune-stale-routes. See version --differences.",
         ),
     ] = "better"
     write: Annotated[
@@ -110,8 +108,8 @@ class Standing:
         typer.Option(
             "--write",
             metavar="PARTS",
-            autocompletion=values("routes", "routes,workloads"),
-            help="What is ours to write: routes, or routes,workloads.",
+            autocompletion=complete_from("routes", "routes,workloads"),
+            help="Objects that ingressctl manages: routes, or routes,workloads.",
         ),
     ] = "routes"
     beside: Annotated[
@@ -119,9 +117,9 @@ class Standing:
         typer.Option(
             "--beside",
             metavar="kserve",
-            autocompletion=values("kserve"),
-            help="Beside a KServe that keeps the workloads: routes only, and its switches for "
-            "its own routing are not obeyed.",
+            autocompletion=complete_from("kserve"),
+            help="Run alongside KServe, which keeps managing the workloads. Only routes are "
+            "written, and the settings that disable KServe's own routing are ignored.",
         ),
     ] = ""
     config_namespace: Annotated[
@@ -129,24 +127,24 @@ class Standing:
         typer.Option(
             "--config-namespace",
             metavar="NAMESPACE",
-            help="Where inferenceservice-config lies; it must be there [default: "
+            help="Namespace of inferenceservice-config, which must exist if this is set [default: "
             "$POD_NAMESPACE, else kserve].",
         ),
     ] = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Rules(Standing):
-    """How routes follow from what was written."""
+class SimulationFlags(ReconcileFlags):
+    """The reconcile flags, plus overrides that only apply to simulations."""
 
     assume: Annotated[
         str,
         typer.Option(
             "--assume",
             metavar="ready|observed",
-            autocompletion=values("ready", "observed"),
-            help="Take objects as ready, or believe only a written status [default: ready for "
-            "objects that only files hold, without status].",
+            autocompletion=complete_from("ready", "observed"),
+            help="Assume that objects are ready, or use only their observed status [default: "
+            "ready for objects that exist only in files and have no status].",
         ),
     ] = ""
     set: Annotated[
@@ -154,23 +152,23 @@ class Rules(Standing):
         typer.Option(
             "--set",
             metavar="SETTING",
-            help="Try a configuration: CONFIGMAP.data.KEY=VALUE, or into JSON "
-            "CONFIGMAP.KEY.FIELD=VALUE (repeat).",
+            help="Override a ConfigMap key with CONFIGMAP.data.KEY=VALUE, or a JSON field with "
+            "CONFIGMAP.KEY.FIELD=VALUE (repeatable).",
         ),
     ] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
-class Providers:
-    """By whom routes are written down."""
+class ProviderFlags:
+    """Flags that select the routing provider."""
 
     provider: Annotated[
         str,
         typer.Option(
             "--provider",
             metavar="NAME",
-            autocompletion=provider_names,
-            help="Provider of both deployment modes, instead of the configured one.",
+            autocompletion=complete_provider,
+            help="Routing provider for both deployment modes, overriding the configured one.",
         ),
     ] = ""
     templates: Annotated[
@@ -178,27 +176,31 @@ class Providers:
         typer.Option(
             "--templates",
             metavar="DIR",
-            help="Folder of a template provider of your own, or the folder above several; their "
-            "names are those in provider.yaml.",
+            help="Directory of a custom template provider, or the parent of several. Each is "
+            "named by its provider.yaml.",
         ),
     ] = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Reach:
-    """How a cluster is reached, in kubectl's words."""
+class ConnectionFlags:
+    """The kubectl-style flags for connecting to a cluster."""
 
     kubeconfig: Annotated[
         str,
-        typer.Option("--kubeconfig", metavar="FILE", help="Kubeconfig [default: as kubectl]."),
+        typer.Option(
+            "--kubeconfig",
+            metavar="FILE",
+            help="Path to the kubeconfig [default: same as kubectl].",
+        ),
     ] = ""
     context: Annotated[
-        str, typer.Option("--context", metavar="NAME", help="Context of the kubeconfig.")
+        str, typer.Option("--context", metavar="NAME", help="Kubeconfig context to use.")
     ] = ""
     cluster: Annotated[
-        str, typer.Option("--cluster", metavar="NAME", help="Cluster of the kubeconfig.")
+        str, typer.Option("--cluster", metavar="NAME", help="Kubeconfig cluster to use.")
     ] = ""
-    user: Annotated[str, typer.Option("--user", metavar="NAME", help="User of the kubeconfig.")] = (
+    user: Annotated[str, typer.Option("--user", metavar="NAME", help="Kubeconfig user to use.")] = (
         ""
     )
     as_user: Annotated[str, typer.Option("--as", metavar="USER", help="User to impersonate.")] = ""
@@ -208,16 +210,16 @@ class Reach:
 
 
 @dataclass(frozen=True, slots=True)
-class Base(Reach):
-    """What exists already, and how it is reached. Nothing is ever written to it."""
+class BaselineFlags(ConnectionFlags):
+    """Flags that select the existing state to compare with. It is never modified."""
 
     against: Annotated[
         str,
         typer.Option(
             "--against",
             metavar="cluster|none|DIR",
-            autocompletion=values("cluster", "none"),
-            help="What files are laid over [default: cluster if there is a kubeconfig, else none].",
+            autocompletion=complete_from("cluster", "none"),
+            help="State to compare with [default: cluster if there is a kubeconfig, else none].",
         ),
     ] = ""
     request_timeout: Annotated[
@@ -225,41 +227,41 @@ class Base(Reach):
         typer.Option(
             "--request-timeout",
             metavar="DURATION",
-            help="How long the cluster may take in all, such as 10s or 1m.",
+            help="Total timeout for reading the cluster, such as 10s or 1m.",
         ),
     ] = "30s"
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
-    """When findings and differences make the command fail."""
+class ExitFlags:
+    """Flags that control how findings and changes affect the exit status."""
 
     fail_on: Annotated[
-        Level, typer.Option("--fail-on", help="Findings of this level or above end with 1.")
+        Level, typer.Option("--fail-on", help="Exit with 1 on findings at or above this level.")
     ] = "error"
     ignore: Annotated[
         list[str],
         typer.Option(
             "--ignore",
             metavar="CODE[=KIND/NS/NAME]",
-            help="Leave a finding out, everywhere or for one object (repeat).",
+            help="Suppress a finding, for all objects or for one (repeatable).",
         ),
     ] = field(default_factory=list)
-    exit_zero: Annotated[
-        bool, typer.Option("--exit-zero", help="End with 0 where it would be 1.")
-    ] = False
+    exit_zero: Annotated[bool, typer.Option("--exit-zero", help="Exit with 0 instead of 1.")] = (
+        False
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class Talk:
-    """How much is said, and how it looks."""
+class OutputFlags:
+    """Flags that control verbosity and color."""
 
     quiet: Annotated[
-        bool, typer.Option("-q", "--quiet", help="No notices; warnings and errors are always told.")
+        bool, typer.Option("-q", "--quiet", help="Hide notices, but not warnings or errors.")
     ] = False
     color: Annotated[
         Literal["auto", "always", "never"],
-        typer.Option("--color", help="Colour; auto obeys NO_COLOR and FORCE_COLOR."),
+        typer.Option("--color", help="Colorize output; auto honors NO_COLOR and FORCE_COLOR."),
     ] = "auto"
     debug: Annotated[
         bool, typer.Option("--debug", help="Show the traceback of an internal error.")
@@ -267,9 +269,9 @@ class Talk:
 
 
 def command(function: Callable[..., Any]) -> Callable[..., Any]:
-    """The function as typer wants it: groups of flags spread out, environment named.
+    """Adapt a function for typer by expanding flag groups and adding environment variables.
 
-    Examples at the end of its docstring keep their lines in the help.
+    The "Examples:" section of its docstring keeps its line breaks in the help.
     """
     hints = get_type_hints(function, include_extras=True)
     hints.pop("return", None)
@@ -278,14 +280,16 @@ def command(function: Callable[..., Any]) -> Callable[..., Any]:
 
     def run(**values: Any) -> Any:
         for name, group in groups.items():
-            values[name] = _gather(group, values)
+            values[name] = _collect_group(group, values)
         return function(**values)
 
     parameters = [
         parameter
         for name, hint in hints.items()
         for parameter in (
-            _spread(hint) if name in groups else (_parameter(name, hint, defaults[name].default),)
+            _expand_group(hint)
+            if name in groups
+            else (_build_parameter(name, hint, defaults[name].default),)
         )
     ]
     run.__name__ = function.__name__
@@ -296,48 +300,48 @@ def command(function: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def is_group(hint: Any) -> TypeGuard[type]:
-    """Whether a parameter stands for a group of flags."""
+    """Return whether a type annotation is a flag group."""
     return isinstance(hint, type) and dataclasses.is_dataclass(hint)
 
 
-def _spread(group: type) -> Iterator[inspect.Parameter]:
+def _expand_group(group: type) -> Iterator[inspect.Parameter]:
     hints = get_type_hints(group, include_extras=True)
     for item in dataclasses.fields(group):
-        made = item.default_factory
-        default = item.default if made is dataclasses.MISSING else made()
-        yield _parameter(item.name, hints[item.name], default)
+        factory = item.default_factory
+        default = item.default if factory is dataclasses.MISSING else factory()
+        yield _build_parameter(item.name, hints[item.name], default)
 
 
-def _parameter(name: str, hint: Any, default: Any) -> inspect.Parameter:
+def _build_parameter(name: str, hint: Any, default: Any) -> inspect.Parameter:
     return inspect.Parameter(
-        name, inspect.Parameter.KEYWORD_ONLY, default=default, annotation=_with_variable(hint)
+        name, inspect.Parameter.KEYWORD_ONLY, default=default, annotation=_annotate_envvar(hint)
     )
 
 
-def _with_variable(hint: Any) -> Any:
-    """The annotation, its option read from the environment as well."""
-    kind, *notes = get_args(hint)
-    named = [_named(note) if isinstance(note, OptionInfo) else note for note in notes]
-    return Annotated[(kind, *named)]
+def _annotate_envvar(hint: Any) -> Any:
+    """Return the annotation with an environment variable added to its option."""
+    kind, *extras = get_args(hint)
+    updated = [_with_envvar(extra) if isinstance(extra, OptionInfo) else extra for extra in extras]
+    return Annotated[(kind, *updated)]
 
 
-def _named(option: OptionInfo) -> OptionInfo:
-    # Until typer has read the annotation, the first name stands where the default would.
+def _with_envvar(option: OptionInfo) -> OptionInfo:
+    # Until typer processes the annotation, `default` holds the first flag name.
     names = (option.default, *(option.param_decls or ()))
     long = next((name for name in names if str(name).startswith("--")), "")
     if not long or option.envvar:
         return option
-    named = copy(option)
-    named.envvar = variable(long)
-    named.show_envvar = False
-    return named
+    updated = copy(option)
+    updated.envvar = to_envvar(long)
+    updated.show_envvar = False
+    return updated
 
 
-def variable(flag: str) -> str:
-    """``--config-namespace`` -> ``INGRESSCTL_CONFIG_NAMESPACE``."""
+def to_envvar(flag: str) -> str:
+    """Convert ``--config-namespace`` to ``INGRESSCTL_CONFIG_NAMESPACE``."""
     return PREFIX + flag.split("/", maxsplit=1)[0].lstrip("-").upper().replace("-", "_")
 
 
-def _gather(group: type[G], values: dict[str, Any]) -> G:
+def _collect_group(group: type[G], values: dict[str, Any]) -> G:
     names = [item.name for item in dataclasses.fields(group)]  # type: ignore[arg-type]
     return group(**{name: values.pop(name) for name in names})

@@ -1,4 +1,4 @@
-"""Every provider that a command may name: installed ones, shipped and given templates."""
+"""Load all providers: installed plug-ins, bundled templates and --templates."""
 
 from __future__ import annotations
 
@@ -16,57 +16,57 @@ from ingressctl.providers.template import definition
 from ingressctl.providers.template.definition import TemplateSet
 
 
-def providers(folder: Path | None = None) -> Mapping[str, Provider]:
-    """Providers by name; a template of `folder` goes before one of the same name or kinds:
-    two readers of one kind would answer twice.
+def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
+    """Return all providers by name. Raises ValueError if `folder` is invalid.
 
-    Raises definition.DefinitionFault or sandbox.TemplateFault for a folder that cannot be used.
+    A template in `folder` replaces a bundled one with the same name or kinds, because two providers
+    reading one kind would report every route twice.
     """
-    given = [_load(item) for item in templates.given(folder)] if folder else []
-    taken = {kind for provider in given for kind in provider.kinds}
-    shipped = (Deferred(item) for item in templates.shipped())
+    custom = [_load(item) for item in templates.read_custom(folder)] if folder else []
+    taken = {kind for provider in custom for kind in provider.kinds}
+    bundled = (LazyTemplateProvider(item) for item in templates.read_bundled())
     templated: dict[str, Provider] = {
-        provider.name: provider for provider in shipped if not taken & set(provider.kinds)
+        provider.name: provider for provider in bundled if not taken & set(provider.kinds)
     }
-    templated.update((provider.name, provider) for provider in given)
-    return {**templated, **registry.providers()}
+    templated.update((provider.name, provider) for provider in custom)
+    return {**templated, **registry.load_providers()}
 
 
-def _load(given: TemplateSet) -> Provider:
-    from ingressctl.providers.template import provider  # noqa: PLC0415 - Jinja2 is slow to import
+def _load(template_set: TemplateSet) -> Provider:
+    from ingressctl.providers.template import provider
 
-    return provider.load(given)
+    return provider.load(template_set)
 
 
-class Deferred:
-    """A shipped template provider that is compiled when it is first used.
+class LazyTemplateProvider:
+    """A bundled template provider that is compiled on first use.
 
-    Compiling takes longer than most commands; what its name and kinds are is known before.
+    Compiling takes longer than most commands, and the name and kinds are available without it.
     """
 
-    def __init__(self, given: TemplateSet) -> None:
-        parsed = definition.parse(given)
-        self._given = given
+    def __init__(self, template_set: TemplateSet) -> None:
+        parsed = definition.parse_definition(template_set)
+        self._template_set = template_set
         self.name = parsed.name
         self.kinds = tuple((kind.group, kind.kind) for kind in parsed.kinds)
         self.capabilities = frozenset(parsed.capabilities)
 
     @property
     def _provider(self) -> Provider:
-        return _load(self._given)
+        return _load(self._template_set)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """As core.ports.Provider."""
+        """Render routes into the provider's objects."""
         return self._provider.emit(routes, reads=reads)
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """As core.ports.Provider."""
+        """Merge the output for several owners."""
         return self._provider.merge(emissions)
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """As core.ports.Provider."""
+        """Parse the provider's objects into a route table."""
         return self._provider.read(objects, reads=reads)
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """As core.ports.Provider."""
+        """Report whether a route is ready."""
         return self._provider.readiness(route, reads=reads)

@@ -1,4 +1,4 @@
-"""KIND and KIND/NAME on the command line: which objects of a world they mean."""
+"""Resolve KIND and KIND/NAME arguments to objects in a snapshot."""
 
 from __future__ import annotations
 
@@ -6,120 +6,148 @@ import difflib
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw, Ref, display_kind, ref_of
-from ingressctl.cli import options, telling
-from ingressctl.cli.output import Printer
-from ingressctl.cli.problems import CommandFault
-from ingressctl.cli.scene import Scene
+from ingressctl.cli import diagnostics, options
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
 from ingressctl.core.world import World
-from ingressctl.plan import kindnames, written
+from ingressctl.plan import kind_names
 from ingressctl.plan.kinds import Resource
-from ingressctl.plan.written import Derived
+from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.effective_state import EffectiveState
 
 
 def split(text: str) -> tuple[tuple[Resource, ...], str]:
-    """The kinds and the name of KIND/NAME. Raises CommandFault."""
+    """Parse KIND/NAME into candidate resources and a name. Raises CommandError."""
     word, slash, name = text.partition("/")
     if not slash or not name or "/" in name:
-        raise CommandFault.of(
-            f"{text!r} does not name an object", "write KIND/NAME such as inferenceservice/iris"
+        raise CommandError.of(
+            f"{text!r} does not name an object", "use KIND/NAME such as inferenceservice/iris"
         )
-    return resources(word), name
+    return resolve_kind(word), name
 
 
-def resources(word: str) -> tuple[Resource, ...]:
-    """The kinds that a word stands for. Raises CommandFault."""
-    found = kindnames.named(word)
+def resolve_kind(word: str) -> tuple[Resource, ...]:
+    """Return the resources that a name refers to. Raises CommandError."""
+    found = kind_names.resolve(word)
     if found:
         return found
-    words = sorted({*kindnames.plurals(), *kindnames.SHORT})
-    near = difflib.get_close_matches(word.lower(), words, n=2, cutoff=0.7)
-    remedy = f"did you mean {' or '.join(near)}? " if near else ""
-    raise CommandFault.of(
-        f"there is no kind {word!r} here", f"{remedy}choose one such as inferenceservices or vs"
+    words = sorted({*kind_names.list_plurals(), *kind_names.SHORT_NAMES})
+    similar = difflib.get_close_matches(word.lower(), words, n=2, cutoff=0.7)
+    remedy = f"did you mean {' or '.join(similar)}? " if similar else ""
+    raise CommandError.of(
+        f"unknown kind {word!r}", f"{remedy}choose one such as inferenceservices or vs"
     )
 
 
-def about(
-    target: str, shown: Scene, namespace: str, printer: Printer, verdict: options.Verdict
-) -> tuple[Raw, Derived, bool]:
-    """The object that KIND/NAME names in what follows from the scene, that, and whether
-    something does not follow, which is told. Raises CommandFault."""
-    made = written.derive(shown.laid, shown.settings, now=shown.now, providers=shown.providers)
-    fault = telling.of_derived(made, shown, printer, verdict)
-    return find(target, shown, made.world, namespace=namespace), made, fault
+def reconcile_and_find(
+    target: str,
+    context: CommandContext,
+    namespace: str,
+    printer: Printer,
+    exit_flags: options.ExitFlags,
+) -> tuple[Raw, EffectiveState, bool]:
+    """Reconcile the inputs, print any failures, and find the target object.
+
+    Return the object, the resulting state, and whether any input failed. Raises CommandError.
+    """
+    state = effective_state.compute(
+        context.overlay, context.settings, now=context.now, providers=context.providers
+    )
+    failed = diagnostics.report_failures(state, context, printer, exit_flags)
+    return find_object(target, context, state.world, namespace=namespace), state, failed
 
 
-def find(text: str, shown: Scene, world: World, *, namespace: str) -> Raw:
-    """The object that KIND/NAME names. `namespace` is the chosen one, or "".
+def find_object(text: str, context: CommandContext, world: World, *, namespace: str) -> Raw:
+    """Return the object named by KIND/NAME. Raises CommandError.
 
-    Files have no current namespace: there a name that occurs once is enough.
-    Raises CommandFault.
+    Offline and without `namespace`, a unique name matches in any namespace.
     """
     kinds, name = split(text)
-    place = namespace or shown.namespace
+    lookup_namespace = namespace or context.namespace
     found = [
         obj
         for kind in kinds
-        if (obj := world.get(Ref(*kind.identity, place if kind.namespaced else "", name)))
+        if (
+            obj := world.get(Ref(*kind.identity, lookup_namespace if kind.namespaced else "", name))
+        )
     ]
-    if not found and not namespace and not shown.on_cluster:
+    if not found and not namespace and not context.on_cluster:
         found = [
             obj for kind in kinds for obj in world.list(kind.identity) if ref_of(obj).name == name
         ]
     if len(found) > 1:
-        raise _ambiguous(text, found)
+        raise _build_ambiguous_error(text, found)
     if not found:
-        raise _nothing(kinds, name, place, shown, world)
+        raise _build_not_found_error(kinds, name, lookup_namespace, context, world)
     return found[0]
 
 
-def _ambiguous(text: str, found: Iterable[Raw]) -> CommandFault:
+def _build_ambiguous_error(text: str, found: Iterable[Raw]) -> CommandError:
     refs = [ref_of(obj) for obj in found]
     if len({ref.namespace for ref in refs}) > 1:
-        places = ", ".join(ref.namespace for ref in refs)
-        return CommandFault.of(f"{text} is in several namespaces: {places}", "choose one with -n")
+        namespaces = ", ".join(ref.namespace for ref in refs)
+        return CommandError.of(
+            f"{text} is in several namespaces: {namespaces}", "choose one with -n"
+        )
     words = (
-        f"{kindnames.one(kindnames.BY_IDENTITY[ref.group, ref.kind])}/{ref.name}" for ref in refs
+        f"{kind_names.format_singular(kind_names.BY_IDENTITY[ref.group, ref.kind])}/{ref.name}"
+        for ref in refs
     )
-    return CommandFault.of(f"{text} is more than one object", f"write {' or '.join(words)}")
+    return CommandError.of(f"{text} matches more than one object", f"use {' or '.join(words)}")
 
 
-def unseen(kinds: Iterable[Resource], called: str, place: str, shown: Scene) -> CommandFault | None:
-    """The fault where an object may well be there, in a list that is forbidden."""
-    refused = next((kind for kind in kinds if kind.identity in shown.refused), None)
-    if refused is None:
+def build_forbidden_error(
+    kinds: Iterable[Resource], display_name: str, lookup_namespace: str, context: CommandContext
+) -> CommandError | None:
+    """Return an error if one of the kinds may not be listed, so the object may exist."""
+    forbidden = next((kind for kind in kinds if kind.identity in context.forbidden), None)
+    if forbidden is None:
         return None
-    plural, where = kindnames.called(refused), f"namespace {place}" if place else "every namespace"
-    return CommandFault.of(
-        f"{called} cannot be looked for: {plural} may not be listed",
-        f"ask for the verb list on {plural} in {where}",
+    plural, where = (
+        kind_names.format_plural(forbidden),
+        f"namespace {lookup_namespace}" if lookup_namespace else "all namespaces",
+    )
+    return CommandError.of(
+        f"cannot look up {display_name}: no permission to list {plural}",
+        f"request list permission on {plural} in {where}",
     )
 
 
-def _nothing(
-    kinds: tuple[Resource, ...], name: str, place: str, shown: Scene, world: World
-) -> CommandFault:
-    """Why the object is not found: no right, no such kind, another namespace, another name."""
+def _build_not_found_error(
+    kinds: tuple[Resource, ...],
+    name: str,
+    lookup_namespace: str,
+    context: CommandContext,
+    world: World,
+) -> CommandError:
+    """Explain a missing object: RBAC, a missing CRD, the wrong namespace or a typo."""
     first = kinds[0]
-    where = f"{place}/{name}" if first.namespaced else name
-    called = f"{display_kind(first.group, first.kind)} {where}"
-    plural = kindnames.called(first)
-    if fault := unseen(kinds, called, place, shown):
-        return fault
-    if all(kind.identity in shown.settings.absent for kind in kinds):
-        return CommandFault.of(
-            f"there is no {called}: the cluster does not serve {plural}", "install its CRD"
+    where = f"{lookup_namespace}/{name}" if first.namespaced else name
+    display_name = f"{display_kind(first.group, first.kind)} {where}"
+    plural = kind_names.format_plural(first)
+    if error := build_forbidden_error(kinds, display_name, lookup_namespace, context):
+        return error
+    if all(kind.identity in context.settings.absent for kind in kinds):
+        return CommandError.of(
+            f"{display_name} not found: the cluster does not serve {plural}", "install its CRD"
         )
     identities = {kind.identity for kind in kinds}
-    given = (item.ref for item in shown.laid.written if item.ref[:2] in identities)
-    left_out = [ref for ref in given if ref.name == name and world.get(ref) is None]
-    if left_out:
-        return CommandFault.of(f"{left_out[0]} is refused", "correct what is said of it above")
+    input_refs = (item.ref for item in context.overlay.inputs if item.ref[:2] in identities)
+    rejected = [ref for ref in input_refs if ref.name == name and world.get(ref) is None]
+    if rejected:
+        return CommandError.of(f"{rejected[0]} was rejected", "fix the errors reported above")
     others = [ref_of(obj) for kind in kinds for obj in world.list(kind.identity)]
     elsewhere = sorted({ref.namespace for ref in others if ref.name == name})
     if elsewhere:
-        return CommandFault.of(f"there is no {called}", f"choose -n {' or -n '.join(elsewhere)}")
-    names = [ref.name for ref in others if ref.namespace in ("", place) or not shown.on_cluster]
-    near = difflib.get_close_matches(name, names, n=2)
-    remedy = f"did you mean {' or '.join(near)}?" if near else f"see ingressctl get {plural}"
-    return CommandFault.of(f"there is no {called}", remedy)
+        return CommandError.of(
+            f"{display_name} not found", f"choose -n {' or -n '.join(elsewhere)}"
+        )
+    names = [
+        ref.name
+        for ref in others
+        if ref.namespace in ("", lookup_namespace) or not context.on_cluster
+    ]
+    similar = difflib.get_close_matches(name, names, n=2)
+    remedy = f"did you mean {' or '.join(similar)}?" if similar else f"see ingressctl get {plural}"
+    return CommandError.of(f"{display_name} not found", remedy)

@@ -1,4 +1,4 @@
-"""Finds provider folders: the shipped ones and those of --templates."""
+"""Find and read template provider directories, both bundled and from --templates."""
 
 from __future__ import annotations
 
@@ -6,52 +6,57 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ingressctl.providers.template import definition
-from ingressctl.providers.template.definition import DefinitionFault, TemplateSet
+from ingressctl.providers.template.definition import ProviderDefinitionError, TemplateSet
 
 _PACKAGE = Path(__file__).resolve().parent.parent
 
 
-def shipped_root() -> Path:
-    """The shipped `templates` folder: inside an installed package, beside it in a checkout."""
+def find_bundled_root() -> Path:
+    """Return the bundled `templates` directory of an installed package or a checkout."""
     inside = _PACKAGE / "templates"
     return inside if inside.is_dir() else _PACKAGE.parent / "templates"
 
 
-def shipped() -> tuple[TemplateSet, ...]:
-    """The provider folders that ingressctl ships."""
-    return tuple(read(folder) for folder in _folders(shipped_root() / "providers"))
+def read_bundled() -> tuple[TemplateSet, ...]:
+    """Read the template providers that come with ingressctl."""
+    return tuple(read(folder) for folder in _list_directories(find_bundled_root() / "providers"))
 
 
-def given(root: Path) -> tuple[TemplateSet, ...]:
-    """The provider folders below `root`, or `root` itself. Raises DefinitionFault."""
-    return tuple(read(folder) for folder in _given_folders(root))
+def read_custom(root: Path) -> tuple[TemplateSet, ...]:
+    """Read the template provider in `root`, or those in its subdirectories."""
+    return tuple(read(folder) for folder in _list_custom_directories(root))
 
 
-def _given_folders(root: Path) -> list[Path]:
+def _list_custom_directories(root: Path) -> list[Path]:
     if not root.is_dir():
-        raise DefinitionFault(f"{root}: no such folder: name one that holds provider.yaml")
-    folders = [root] if (root / "provider.yaml").is_file() else _folders(root)
+        raise ProviderDefinitionError(
+            f"{root}: no such directory; use one that contains provider.yaml"
+        )
+    folders = [root] if (root / "provider.yaml").is_file() else _list_directories(root)
     if not folders:
-        raise DefinitionFault(f"{root}: no provider.yaml in it or in a folder below")
+        raise ProviderDefinitionError(f"{root}: no provider.yaml in it or its subdirectories")
     return folders
 
 
-def names(root: Path) -> Mapping[str, Path]:
-    """The providers of `given` by name, with their folders. Raises DefinitionFault."""
-    return {definition.parse(read(folder)).name: folder for folder in _given_folders(root)}
+def map_names(root: Path) -> Mapping[str, Path]:
+    """Map each provider name under `root` to its directory."""
+    return {
+        definition.parse_definition(read(folder)).name: folder
+        for folder in _list_custom_directories(root)
+    }
 
 
-def _folders(root: Path) -> list[Path]:
+def _list_directories(root: Path) -> list[Path]:
     return sorted(path.parent for path in root.glob("*/provider.yaml"))
 
 
 def read(folder: Path) -> TemplateSet:
-    """The texts of one provider folder. Raises DefinitionFault."""
+    """Read the definition and templates in one provider directory."""
     try:
         definition = (folder / "provider.yaml").read_text("utf-8")
         files = tuple(
             (path.name, path.read_text("utf-8")) for path in sorted(folder.glob("*.yaml.j2"))
         )
-    except (OSError, UnicodeDecodeError) as fault:
-        raise DefinitionFault(f"{folder}: cannot be read: {fault}") from None
+    except (OSError, UnicodeDecodeError) as error:
+        raise ProviderDefinitionError(f"{folder}: cannot be read: {error}") from None
     return TemplateSet(folder.name, definition, files)

@@ -1,1 +1,1 @@
-"""Kubernetes input and output."""
+"""All communication with the Kubernetes API server, and the controller built on it."""

@@ -1,7 +1,7 @@
-"""Status conditions with Knative's rules of severity and summary.
+"""Status conditions, following Knative's rules for severity and the Ready condition.
 
-spec/knative-routing.md 0.2, as KServe uses them: PredictorReady and IngressReady have
-error severity, all others are Info unless a difference says otherwise.
+As in KServe, PredictorReady and IngressReady have error severity and so determine Ready. Other
+conditions have severity Info unless a compatibility switch changes that.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from typing import Any, Literal
 
 Status = Literal["True", "False", "Unknown"]
 
-SETTLED = "TrafficSettled"
-"""The condition that tells what waits for the gateways."""
+TRAFFIC_SETTLED = "TrafficSettled"
+"""Condition type that is False while a route change is still reaching the gateways."""
 
 
 @dataclass(slots=True)
 class Conditions:
-    """A set by type. The one mutable value of the core: a draft inside one reconcile.
+    """A mutable set of conditions, keyed by type and used within one reconcile.
 
-    The summary is made when somebody looks at it, not at every change on the way.
+    Ready is derived from the `dependents`. It is recomputed lazily, when it is read.
     """
 
     dependents: tuple[str, ...]
@@ -30,34 +30,34 @@ class Conditions:
 
     @classmethod
     def load(cls, dependents: tuple[str, ...], stored: Iterable[Mapping[str, Any]]) -> Conditions:
-        """The stored conditions as a draft."""
+        """Return a mutable copy of the stored conditions."""
         return cls(dependents, {item["type"]: dict(item) for item in stored if "type" in item})
 
     def initialise(self) -> None:
-        """Ready and the dependents exist, Unknown when they were missing."""
+        """Add Ready and its dependents as Unknown if they are missing."""
         for kind in ("Ready", *self.dependents):
             self.by_type.setdefault(kind, {"type": kind, "status": "Unknown"})
 
     def status(self, kind: str) -> str:
-        """True, False or Unknown; Unknown when absent."""
+        """Return "True", "False" or "Unknown". A missing condition is Unknown."""
         return str(self.get(kind).get("status") or "Unknown")
 
     def is_true(self, kind: str) -> bool:
-        """Whether the condition is True."""
+        """Return whether the condition is True."""
         return self.get(kind).get("status") == "True"
 
     def has(self, kind: str) -> bool:
-        """Whether the condition exists."""
+        """Return whether the condition exists."""
         return kind in self.by_type
 
     def get(self, kind: str) -> Mapping[str, Any]:
-        """The condition, empty when absent."""
+        """Return the condition, or an empty mapping if it is missing."""
         if kind == "Ready":
-            self.summarise()
+            self.recompute_ready()
         return self.by_type.get(kind) or {}
 
     def set(self, kind: str, status: Status, reason: str = "", message: str = "") -> None:
-        """Set one condition; the summary follows from it."""
+        """Set a condition, keeping its transition time if the status is unchanged."""
         new: dict[str, Any] = {"type": kind, "status": status}
         if reason:
             new["reason"] = reason
@@ -73,12 +73,12 @@ class Conditions:
             self._changed = True
 
     def drop(self, kind: str) -> None:
-        """Remove a condition; the summary follows."""
+        """Remove a condition if it exists."""
         if self.by_type.pop(kind, None) is not None:
             self._changed = True
 
-    def summarise(self) -> None:
-        """Ready from the dependents: False beats Unknown beats True."""
+    def recompute_ready(self) -> None:
+        """Derive Ready from its dependents. False takes precedence over Unknown."""
         if not self._changed:
             return
         self._changed = False
@@ -88,68 +88,70 @@ class Conditions:
             if kind != "Ready" and not condition.get("severity")
         ]
         missing = [kind for kind in self.dependents if kind not in self.by_type]
-        bad = _first(present, "False") or _first(present, "Unknown")
-        if bad is None and missing:
-            bad = {"status": "Unknown"}
+        blocking = _find_latest(present, "False") or _find_latest(present, "Unknown")
+        if blocking is None and missing:
+            blocking = {"status": "Unknown"}
         ready: dict[str, Any] = {"type": "Ready", "status": "True"}
-        if bad is not None:
-            ready["status"] = bad["status"]
-            ready.update({key: bad[key] for key in ("reason", "message") if bad.get(key)})
+        if blocking is not None:
+            ready["status"] = blocking["status"]
+            ready.update({key: blocking[key] for key in ("reason", "message") if blocking.get(key)})
         old = self.by_type.get("Ready")
         if old and old.get("status") == ready["status"] and "lastTransitionTime" in old:
             ready["lastTransitionTime"] = old["lastTransitionTime"]
         self.by_type["Ready"] = ready
 
     def dump(self) -> list[dict[str, Any]]:
-        """Sorted by type, as Knative stores them."""
-        self.summarise()
+        """Return the conditions sorted by type, as Knative stores them."""
+        self.recompute_ready()
         return [self.by_type[kind] for kind in sorted(self.by_type)]
 
 
-def denied(status: Mapping[str, Any], kind: str, *, reason: str, message: str) -> dict[str, Any]:
-    """A status in which one condition, and with it the summary, is False."""
-    return changed(status, kind, "False", reason=reason, message=message)
+def mark_false(
+    status: Mapping[str, Any], kind: str, *, reason: str, message: str
+) -> dict[str, Any]:
+    """Return a copy of `status` with the condition, and therefore Ready, set to False."""
+    return set_dependent(status, kind, "False", reason=reason, message=message)
 
 
-def changed(
+def set_dependent(
     status: Mapping[str, Any], kind: str, value: Status, *, reason: str = "", message: str = ""
 ) -> dict[str, Any]:
-    """A status in which the summary depends on one condition that is set anew."""
+    """Return a copy of `status` with a condition set that Ready depends on."""
     conditions = Conditions.load((kind,), status.get("conditions") or ())
     conditions.set(kind, value, reason, message)
     return {**status, "conditions": conditions.dump()}
 
 
-def noted(
+def set_informational(
     status: Mapping[str, Any], kind: str, value: Status, *, reason: str = "", message: str = ""
 ) -> dict[str, Any]:
-    """A status with one condition set anew that informs only: the summary does not follow."""
+    """Return a copy of `status` with an Info condition set, which Ready ignores."""
     conditions = Conditions.load((), status.get("conditions") or ())
     conditions.set(kind, value, reason, message)
     return {**status, "conditions": conditions.dump()}
 
 
-def waiting_since(stored: Mapping[str, Any]) -> datetime | None:
-    """When a stored status began to say that something waits to go."""
-    found = stored_condition(stored, SETTLED)
+def get_unsettled_since(stored: Mapping[str, Any]) -> datetime | None:
+    """Return when TrafficSettled became False, or None if it is not False."""
+    found = get_condition(stored, TRAFFIC_SETTLED)
     if not found or found.get("status") != "False" or not found.get("lastTransitionTime"):
         return None
     return datetime.fromisoformat(str(found["lastTransitionTime"]))
 
 
-def stored_status(stored: Mapping[str, Any], kind: str) -> str:
-    """True, False or Unknown as a stored status has it; "" where the condition is absent."""
-    found = stored_condition(stored, kind)
+def get_status(stored: Mapping[str, Any], kind: str) -> str:
+    """Return the status of a stored condition, or "" if the condition is missing."""
+    found = get_condition(stored, kind)
     return str(found.get("status") or "Unknown") if found else ""
 
 
-def stored_reason(stored: Mapping[str, Any], kind: str) -> str:
-    """The reason of a condition in a stored status, or ""."""
-    return str(stored_condition(stored, kind).get("reason") or "")
+def get_reason(stored: Mapping[str, Any], kind: str) -> str:
+    """Return the reason of a stored condition, or ""."""
+    return str(get_condition(stored, kind).get("reason") or "")
 
 
-def stored_condition(stored: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
-    """A condition of a stored status, empty when absent."""
+def get_condition(stored: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
+    """Return a stored condition, or an empty mapping if it is missing."""
     item: Mapping[str, Any]
     for item in stored.get("conditions") or ():
         if item.get("type") == kind:
@@ -157,16 +159,18 @@ def stored_condition(stored: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
     return {}
 
 
-def apart_from(status: Mapping[str, Any], kinds: Collection[str]) -> Mapping[str, Any]:
-    """A status without the conditions of some types."""
+def omit_conditions(status: Mapping[str, Any], kinds: Collection[str]) -> Mapping[str, Any]:
+    """Return a copy of `status` without conditions of the given types."""
     rest = [item for item in status.get("conditions") or () if item.get("type") not in kinds]
     return {**status, "conditions": rest}
 
 
-def stamped(status: Mapping[str, Any], stored: Mapping[str, Any], now: str) -> Mapping[str, Any]:
-    """A status to store: each condition has the time of its last transition.
+def stamp_transition_times(
+    status: Mapping[str, Any], stored: Mapping[str, Any], now: str
+) -> Mapping[str, Any]:
+    """Return a copy of `status` with lastTransitionTime set on every condition.
 
-    Times of the same status are kept; `now` is RFC 3339 and stands where status changed.
+    Conditions whose status changed get `now` (RFC 3339). The others keep their stored time.
     """
     if "conditions" not in status:
         return status
@@ -174,12 +178,13 @@ def stamped(status: Mapping[str, Any], stored: Mapping[str, Any], now: str) -> M
     return {
         **status,
         "conditions": [
-            _stamped(item, known.get(item.get("type")), now) for item in status["conditions"]
+            _stamp_condition(item, known.get(item.get("type")), now)
+            for item in status["conditions"]
         ],
     }
 
 
-def _stamped(
+def _stamp_condition(
     condition: Mapping[str, Any], old: Mapping[str, Any] | None, now: str
 ) -> Mapping[str, Any]:
     if old is not None and old.get("status") == condition.get("status"):
@@ -187,8 +192,8 @@ def _stamped(
     return {**condition, "lastTransitionTime": now}
 
 
-def changed_at(status: Mapping[str, Any], kind: str, when: str) -> dict[str, Any]:
-    """A status in which one condition changed then, whatever it said before."""
+def set_transition_time(status: Mapping[str, Any], kind: str, when: str) -> dict[str, Any]:
+    """Return a copy of `status` with one condition's lastTransitionTime overwritten."""
     found = [
         {**item, "lastTransitionTime": when} if item.get("type") == kind else item
         for item in status.get("conditions") or ()
@@ -196,10 +201,12 @@ def changed_at(status: Mapping[str, Any], kind: str, when: str) -> dict[str, Any
     return {**status, "conditions": found}
 
 
-def with_times(status: Mapping[str, Any], stored: Mapping[str, Any]) -> Mapping[str, Any]:
-    """A status whose conditions keep the stored time of their last transition.
+def restore_transition_times(
+    status: Mapping[str, Any], stored: Mapping[str, Any]
+) -> Mapping[str, Any]:
+    """Copy the stored lastTransitionTime to each condition whose status is unchanged.
 
-    A condition that was set to and fro within one reconcile did not change.
+    A condition that flips and flips back within one reconcile counts as unchanged.
     """
     known = {
         item.get("type"): item
@@ -208,16 +215,18 @@ def with_times(status: Mapping[str, Any], stored: Mapping[str, Any]) -> Mapping[
     }
     if not known or "conditions" not in status:
         return status
-    return {**status, "conditions": [_timed(item, known) for item in status["conditions"]]}
+    return {**status, "conditions": [_restore_time(item, known) for item in status["conditions"]]}
 
 
-def _timed(condition: Mapping[str, Any], known: Mapping[Any, Mapping[str, Any]]) -> dict[str, Any]:
+def _restore_time(
+    condition: Mapping[str, Any], known: Mapping[Any, Mapping[str, Any]]
+) -> dict[str, Any]:
     old = known.get(condition.get("type"))
     if old is None or old.get("status") != condition.get("status"):
         return dict(condition)
     return {**condition, "lastTransitionTime": old["lastTransitionTime"]}
 
 
-def _first(conditions: Iterable[dict[str, Any]], status: str) -> dict[str, Any] | None:
+def _find_latest(conditions: Iterable[dict[str, Any]], status: str) -> dict[str, Any] | None:
     found = [item for item in conditions if item.get("status") == status]
     return max(found, key=lambda item: str(item.get("lastTransitionTime") or ""), default=None)

@@ -1,19 +1,25 @@
-"""Where ingressctl deliberately does not follow the reference systems.
+"""Compatibility switches: the places where ingressctl deliberately differs from KServe.
 
-One table. A row is one switch; every id of a row is an alias of it. The ids are the
-quirks of the specifications (Q, R, W, S, IG-) and the field reports (F). Sources ask
-`reads.differs("Q4")`; validation gets the `Compat`; nothing else may ask.
+``--compat kserve`` turns all switches off and ``--compat better`` turns them all on. Code
+tests one with ``reads.differs(Switch.PRUNE_STALE_ROUTES)``. See docs/compatibility.md.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from difflib import get_close_matches
+
+from ingressctl.api.switches import Switch
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """One switch: its ids, what the reference does, what is done instead and why."""
+    """Description of one switch.
+
+    `ids` is the switch followed by its aliases. `reference` is KServe's behaviour, which
+    applies while the switch is off, and `better` is the behaviour while it is on.
+    """
 
     ids: tuple[str, ...]
     reference: str
@@ -22,869 +28,901 @@ class Difference:
 
     @property
     def id(self) -> str:
-        """The id that outputs carry."""
-        return self.ids[0]
+        """The stable ID used in JSON output."""
+        return str(self.ids[0])
+
+    @property
+    def name(self) -> str:
+        """The descriptive name, such as ``prune-stale-routes``."""
+        return Switch(self.id).label
 
 
-class UnknownDifference(ValueError):
-    """A `--compat` text names an id that the table does not have."""
+class UnknownSwitchError(ValueError):
+    """A ``--compat`` value is malformed or names an unknown switch."""
 
 
-class _Switches(dict[str, bool]):
-    """A reconcile asks fifty times, so asking is one look into a dict."""
+class _SwitchStates(dict[str, bool]):
+    """Switch states as a plain dict lookup, because each reconcile tests about fifty."""
 
-    def __missing__(self, identity: str) -> bool:
-        raise UnknownDifference(f"no difference {identity!r} in the table")
+    def __missing__(self, key: str) -> bool:
+        raise UnknownSwitchError(f"unknown compatibility switch {key!r}")
 
 
 @dataclass(frozen=True, slots=True)
 class Compat:
-    """The set of differences that are on, by the first id of their row."""
+    """The IDs of the enabled switches and the ``--compat`` value they were parsed from."""
 
     on: frozenset[str]
     text: str
     differs: Callable[[str], bool] = field(init=False, repr=False, compare=False)
-    """Whether the switch with that id or alias is on. Unknown ids are a bug."""
+    """Return whether a switch is on, given its constant, name, ID or alias."""
 
     def __post_init__(self) -> None:
-        switches = _Switches({key: row.id in self.on for key, row in _INDEX.items()})
-        switches.update(dict.fromkeys(_ALWAYS, True))
-        object.__setattr__(self, "differs", switches.__getitem__)
+        states = _SwitchStates({key: row.id in self.on for key, row in _OPTIONAL.items()})
+        states.update(dict.fromkeys(_ALWAYS, True))
+        object.__setattr__(self, "differs", states.__getitem__)
 
     @staticmethod
     def parse(text: str) -> Compat:
-        """``kserve``, ``better``, or either with ids: ``kserve,+F29``, ``better,-Q4``.
-
-        Raises UnknownDifference with the sentence to show.
-        """
+        """Parse a value such as ``kserve`` or ``better,-prune-stale-routes``."""
         base, *changes = [part.strip() for part in text.split(",")]
         if base not in ("kserve", "better"):
-            raise UnknownDifference(f"compat must start with kserve or better, not {base!r}")
+            raise UnknownSwitchError(f"compat must start with kserve or better, not {base!r}")
         on = set() if base == "kserve" else {row.id for row in TABLE}
         for change in changes:
-            sign, identity = change[:1], change[1:]
-            if sign in ("+", "-") and identity in _ALWAYS:
-                if sign == "-":
-                    raise UnknownDifference(f"{identity} cannot be switched off")
-                continue
-            if sign not in ("+", "-") or identity not in _INDEX:
-                raise UnknownDifference(
-                    f"{change!r} is not a known difference: write +ID or -ID with an id "
-                    "of `ingressctl version --differences`"
-                )
-            (on.add if sign == "+" else on.discard)(_INDEX[identity].id)
+            sign, key = change[:1], change[1:]
+            if sign not in ("+", "-") or not is_known(key):
+                raise UnknownSwitchError(_describe_invalid_change(change))
+            if key in _OPTIONAL:
+                (on.add if sign == "+" else on.discard)(_OPTIONAL[key].id)
+            elif sign == "-":
+                raise UnknownSwitchError(f"{key} cannot be switched off")
         return Compat(frozenset(on), text)
+
+
+def is_known(identity: str) -> bool:
+    """Return whether a string is the name, ID or alias of a switch."""
+    return identity in _OPTIONAL or identity in _ALWAYS
+
+
+def get_name(key: str) -> str:
+    """Return the name for a switch ID or alias. An ID from a plug-in is returned as it is."""
+    row = _OPTIONAL.get(key) or _ALWAYS.get(key)
+    return row.name if row else key
+
+
+def _describe_invalid_change(change: str) -> str:
+    if is_known(change):
+        return f"{change!r} needs a sign: +{change} turns it on and -{change} turns it off"
+    similar = get_close_matches(change.lstrip("+-"), [row.name for row in TABLE], n=1)
+    hint = f"did you mean {similar[0]}?" if similar else "use +NAME or -NAME"
+    return f"{change!r} is not a known compatibility switch; {hint}"
 
 
 TABLE: tuple[Difference, ...] = (
     Difference(
-        ("Q1", "F36", "F37"),
-        "The service host is cut out of the component's URL by text replacement.",
-        "Exactly the component's object name at the start of the host is replaced.",
-        "Names and namespaces that contain -predictor or -default get the right host.",
+        (Switch.EXACT_SERVICE_HOST, "F36", "F37"),
+        "The service host is derived from the component URL by substring replacement.",
+        "Only the component name at the start of the host is replaced.",
+        "Names and namespaces that contain -predictor or -default get the correct host.",
     ),
     Difference(
-        ("Q2", "F38", "F39"),
-        "Only the full in-cluster name matches, and only in lower case.",
-        "name.ns, name.ns.svc and the full name match, in any letter case.",
-        "In-cluster clients use all three, and host names have no case.",
+        (Switch.SHORT_CLUSTER_HOSTS, "F38", "F39"),
+        "Only the fully qualified in-cluster host matches, and only in lower case.",
+        "NAME.NS, NAME.NS.svc and the fully qualified host all match, ignoring case.",
+        "In-cluster clients use all three forms, and host names are case-insensitive.",
     ),
     Difference(
-        ("Q3", "F1", "F57"),
-        "IngressReady turns True although no route was made, or its class does not exist.",
-        "IngressReady is True only while the wanted route exists, of a class that exists.",
-        "Nobody should be sent to a URL that nothing serves.",
+        (Switch.READY_REQUIRES_ROUTE, "F1", "F57"),
+        "IngressReady is True even if no route was created or its class does not exist.",
+        "IngressReady is True only while the route and its class exist.",
+        "The status must not advertise a URL that is not served.",
     ),
     Difference(
-        ("Q4", "F47"),
+        (Switch.EXACT_ROUTE_UPDATES, "F47"),
         "Removed hostnames, timeouts, labels and annotations stay on HTTPRoutes.",
-        "Routes are compared exactly after normalising API defaults.",
+        "Fields that are no longer desired are removed from routes.",
         "A retired host must stop being served.",
     ),
     Difference(
-        ("Q5", "F49", "F56"),
-        "Ingress annotations are frozen at creation and never filtered.",
-        "They follow; the disallowed ones are left out, and the class where one is configured.",
-        "Annotations drive ingress controllers, and a class given twice is refused.",
+        (Switch.SYNC_INGRESS_ANNOTATIONS, "F49", "F56"),
+        "Ingress annotations are set at creation only and are never filtered.",
+        "Ingress annotations follow the InferenceService, except disallowed ones and a class "
+        "annotation that duplicates the configured class.",
+        "Annotations configure ingress controllers, and the API server rejects a class that is "
+        "set twice.",
     ),
     Difference(
-        ("F31",),
-        "Labels and annotations of a route are replaced whole, those of somebody else with them.",
-        "Keys that came from the InferenceService follow it; keys of others stay.",
-        "DNS and certificate controllers keep their marks on the routes they serve.",
+        (Switch.KEEP_FOREIGN_METADATA,),
+        "All labels and annotations of a route are replaced, including those of other controllers.",
+        "Labels and annotations that other controllers put on a route are kept.",
+        "DNS and certificate controllers annotate the routes they manage.",
     ),
     Difference(
-        ("F89",),
-        "Ready is True as soon as the route is written, or accepted.",
-        "The first Ready and the URL of a new host wait until the gateway answers for the "
-        "route, or had time to follow; the old host is served so long.",
-        "The first request after Ready must not meet a gateway that knows nothing yet.",
+        (Switch.WAIT_FOR_GATEWAY,),
+        "Ready is True as soon as the route is written or accepted.",
+        "The first Ready condition and a new URL wait until the route has reached the gateway. "
+        "The old host is served until then.",
+        "The first request after Ready must not get a 404.",
     ),
     Difference(
-        ("Q7", "F42", "F48"),
-        "Routes that are no longer wanted stay.",
-        "Owned routes that are not wanted are deleted.",
-        "A service declared private must not stay reachable.",
+        (Switch.PRUNE_STALE_ROUTES, "F42", "F48"),
+        "Routes that are no longer desired are left in place.",
+        "Owned routes that are no longer desired are deleted.",
+        "A service that was made private must not stay reachable.",
     ),
     Difference(
-        ("Q9", "F35", "F44", "F45"),
-        "Ingress sends the transformer host to the predictor and loses the explainer.",
-        "Host X leads to component X, and :explain of the service host to the explainer.",
-        "The documented URLs answer.",
+        (Switch.INGRESS_COMPONENT_HOSTS, "F35", "F44", "F45"),
+        "The Ingress routes the transformer host to the predictor and omits the explainer.",
+        "Each component host routes to its component, and :explain on the service host routes to "
+        "the explainer.",
+        "The documented URLs work.",
     ),
     Difference(
-        ("Q10", "F12"),
-        "Path routing over HTTPRoute never matches below its prefix, and its catch-all "
-        "takes the whole shared domain.",
-        "PathPrefix with a prefix rewrite, on the shared host alone.",
-        "Path routing works and leaves the rest of the domain alone.",
+        (Switch.PATH_PREFIX_ROUTING, "F12"),
+        "An HTTPRoute path route never matches below its prefix, and its catch-all rule captures "
+        "the whole shared domain.",
+        "Path routes use PathPrefix with a prefix rewrite, on the shared host only.",
+        "Path routing works without affecting the rest of the domain.",
     ),
     Difference(
-        ("Q11", "F46"),
-        "Canary weights are put on explainer and transformer rules too.",
-        "Only rules that lead to the predictor are split.",
-        "Raw input must not skip the transformer.",
+        (Switch.SPLIT_PREDICTOR_ONLY, "F46"),
+        "Canary weights are also applied to explainer and transformer rules.",
+        "Only rules that route to the predictor are split.",
+        "Raw input must not bypass the transformer.",
     ),
     Difference(
-        ("Q13", "F41"),
-        "An internal service has path rules and a public path URL.",
-        "No path rules, internal URL.",
-        "Private never becomes public.",
+        (Switch.NO_PRIVATE_PATH_ROUTES, "F41"),
+        "A cluster-local service gets path rules and a public path URL.",
+        "A cluster-local service has no path rules and publishes its in-cluster URL.",
+        "A private service must never be exposed.",
     ),
     Difference(
-        ("Q14", "F40"),
-        "The known domain is any textual suffix, visited in random order.",
-        "The longest known domain at a label boundary.",
-        "Additional hosts do not flap.",
+        (Switch.LONGEST_DOMAIN_MATCH, "F40"),
+        "A host's domain is the first matching suffix, in random order.",
+        "A host's domain is the longest known domain that matches at a label boundary.",
+        "Additional hosts stay the same between reconciles.",
     ),
     Difference(
-        ("Q15", "F4"),
-        "Two services may claim one host.",
-        "The holder keeps it, else the older; the other says so.",
-        "Which model answers must not depend on the gateway.",
+        (Switch.EXCLUSIVE_HOSTS, "F4"),
+        "Two services can claim the same host.",
+        "A host belongs to the service that already serves it, or else to the older one. The "
+        "other service reports the conflict.",
+        "The model that responds must not depend on the gateway implementation.",
     ),
     Difference(
-        ("Q16", "F3"),
-        "A component host over 63 characters fails the pass, even if nothing publishes it.",
-        "Only hosts that are published must be valid, and the condition tells which is not.",
-        "Private services need no public name.",
+        (Switch.VALIDATE_PUBLISHED_HOSTS, "F3"),
+        "A component host over 63 characters fails the reconcile, even if it is not published.",
+        "Only published hosts must be valid, and the condition names an invalid one.",
+        "Private services need no public host.",
     ),
     Difference(
-        ("Q17", "F51"),
-        "A missing label or annotation in the template ends as an invalid <no value> host.",
-        "The message names the missing key.",
-        "The user can mend it.",
+        (Switch.REPORT_MISSING_TEMPLATE_KEY, "F51"),
+        "A label or annotation missing from the domain template's input gives an invalid host "
+        "containing <no value>.",
+        "The error names the label or annotation that the domain template needs.",
+        "The user can see what to fix.",
     ),
     Difference(
-        ("Q18",),
-        "A trailing dot of a rendered host lands in Ingress hosts and url.",
-        "It is stripped.",
-        "Gateways do not match it.",
+        (Switch.STRIP_TRAILING_DOT,),
+        "A trailing dot in a rendered host is copied to the Ingress and the URL.",
+        "A trailing dot is removed from rendered hosts.",
+        "Gateways do not match hosts with a trailing dot.",
     ),
     Difference(
-        ("Q20",),
-        "Ready ignores transformer, explainer and canary routes.",
-        "Ready needs every component in spec.",
-        "Ready should mean that requests are answered.",
+        (Switch.READY_REQUIRES_COMPONENTS,),
+        "Ready ignores the transformer, the explainer and canary routes.",
+        "Ready requires every component in the spec.",
+        "Ready should mean that requests succeed.",
     ),
     Difference(
-        ("Q21", "F53"),
-        "Any parent's condition of any generation decides.",
-        "Only our parentRef at the present generation decides.",
-        "A foreign gateway must not speak for ours.",
+        (Switch.CURRENT_PARENT_STATUS, "F53"),
+        "Route readiness uses conditions from any parent and any generation.",
+        "Route readiness uses only the configured Gateway's conditions for the current generation.",
+        "Stale status and unrelated Gateways must not decide readiness.",
     ),
     Difference(
-        ("Q23",),
-        "The scheme of the component's URL is overwritten with urlScheme.",
-        "It is left alone.",
-        "It says how the component is served.",
+        (Switch.KEEP_COMPONENT_SCHEME,),
+        "The scheme of a component URL is overwritten with urlScheme.",
+        "A component URL keeps its own scheme.",
+        "The URL describes how the component is served.",
     ),
     Difference(
-        ("Q24", "F43"),
+        (Switch.PRIVATE_STATUS_URL, "F43"),
         "Private Standard-mode services publish an external URL.",
-        "They publish the in-cluster one.",
-        "Nothing serves the external one.",
+        "Private services publish their in-cluster URL.",
+        "The external URL is not served.",
     ),
     Difference(
-        ("Q25",),
-        "After a promotion the published component URL is not the routed host.",
-        "One function renders both.",
-        "The URL answers.",
+        (Switch.CONSISTENT_COMPONENT_HOST,),
+        "After a promotion, the published component URL differs from the routed host.",
+        "A component is routed at the host that its status URL names.",
+        "The published URL works.",
     ),
     Difference(
-        ("Q26",),
-        "Without the key inferenceService no annotation is disallowed.",
-        "The built-in lists always hold.",
-        "kubectl's bookkeeping never reaches routes.",
+        (Switch.DEFAULT_DISALLOWED_METADATA,),
+        "Without the inferenceService ConfigMap key, every annotation is propagated.",
+        "The built-in lists of disallowed labels and annotations always apply.",
+        "kubectl's last-applied annotation must not be copied to routes.",
     ),
     Difference(
-        ("Q27",),
-        "Without the key deploy routing fails.",
-        "Knative mode, with a finding.",
-        "The rest of the reconcile already treats it so.",
+        (Switch.OPTIONAL_DEPLOY_CONFIG,),
+        "Routing fails without the deploy ConfigMap key.",
+        "A missing deploy key selects Knative mode and is reported as a finding.",
+        "The rest of the reconcile already assumes Knative mode.",
     ),
     Difference(
-        ("Q28",),
+        (Switch.OPTIONAL_INGRESS_GATEWAY,),
         "ingressGateway is required in every mode.",
-        "Only where a VirtualService needs it.",
-        "Gateway API users have none.",
+        "ingressGateway is required only for VirtualServices.",
+        "Gateway API users have no Istio gateway.",
     ),
     Difference(
-        ("Q29",),
-        "Conditions and status of a removed transformer or explainer stay.",
-        "They go with it.",
-        "Status describes what is in spec.",
+        (Switch.PRUNE_COMPONENT_STATUS,),
+        "The status and conditions of a removed transformer or explainer remain.",
+        "The status and conditions of a removed component are cleared.",
+        "The status should describe the current spec.",
     ),
     Difference(
-        ("Q35",),
-        "A dark canary with autoscaler none gets no pod.",
-        "At least one replica.",
-        "It could never become ready.",
+        (Switch.CANARY_MINIMUM_REPLICA,),
+        "A canary at 0% with autoscaler class none gets no pod.",
+        "Every canary has at least one replica.",
+        "A canary without pods can never become ready.",
     ),
     Difference(
-        ("Q36",),
-        "What served before a promotion is deleted before routes move.",
-        "It keeps its share until the predictor has rolled out.",
-        "Traffic must meet neither the old version again nor too few pods.",
+        (Switch.GRACEFUL_PROMOTION,),
+        "A promotion deletes the previous backend before routes have moved.",
+        "The previous backend keeps its share until the promoted predictor has rolled out.",
+        "Traffic must not return to the old version or reach too few pods.",
     ),
     Difference(
-        ("F90",),
-        "Canary weights stand still while a component is not ready.",
-        "They follow the spec and the canaries once it has been ready; external weights outlast "
-        "a canary's passing failure.",
-        "Traffic has to be moved most when something is broken.",
+        (Switch.UPDATE_UNREADY_WEIGHTS,),
+        "Canary weights are not updated while a component is not ready.",
+        "Once a service has been ready, weights keep following the spec and canary readiness. "
+        "Externally managed weights survive a temporary canary failure.",
+        "Shifting traffic matters most during a failure.",
     ),
     Difference(
-        ("F7",),
-        "The stable predictor shrinks by all replicas of a canary as soon as one is available.",
-        "It shrinks by those that are available, and after gateways follow the weights.",
-        "Pods must not go while their traffic still comes.",
+        (Switch.GRADUAL_STABLE_SCALE_DOWN,),
+        "The stable predictor shrinks by a canary's full replica count as soon as one canary pod "
+        "is available.",
+        "The stable predictor shrinks by the available canary replicas, after the weights have "
+        "reached the gateway.",
+        "Pods must not be removed while they still receive traffic.",
     ),
     Difference(
-        ("Q38",),
-        "A canary's ports are taken from the stable Service.",
-        "They are read from its own.",
-        "Its backends answer.",
+        (Switch.CANARY_SERVICE_PORTS,),
+        "A canary's ports are read from the stable Service.",
+        "A canary's ports are read from its own Service.",
+        "A canary can listen on different ports.",
     ),
     Difference(
-        ("Q39", "Q12", "F6"),
-        "canaryTrafficPercent is not validated and is ignored in Standard mode.",
-        "0..100 at admission; refused in Standard mode, which has spec.canary.",
-        "A field that cannot work must not be silent.",
+        (Switch.VALIDATE_CANARY_PERCENT, "Q12", "F6"),
+        "canaryTrafficPercent is not validated, and is ignored in Standard mode.",
+        "canaryTrafficPercent must be between 0 and 100. It is rejected in Standard mode, which "
+        "uses spec.canary.",
+        "A field that has no effect must not be accepted silently.",
     ),
     Difference(
-        ("Q43", "F50"),
-        "A path template that cannot work is only logged.",
-        "It is an error, and one that two namespaces share is refused.",
-        "Two services must not fight for one path.",
+        (Switch.VALIDATE_PATH_TEMPLATE, "F50"),
+        "An invalid path template is only logged.",
+        "A path template is an error if it is invalid or gives two namespaces the same path.",
+        "Two services must not compete for one path.",
     ),
     Difference(
-        ("Q44",),
-        "A changed default mode locks old services.",
-        "Defaulting follows the mode in status.",
-        "Updates stay possible.",
+        (Switch.KEEP_DEPLOYMENT_MODE,),
+        "Changing the default deployment mode blocks updates to existing services.",
+        "Defaulting uses the deployment mode recorded in the status.",
+        "Existing services can still be updated.",
     ),
     Difference(
-        ("Q45",),
-        "Standard mode reads the mode annotation again and may fail the pass.",
-        "The resolved mode is used everywhere.",
-        "One answer to one question.",
+        (Switch.RESOLVE_MODE_ONCE,),
+        "Standard mode parses the mode annotation a second time, which can fail the reconcile.",
+        "The deployment mode is resolved once and used everywhere.",
+        "Workloads and routes must agree on the mode.",
     ),
     Difference(
-        ("Q46", "F23"),
-        "Each visibility label works in its own mode only.",
-        "Both labels work in both modes.",
-        "A misplaced label must not publish a service.",
+        (Switch.BOTH_VISIBILITY_LABELS, "F23"),
+        "Each visibility label works in one deployment mode only.",
+        "Both visibility labels work in both modes.",
+        "Using the wrong label must not expose a service.",
     ),
     Difference(
-        ("Q48",),
-        "The private domain is the literal svc.cluster.local.",
-        "It is svc. plus the cluster domain.",
-        "Clusters may be called otherwise.",
+        (Switch.CUSTOM_CLUSTER_DOMAIN,),
+        "The private domain is always svc.cluster.local.",
+        "The private domain is derived from the cluster domain.",
+        "Not every cluster uses cluster.local.",
     ),
     Difference(
-        ("Q51",),
-        "A predictor without implementation is refused with a Go panic.",
-        "With the validator's text.",
-        "The user can mend it.",
+        (Switch.REPORT_MISSING_PREDICTOR,),
+        "A predictor without an implementation is rejected with a Go panic.",
+        "A predictor without an implementation is rejected with a validation error.",
+        "The user can see what to fix.",
     ),
     Difference(
-        ("F5",),
-        "A timeout is written into the HTTPRoute as it is, negative or with too many digits.",
-        "A negative one is refused; a long one is written in hours, minutes and seconds.",
-        "The API server refuses such an HTTPRoute, and with it every rule of the service.",
+        (Switch.VALID_ROUTE_TIMEOUTS,),
+        "A timeout is copied to the HTTPRoute even if it is negative or has too many digits.",
+        "A negative timeout is rejected, and a long one is written in hours, minutes and seconds.",
+        "The API server would reject the whole HTTPRoute.",
     ),
     Difference(
-        ("F25",),
-        "Port 80 leads to a container's first port, and routes name it whatever the Service has.",
-        "It leads to the first that is not gRPC; routes name a port that the Service has.",
-        "Backends without such a port never answer, and REST callers reach a gRPC server.",
+        (Switch.SELECT_HTTP_PORT,),
+        "Port 80 targets the first container port, and routes use it even if the Service has no "
+        "such port.",
+        "Port 80 targets the first port that is not gRPC, and routes use a port that the Service "
+        "has.",
+        "Otherwise REST clients reach a gRPC server or no server.",
     ),
     Difference(
-        ("F26", "Q19"),
-        "gRPC needs the KServe v2 path as well as the content type; explain needs the v1 path.",
-        "Content type application/grpc decides; explain takes any model name, and the v2 path.",
-        "Health checks, reflection and explain requests reach the server that answers them.",
+        (Switch.MATCH_GRPC_AND_EXPLAIN, "Q19"),
+        "gRPC requests must match both the KServe v2 path and the content type; explain requests "
+        "must use the v1 path.",
+        "gRPC is matched by content type alone. Explain requests match any model name and the v2 "
+        "path too.",
+        "Health checks, reflection and explain requests reach the right server.",
     ),
     Difference(
-        ("F27",),
-        "A second canary gives its share to the rejected revision until its own is ready.",
-        "The newest revision is named while a rejected one is the newest ready.",
-        "A revision that was taken back must not get traffic again.",
+        (Switch.SKIP_ROLLED_BACK_REVISION,),
+        "A second canary sends its share to the rolled-back revision until its own revision is "
+        "ready.",
+        "Traffic names the newest revision explicitly while the latest ready revision is one that"
+        " was rolled back.",
+        "A rolled-back revision must not receive traffic again.",
     ),
     Difference(
-        ("F28", "Q40"),
-        "A tag that makes the host too long is put on the Knative Service all the same.",
-        "The untagged route is kept and the tag reported.",
-        "Knative could no longer reconcile the route at all.",
+        (Switch.SKIP_OVERLONG_TAGS, "Q40"),
+        "A tag is set on the Knative Service even if it makes the host too long.",
+        "A tag that makes the host too long is omitted and reported.",
+        "Knative would stop reconciling the whole Route.",
     ),
     Difference(
-        ("F29",),
-        "Istio retries predictions by itself.",
-        "Retries are off unless asked for.",
-        "One request must not compute three times.",
+        (Switch.DISABLE_DEFAULT_RETRIES,),
+        "Istio's default policy retries inference requests.",
+        "Retries are disabled unless they are configured.",
+        "One request must not run the model three times.",
     ),
     Difference(
-        ("F119",),
-        "A Knative-mode model never learns the host that its client used.",
+        (Switch.FORWARD_ORIGINAL_HOST,),
+        "A Knative-mode model cannot see the host that the client requested.",
         "X-Forwarded-Host carries the public host.",
-        "Links and redirects that the model writes lead back to where the client came from.",
+        "The model can build correct links and redirects.",
     ),
     Difference(
-        ("R1",),
-        "A framework key overwrites the model beside it.",
-        "Two implementations are refused.",
-        "Nothing the user wrote is lost.",
+        (Switch.REJECT_TWO_IMPLEMENTATIONS,),
+        "A framework field such as sklearn overwrites the model field.",
+        "A predictor with both a framework field and model is rejected.",
+        "User input must not be discarded silently.",
     ),
     Difference(
-        ("R2",),
-        "Format onnx without protocol finds no shipped runtime.",
-        "Key and format share one rule.",
-        "The two spellings mean one thing.",
+        (Switch.DEFAULT_ONNX_PROTOCOL,),
+        "Model format onnx without a protocol matches no default runtime.",
+        "The onnx field and model format onnx get the same default protocol.",
+        "The two forms are equivalent.",
     ),
     Difference(
-        ("R3",),
-        "The model format annotation stays when the format changes.",
-        "It follows unless the user set another value.",
-        "It describes the model.",
+        (Switch.SYNC_MODEL_FORMAT,),
+        "The model format annotation is not updated when the format changes.",
+        "The model format annotation follows the spec unless the user has overridden it.",
+        "The annotation should describe the current model.",
     ),
     Difference(
-        ("R4",),
-        "A framework key in a canary has no effect.",
-        "It is rewritten to model as for the predictor.",
-        "The canary is what was asked for.",
+        (Switch.DEFAULT_CANARY_MODEL,),
+        "A framework field in a canary has no effect.",
+        "A canary's framework field is converted to model, as the predictor's is.",
+        "The canary runs the model that was specified.",
     ),
     Difference(
-        ("R5",),
-        "The priority of another entry of the format counts.",
-        "That of the entry that matches.",
-        "Priority means the entry it is written at.",
+        (Switch.MATCHING_FORMAT_PRIORITY,),
+        "Runtime selection can use the priority of another entry for the same format.",
+        "Runtime selection uses the priority of the matching entry.",
+        "A priority applies to the entry that declares it.",
     ),
     Difference(
-        ("R6",),
-        "Pod of the cluster's runtime with the annotations of the namespace's.",
-        "All from one object.",
-        "They describe each other.",
+        (Switch.CONSISTENT_RUNTIME_METADATA,),
+        "A ClusterServingRuntime's pod can be combined with a ServingRuntime's annotations.",
+        "The pod spec and annotations come from the same runtime.",
+        "The annotations describe that pod spec.",
     ),
     Difference(
-        ("R7", "W12"),
-        "A second port without a name blocks everything.",
-        "A name is made up: port-9000.",
-        "The API server demands one.",
+        (Switch.NAME_UNNAMED_PORTS, "W12"),
+        "An unnamed second port makes the Service invalid.",
+        "An unnamed port gets a generated name such as port-9000.",
+        "The API server requires names on a Service with several ports.",
     ),
     Difference(
-        ("R8",),
-        "kserve-container not first stands there twice.",
-        "The order is kept.",
-        "The Deployment was refused.",
+        (Switch.KEEP_CONTAINER_ORDER,),
+        "kserve-container is duplicated if it is not the first container.",
+        "Containers keep their order and are not duplicated.",
+        "The API server rejects duplicate containers.",
     ),
     Difference(
-        ("R9",),
-        "Several custom containers without kserve-container panic in every pass.",
-        "Refused at admission.",
-        "The user sees it.",
+        (Switch.REQUIRE_KSERVE_CONTAINER,),
+        "Several custom containers without a kserve-container cause a panic in every reconcile.",
+        "Several custom containers without a kserve-container are rejected at admission.",
+        "The user sees the error immediately.",
     ),
     Difference(
-        ("R10",),
-        "A canary of another format fails the whole pass.",
-        "A runtime is chosen for the canary; its error leaves the stable alone.",
+        (Switch.SELECT_CANARY_RUNTIME,),
+        "A canary with a different model format fails the whole reconcile.",
+        "Each canary gets its own runtime, and its errors do not affect the stable predictor.",
         "A canary must not take the service down.",
     ),
     Difference(
-        ("R11",),
-        "Defaults of the server type are applied twice to a canary.",
-        "Once.",
-        "Servers refuse doubled arguments.",
+        (Switch.DEFAULT_CANARY_ONCE,),
+        "Server-type defaults are applied to a canary twice.",
+        "Server-type defaults are applied to a canary once.",
+        "Model servers reject duplicate arguments.",
     ),
     Difference(
-        ("R12",),
-        "workerSpec with a runtime without one panics in every pass.",
-        "Refused at admission.",
-        "The user sees it.",
+        (Switch.REQUIRE_WORKER_RUNTIME,),
+        "A workerSpec with a runtime that has none causes a panic in every reconcile.",
+        "A workerSpec is rejected at admission if the runtime has none.",
+        "The user sees the error immediately.",
     ),
     Difference(
-        ("R13",),
-        "A runtime made later silently takes over.",
-        "The runtime in status stays while it fits.",
-        "Models do not change servers by themselves.",
+        (Switch.KEEP_SELECTED_RUNTIME,),
+        "A newly created runtime can take over existing services.",
+        "The runtime recorded in the status is kept while it supports the model.",
+        "A model must not change servers without a spec change.",
     ),
     Difference(
-        ("R14",),
-        "Clashing priorities within the first runtime are accepted.",
-        "Always refused.",
-        "The check must not depend on other objects.",
+        (Switch.VALIDATE_RUNTIME_PRIORITIES,),
+        "Conflicting priorities within a runtime are accepted if no other runtime exists.",
+        "Conflicting priorities within a runtime are always rejected.",
+        "This validation must not depend on other objects.",
     ),
     Difference(
-        ("R15",),
-        "The error prints a memory address.",
-        "Name and version.",
-        "One fault has one text.",
+        (Switch.READABLE_RUNTIME_ERROR,),
+        "The error for an unsupported model format prints a memory address.",
+        "The error for an unsupported model format gives its name and version.",
+        "The same error should always have the same message.",
     ),
     Difference(
-        ("R16",),
-        "No condition tells that no runtime fits.",
-        "PredictorReady is False with the reason; routes stay.",
-        "Silence is not an answer.",
+        (Switch.REPORT_MISSING_RUNTIME,),
+        "No condition reports that no runtime supports the model.",
+        "If no runtime supports the model, PredictorReady is False with the reason, and routes "
+        "are kept.",
+        "The user can see why the service is not ready.",
     ),
     Difference(
-        ("F52",),
-        "Names of predictors and canaries are free text; a Service of such a name is refused "
-        "for ever.",
-        "Refused at admission unless a Service can be called so.",
-        "The user sees it before anything starts.",
+        (Switch.VALIDATE_PREDICTOR_NAMES,),
+        "Predictor and canary names are not validated, so their Services can fail to be created.",
+        "Predictor and canary names must produce valid Service names.",
+        "The user sees the error before anything is created.",
     ),
     Difference(
-        ("W2",),
-        "Counts of deploymentRolloutStrategy are written as text, every Deployment is refused.",
-        "They are numbers.",
-        "The setting works as it reads.",
+        (Switch.NUMERIC_ROLLOUT_STRATEGY,),
+        "Counts in deploymentRolloutStrategy are written as strings, so every Deployment is "
+        "rejected.",
+        "Counts in deploymentRolloutStrategy are written as integers.",
+        "The setting works as documented.",
     ),
     Difference(
-        ("W3",),
-        "A default limit below the own request is stored, the Deployment is refused for ever.",
-        "A default never contradicts what the user wrote: it is moved to it.",
-        "The pod starts.",
+        (Switch.CONSISTENT_RESOURCE_DEFAULTS,),
+        "A default limit below the user's request makes the Deployment invalid.",
+        "Default requests and limits are adjusted to fit the user's values.",
+        "The pod can be created.",
     ),
     Difference(
-        ("W4",),
-        "Without the key security pods do not get the token of their service account.",
-        "They get it unless the key says otherwise.",
-        "An absent key changes nothing.",
+        (Switch.DEFAULT_TOKEN_AUTOMOUNT,),
+        "Without the security ConfigMap key, pods get no service account token.",
+        "Pods get their service account token unless the security key disables it.",
+        "A missing key should leave the Kubernetes default in place.",
     ),
     Difference(
-        ("Q6", "W18"),
-        "The clean-up of canaries deletes and re-creates multi-node workers in every pass.",
-        "Workers are left out of it.",
-        "A multi-node service comes to rest.",
+        (Switch.KEEP_MULTINODE_WORKERS, "W18"),
+        "Canary cleanup deletes and recreates multi-node workers in every reconcile.",
+        "Canary cleanup skips multi-node workers.",
+        "A multi-node service must converge.",
     ),
     Difference(
-        ("W5",),
-        "A probe of the service and one of the runtime that asks in another way become one with "
-        "two handlers, the Deployment is refused.",
-        "The handler of the service replaces that of the runtime.",
-        "The probe is what the user wrote.",
+        (Switch.REPLACE_PROBE_HANDLER,),
+        "Service and runtime probes of different types merge into an invalid probe with two "
+        "handlers.",
+        "The service's probe handler replaces the runtime's.",
+        "The pod gets the probe that the user specified.",
     ),
     Difference(
-        ("W7",),
-        "Placeholders are filled in as JSON text, so quotes in them fail.",
-        "Each string is filled in before it is JSON.",
-        "A template may call a function with a text.",
+        (Switch.EXPAND_PLACEHOLDER_STRINGS,),
+        "Placeholders are expanded in serialized JSON, so they cannot contain quotes.",
+        "Placeholders are expanded in each string separately.",
+        "A template can pass a string literal to a function.",
     ),
     Difference(
-        ("W8",),
-        "The accelerator's suffix is put on an image that the user set.",
-        "Only on the runtime's image.",
-        "The user's image is what the user wrote.",
+        (Switch.KEEP_CUSTOM_IMAGE,),
+        "The GPU suffix is appended to an image that the user specified.",
+        "The GPU suffix is appended only to the runtime's image.",
+        "The pod runs the image that the user specified.",
     ),
     Difference(
-        ("W9",),
-        "autoScaling.behavior is ignored for an HPA, and of KEDA's only the windows are taken.",
-        "It is copied.",
-        "The service scales as it was asked to.",
+        (Switch.COPY_SCALING_BEHAVIOR,),
+        "autoScaling.behavior is ignored for an HPA, and KEDA gets only the stabilization windows.",
+        "autoScaling.behavior is copied to the HPA or ScaledObject.",
+        "The service scales as specified.",
     ),
     Difference(
-        ("W10",),
-        "A service that scales by concurrency or rps, or by memory without a target, is stored in "
-        "Standard mode and scales by cpu.",
-        "Refused at admission.",
-        "The user sees it.",
+        (Switch.VALIDATE_SCALE_METRIC,),
+        "In Standard mode, scaling on concurrency, rps, or memory without a target silently falls"
+        " back to CPU.",
+        "A scale metric that Standard mode cannot use is rejected at admission.",
+        "The user sees the error immediately.",
     ),
     Difference(
-        ("W11",),
-        "A service that KEDA scales without metrics is stored, and every pass over it fails.",
-        "Refused at admission; one that got past it has the replicas that it asks for.",
-        "The user sees it.",
+        (Switch.REQUIRE_KEDA_METRICS,),
+        "A KEDA-scaled service without metrics is accepted and then fails every reconcile.",
+        "KEDA scaling without metrics is rejected at admission. An existing service runs with "
+        "fixed replicas.",
+        "The user sees the error immediately.",
     ),
     Difference(
-        ("W13",),
-        "A custom explainer gets --http_port even if it has one.",
-        "Only if absent.",
-        "Its own port holds.",
+        (Switch.KEEP_EXPLAINER_PORT,),
+        "--http_port is appended to a custom explainer that already sets it.",
+        "--http_port is added to a custom explainer only if it is missing.",
+        "The explainer keeps its configured port.",
     ),
     Difference(
-        ("W14",),
-        "Own arguments of an ART explainer appear twice.",
-        "Once.",
-        "Servers refuse doubled arguments.",
+        (Switch.DEDUPLICATE_ART_ARGUMENTS,),
+        "The user's arguments to an ART explainer are passed twice.",
+        "The user's arguments to an ART explainer are passed once.",
+        "Model servers reject duplicate arguments.",
     ),
     Difference(
-        ("W15",),
-        "A canary of a service that KEDA scales fails the whole pass.",
-        "It has fixed replicas.",
+        (Switch.FIXED_KEDA_CANARY_REPLICAS,),
+        "A canary of a KEDA-scaled service fails the whole reconcile.",
+        "A canary of a KEDA-scaled service has fixed replicas.",
         "A canary must not take the service down.",
     ),
     Difference(
-        ("W17",),
-        "The autoscaler of a removed canary stays.",
-        "Deleted.",
-        "Nothing is left that nobody asks for.",
+        (Switch.PRUNE_CANARY_AUTOSCALERS,),
+        "The autoscaler of a removed canary is left behind.",
+        "The autoscaler of a removed canary is deleted.",
+        "Unused objects should not accumulate.",
     ),
     Difference(
-        ("W27",),
-        "Labels and annotations of a component Service are frozen at creation.",
-        "They follow.",
-        "Selectors and monitors read them.",
+        (Switch.SYNC_SERVICE_METADATA,),
+        "Labels and annotations of a component Service are set at creation only.",
+        "Labels and annotations of a component Service follow the InferenceService.",
+        "Selectors and monitoring depend on them.",
     ),
     Difference(
-        ("W28",),
-        "The autoscaler of the former class stays when another one is chosen.",
-        "Deleted.",
-        "Two of them fight over the replicas.",
+        (Switch.PRUNE_REPLACED_AUTOSCALERS,),
+        "The previous autoscaler remains after the autoscaler class changes.",
+        "The previous autoscaler is deleted when the autoscaler class changes.",
+        "Two autoscalers would compete for the replica count.",
     ),
     Difference(
-        ("W29", "Q31"),
-        "Workloads of a removed component or of an old name stay.",
-        "Owned workloads that are not wanted are deleted.",
-        "Nothing runs that nobody asks for.",
+        (Switch.PRUNE_STALE_WORKLOADS, "Q31"),
+        "Workloads of a removed or renamed component keep running.",
+        "Owned workloads that are no longer desired are deleted.",
+        "Unused pods waste resources.",
     ),
     Difference(
-        ("IG-D1",),
-        "A graph with a loop is stored; the first request runs without end or kills the router.",
-        "Refused, also over several graphs, at admission and at the router's start; depth and"
-        " calls are bounded.",
-        "One object must not be able to stop its own data plane.",
+        (Switch.GRAPH_REJECT_CYCLES,),
+        "A cyclic graph is accepted; its first request never ends or crashes the router.",
+        "Cycles, including those across graphs, are rejected at admission and router start-up. "
+        "Depth and call count are limited.",
+        "A graph must not be able to crash its router.",
     ),
     Difference(
-        ("IG-D3",),
-        "A header list that is empty hands every header to every step.",
-        "Empty entries are ignored: an empty list hands on none.",
+        (Switch.ROUTER_EMPTY_HEADER_LIST,),
+        "An empty header list propagates every header to every step.",
+        "Empty entries are ignored, so an empty list propagates no headers.",
         "Tokens and cookies must not leak to models.",
     ),
     Difference(
-        ("IG-D4",),
-        "A body that the read timeout cuts off is sent to the models as if it were complete.",
-        "408; no step is called with an incomplete body.",
-        "A model must not answer what nobody asked.",
+        (Switch.ROUTER_REJECT_PARTIAL_BODY,),
+        "A body truncated by the read timeout is sent to the models.",
+        "An incomplete body gets a 408, and no step is called.",
+        "A model must not process truncated input.",
     ),
     Difference(
-        ("IG-D6", "F19"),
-        "A graph that takes longer than serverWrite ends as a closed connection; its timeout "
-        "never reaches the router.",
-        "timeout is the deadline of the request in both modes, in the route as in the router:"
-        " 504 with the error body.",
-        "The client learns what happened, and the step that runs is stopped.",
+        (Switch.GRAPH_REQUEST_DEADLINE, "F19"),
+        "The graph's timeout never reaches the router, and exceeding serverWrite closes the "
+        "connection.",
+        "spec.timeout is the request deadline in the route and the router, in both modes. "
+        "Exceeding it returns 504 with an error body.",
+        "The client learns what happened, and the running step is cancelled.",
     ),
     Difference(
-        ("IG-D7",),
-        "Steps go on after the client has left.",
-        "The running step is cancelled and the rest is left out.",
-        "Work for nobody is most when there is least room for it.",
+        (Switch.ROUTER_CANCEL_ON_DISCONNECT,),
+        "Steps keep running after the client disconnects.",
+        "A client disconnect cancels the running step and skips the rest.",
+        "Abandoned requests add load when the system is already slow.",
     ),
     Difference(
-        ("IG-D9", "F72"),
-        "Soft tolerates statuses alone: a step that cannot be reached, or a member of an "
-        "Ensemble that is no JSON object, fails all with 500.",
-        "An unreachable step counts as a 502 of that step; an Ensemble takes any JSON, "
-        "nothing as null and text as a text.",
-        "Soft means that the rest goes on.",
+        (Switch.ROUTER_TOLERATE_SOFT_ERRORS, "F72"),
+        "Soft tolerates only error statuses. An unreachable step, or an Ensemble response that is"
+        " not a JSON object, fails the request with 500.",
+        "An unreachable step counts as a 502 from that step. An Ensemble accepts any JSON, an "
+        "empty body as null, and text as a string.",
+        "A Soft dependency must not fail the whole graph.",
     ),
     Difference(
-        ("IG-D10", "F75"),
-        "Statuses are lost: 500 for an unreachable step, for a timeout, for a nested Switch "
-        "without a match; 200 for a failed step before an unmet condition.",
-        "502, 504, 404, and the status of the step whose body is returned.",
-        "A caller must be able to tell what is worth a retry.",
+        (Switch.ROUTER_ACCURATE_STATUS, "F75"),
+        "An unreachable step, a timeout and an unmatched nested Switch all return 500. A failed "
+        "step before an unmet condition returns 200.",
+        "The router returns 502 for an unreachable step, 504 for a timeout, 404 for no match, and"
+        " otherwise the status of the step whose body it returns.",
+        "Clients need the status to decide whether to retry.",
     ),
     Difference(
-        ("IG-D11",),
-        "A condition on the first step of a Sequence is stored and always answers 500.",
-        "Refused at admission and at the router's start.",
-        "There is no answer before the first step to look at.",
+        (Switch.GRAPH_REJECT_FIRST_CONDITION,),
+        "A condition on the first step of a Sequence is accepted and always returns 500.",
+        "A condition on the first step of a Sequence is rejected at admission and router start-up.",
+        "There is no previous response to evaluate.",
     ),
     Difference(
-        ("IG-D12", "F20"),
-        "Mapping predictions to instances drops all other fields, rounds big integers and "
-        "takes the key in any case.",
-        "Only the key predictions is renamed; the rest and the raw values stay.",
-        "Nobody asked for the loss.",
+        (Switch.ROUTER_LOSSLESS_MAPPING, "F20"),
+        "Mapping predictions to instances drops other fields, rounds large integers and ignores "
+        "the key's case.",
+        "Only the predictions key is renamed; other fields and raw values are preserved.",
+        "The next step must receive the data unchanged.",
     ),
     Difference(
-        ("IG-D13",),
-        "An Ensemble encodes its answers anew: big integers change, keys are sorted, "
-        "characters escaped.",
-        "The bytes of each answer are put in as they are.",
-        "It is exact, and faster.",
+        (Switch.ROUTER_VERBATIM_ENSEMBLE,),
+        "An Ensemble re-encodes responses, which rounds large integers, sorts keys and escapes "
+        "characters.",
+        "An Ensemble embeds each response byte for byte.",
+        "This is exact and faster.",
     ),
     Difference(
-        ("IG-D14",),
-        "Any text in data, also $response.predictions, silently means $request.",
-        "All but $request and $response is refused at admission and at the router's start.",
-        "The step would get another input than its author thinks.",
+        (Switch.GRAPH_VALIDATE_STEP_DATA,),
+        "Any unknown value of data, such as $response.predictions, is treated as $request.",
+        "Values of data other than $request and $response are rejected at admission and router "
+        "start-up.",
+        "The step would receive the wrong input.",
     ),
     Difference(
-        ("IG-D16", "F17"),
-        "Header patterns match anywhere in Go's form of a name, case counts, and the list is "
-        "split at commas.",
-        "A pattern takes the whole name in any case, and the list may be JSON.",
-        "Authorization must not let Proxy-Authorization through, and x-b3-.* is meant to match.",
+        (Switch.ROUTER_EXACT_HEADER_MATCH, "F17"),
+        "Header patterns match any substring of Go's canonical header name, are case-sensitive "
+        "and are split at commas.",
+        "A pattern matches the whole header name, ignoring case. The list can be JSON.",
+        "Authorization must not match Proxy-Authorization, and x-b3-.* should match.",
     ),
     Difference(
-        ("IG-D17",),
-        "Content-Type and Content-Encoding of the client are dropped; with Accept-Encoding "
-        "propagated the client gets gzip without being told.",
-        "The fields that a body is read by go to the step and back; Accept-Encoding never goes.",
-        "Binary tensors and packed bodies break otherwise.",
+        (Switch.ROUTER_CONTENT_HEADERS,),
+        "Content-Type and Content-Encoding are dropped. If Accept-Encoding is propagated, the "
+        "client receives unlabelled gzip.",
+        "Headers that describe the body are forwarded in both directions. Accept-Encoding is "
+        "never forwarded.",
+        "Binary tensors and compressed bodies need these headers.",
     ),
     Difference(
-        ("IG-D19",),
-        "A missing weight breaks the request; weights that do not cover the random point "
-        "answer 500.",
-        "Weights are shares of their sum; a missing one or a sum of 0 is refused at the start.",
-        "Every request finds a route.",
+        (Switch.ROUTER_RELATIVE_WEIGHTS,),
+        "A missing Splitter weight breaks the request, and weights below 100 in total cause "
+        "random 500s.",
+        "Weights are relative to their sum. A missing weight or a sum of 0 is rejected at "
+        "start-up.",
+        "Every request must select a step.",
     ),
     Difference(
-        ("IG-D21",),
-        "Any method and any path runs the graph, also GET /metrics.",
-        "405 for all but POST; probes and metrics are the router's own.",
-        "A scraper must not call models.",
+        (Switch.ROUTER_POST_ONLY,),
+        "Every method and path runs the graph, including GET /metrics.",
+        "Methods other than POST get a 405. The router serves probes and metrics itself.",
+        "A metrics scrape must not call models.",
     ),
     Difference(
-        ("IG-D22",),
-        "Trace context and request ids are dropped unless a pattern names them.",
-        "They are handed on, each call as a span of its own.",
-        "A request through a graph can be followed.",
+        (Switch.ROUTER_PROPAGATE_TRACES,),
+        "Trace context and request IDs are dropped unless a pattern matches them.",
+        "Trace context and request IDs are propagated, with a new span for each call.",
+        "A request can be traced through the graph.",
     ),
     Difference(
-        ("IG-D24",),
-        "Redirects of model servers are followed, 302 as GET without a body.",
-        "A redirect is the answer of the step, with its Location.",
-        "A model server must not choose whom the router calls.",
+        (Switch.ROUTER_RETURN_REDIRECTS,),
+        "The router follows redirects from model servers, turning a 302 into a GET without a body.",
+        "A redirect is returned as the step's response, with its Location.",
+        "A model server must not choose which hosts the router calls.",
     ),
     Difference(
-        ("IG-D25",),
-        "The body of a request has no limit.",
-        "413 above a limit that the graph or a flag sets.",
-        "One request must not take the memory of all.",
+        (Switch.ROUTER_LIMIT_BODY_SIZE,),
+        "Request bodies have no size limit.",
+        "A body over the limit set by the graph or a flag gets a 413.",
+        "One request must not exhaust the router's memory.",
     ),
     Difference(
-        ("IG-D26",),
-        "A router that is told to end serves on for 30 s, which is the whole grace period of "
-        "its pod.",
-        "It serves on for 20 s, or as long as a flag says, and has time left to finish.",
-        "A request that came in the last second must not be cut off.",
+        (Switch.ROUTER_SHORTER_DRAIN,),
+        "After SIGTERM the router accepts requests for 30 s, the pod's whole grace period.",
+        "After SIGTERM the router accepts requests for 20 s (configurable), leaving time to "
+        "finish them.",
+        "The last accepted request must not be cut off.",
     ),
     Difference(
-        ("IG-D28",),
-        "A path with a double slash is answered with a redirect.",
-        "The graph runs.",
-        "A client that follows sends GET instead of POST.",
+        (Switch.ROUTER_ACCEPT_DOUBLE_SLASH,),
+        "A path with a double slash is redirected.",
+        "A path with a double slash runs the graph.",
+        "Clients follow the redirect with GET instead of POST.",
     ),
     Difference(
-        ("IG-D29", "F71"),
-        "A Hard failure in an Ensemble waits for all steps before it, and the others run on.",
-        "It is answered at once and the rest is cancelled.",
-        "The answer cannot change any more.",
+        (Switch.ROUTER_ENSEMBLE_FAIL_FAST, "F71"),
+        "A Hard failure in an Ensemble waits for earlier steps, and later steps keep running.",
+        "A Hard failure in an Ensemble is returned immediately, and the other steps are cancelled.",
+        "The other steps cannot change the result.",
     ),
     Difference(
-        ("IG-D30",),
-        "An Ensemble step named like the index of an unnamed step is overwritten.",
-        "Refused at admission and at the router's start.",
-        "No answer is lost.",
+        (Switch.GRAPH_UNIQUE_ENSEMBLE_KEYS,),
+        "An Ensemble step whose name equals the index of an unnamed step loses its response.",
+        "Colliding Ensemble keys are rejected at admission and router start-up.",
+        "No response may be lost.",
     ),
     Difference(
-        ("IG-D31", "F73"),
-        "Fields about the connection reach the steps where a pattern matches them.",
-        "They stay with their connection.",
-        "They mean the connection to the router, not the one to the step.",
+        (Switch.ROUTER_DROP_HOP_BY_HOP, "F73"),
+        "Hop-by-hop headers reach the steps if a pattern matches them.",
+        "Hop-by-hop headers are never propagated.",
+        "They describe the client's connection, not the step's.",
     ),
     Difference(
-        ("IG-D32", "F21"),
-        "Answers are read whole and their content type is guessed.",
-        "The last step's answer is handed on as it comes, with its content type.",
-        "Tokens of a language model are wanted one by one.",
+        (Switch.ROUTER_STREAM_RESPONSES, "F21"),
+        "Responses are buffered, and their content type is guessed.",
+        "The last step's response is streamed with its own content type.",
+        "Language models stream tokens.",
     ),
     Difference(
-        ("IG-D33",),
-        "A Switch answers 404 to a request that is not JSON.",
-        "400.",
-        "The route is not missing, the request is bad.",
+        (Switch.ROUTER_REJECT_INVALID_JSON,),
+        "A Switch returns 404 for a request that is not JSON.",
+        "A Switch returns 400 for a request that is not JSON.",
+        "The request is malformed; no route is missing.",
     ),
     Difference(
-        ("IG-D34",),
-        "In a condition a word counts as 0 when the value is a number.",
-        "Values of different types are different.",
-        "0 equals no word.",
+        (Switch.ROUTER_TYPED_COMPARISONS,),
+        "A condition treats a word as 0 when comparing it with a number.",
+        "Values of different types are never equal in a condition.",
+        "A word must not match the number 0.",
     ),
     Difference(
-        ("IG-D35",),
-        "A Switch step without condition, or with one that is no path, is stored and never taken.",
-        "Without one it is the default branch, of which there is one; what is no path is refused.",
-        "A step that is written is meant to be taken.",
+        (Switch.GRAPH_SWITCH_DEFAULT,),
+        "A Switch step with a missing or invalid condition is accepted and never selected.",
+        "One Switch step without a condition is the default branch. Invalid conditions are "
+        "rejected.",
+        "Every step should be reachable.",
     ),
     Difference(
-        ("IG-D36",),
-        "A node without steps is stored; a request that gets there has no answer.",
-        "Refused at admission and at the router's start.",
-        "A request must be answered.",
+        (Switch.GRAPH_REQUIRE_STEPS,),
+        "A node without steps is accepted and cannot produce a response.",
+        "A node without steps is rejected at admission and router start-up.",
+        "Every request needs a response.",
     ),
     Difference(
-        ("IG-D37",),
-        "Weights outside of 0..100 are stored if the sum is 100.",
-        "Refused at admission and at the router's start.",
-        "The first route would take everything.",
+        (Switch.GRAPH_VALIDATE_WEIGHTS,),
+        "Weights below 0 or above 100 are accepted if they add up to 100.",
+        "Weights below 0 or above 100 are rejected at admission and router start-up.",
+        "One step would receive all traffic.",
     ),
     Difference(
-        ("IG-D38", "F65"),
-        "URLs that do not parse or have another scheme are stored and answer 500, as does a "
-        "name without a URL.",
-        "Refused: http or https with a host. The router refuses to start with a name alone.",
-        "They can never be called.",
+        (Switch.GRAPH_VALIDATE_URLS, "F65"),
+        "An invalid step URL, or a service name without a URL, is accepted and returns 500.",
+        "Step URLs must be http or https with a host. The router does not start with an "
+        "unresolved service name.",
+        "Such steps can never be called.",
     ),
     Difference(
-        ("IG-D39",),
-        "The router starts without a node root and answers 500 to every request.",
-        "It refuses to start.",
-        "A pod that cannot work must not become ready.",
+        (Switch.ROUTER_REQUIRE_ROOT,),
+        "The router starts without a root node and returns 500 for every request.",
+        "The router does not start without a root node.",
+        "A pod that cannot serve must not become ready.",
     ),
     Difference(
-        ("IG-R3", "F69"),
-        "A graph in Standard mode is Ready whatever its Deployment says.",
-        "Ready only while the Deployment is available.",
-        "Ready should mean that requests are answered.",
+        (Switch.GRAPH_READY_REQUIRES_ROUTER, "F69"),
+        "A Standard-mode graph is Ready regardless of its Deployment.",
+        "A graph is Ready only while its Deployment is available.",
+        "Ready should mean that requests succeed.",
     ),
     Difference(
-        ("IG-R4", "F68"),
-        "A graph in Standard mode publishes a URL and makes no route to it.",
-        "The route is made by the provider of the configuration, with its scheme; a private "
-        "graph publishes its address in the cluster.",
-        "Nobody should be sent to a URL that nothing serves.",
+        (Switch.GRAPH_CREATE_ROUTE, "F68"),
+        "A Standard-mode graph publishes a URL but gets no route.",
+        "The configured provider creates the graph's route, and the URL uses the configured "
+        "scheme. A private graph publishes its in-cluster address.",
+        "The status must not advertise a URL that is not served.",
     ),
     Difference(
-        ("IG-R5",),
-        "The autoscaler of a graph stays when the graph is stopped or its class changes.",
-        "It is deleted.",
-        "Two that set the replicas never agree.",
+        (Switch.GRAPH_PRUNE_AUTOSCALERS,),
+        "A graph's autoscaler remains after the graph is stopped or its class changes.",
+        "A graph's autoscaler is deleted when it is no longer needed.",
+        "Two autoscalers would compete for the replica count.",
     ),
     Difference(
-        ("IG-R6",),
-        "Errors of a graph leave no condition and no event; conditions are those of its workload.",
-        "GraphValid, ServicesResolved, RouterReady and RouteReady tell what is in the way, "
-        "and events when it changes.",
-        "The user can mend it.",
+        (Switch.GRAPH_CONDITIONS,),
+        "Graph errors produce no condition or Event; conditions are copied from the workload.",
+        "GraphValid, ServicesResolved, RouterReady and RouteReady report problems, with an Event "
+        "on each change.",
+        "The user can see what to fix.",
     ),
     Difference(
-        ("IG-R7",),
-        "A change of mode leaves the objects of the other mode, and the mode is never stored.",
-        "The mode is stored once and stays; objects of the other mode are deleted.",
-        "Two routers under one name get in each other's way.",
+        (Switch.GRAPH_KEEP_DEPLOYMENT_MODE,),
+        "A graph's mode is never recorded, and changing it leaves the old mode's objects behind.",
+        "A graph's mode is recorded once and kept. Objects of the other mode are deleted.",
+        "Two routers with one name conflict.",
     ),
     Difference(
-        ("IG-R8",),
-        "The first protocol of a named runtime holds, whatever the service says; gRPC gives "
-        "an address without a path.",
-        "The protocol of the service holds where the runtime has it; gRPC is refused; a step "
-        "may choose its path.",
-        "A step calls what its model understands.",
+        (Switch.GRAPH_SERVICE_PROTOCOL,),
+        "A step uses the named runtime's first protocol, ignoring the service's. gRPC gives a URL"
+        " without a path.",
+        "A step uses the service's protocol if the runtime supports it, and can set its own path."
+        " gRPC is rejected.",
+        "A step must use a protocol that its model serves.",
     ),
     Difference(
-        ("IG-R10",),
-        "Own min-scale is overwritten with 1; cpu gets the KPA class; KEDA has no triggers; "
-        "rps, concurrency and memory without target become cpu 80.",
-        "An own annotation stays if the field is not set; HPA class for cpu and memory; KEDA "
-        "triggers; what a mode cannot scale by is refused at admission.",
-        "The graph scales as it was asked to.",
+        (Switch.GRAPH_AUTOSCALING,),
+        "The min-scale annotation is reset to 1, cpu uses the KPA class, KEDA gets no triggers, "
+        "and rps, concurrency or memory without a target become 80% CPU.",
+        "The min-scale annotation applies unless minReplicas is set, cpu and memory use the HPA "
+        "class, KEDA gets triggers, and unsupported metrics are rejected.",
+        "The graph scales as specified.",
     ),
     Difference(
-        ("IG-R11",),
-        "All annotations of a graph reach its pods, also kubectl's bookkeeping.",
-        "They are filtered as those of a service.",
-        "An apply that changes nothing must not roll the pods.",
+        (Switch.GRAPH_FILTER_ANNOTATIONS,),
+        "All of a graph's annotations reach its pods, including kubectl's last-applied annotation.",
+        "A graph's annotations are filtered like those of an InferenceService.",
+        "An apply that changes nothing must not restart pods.",
     ),
     Difference(
-        ("IG-R12",),
-        "Names too long for the label app are stored.",
-        "More than 58 characters are refused at admission.",
-        "The objects of such a graph are refused for ever.",
+        (Switch.GRAPH_VALIDATE_NAME,),
+        "Graph names that are too long for the app label are accepted.",
+        "Graph names over 58 characters are rejected at admission.",
+        "The API server would reject the graph's workloads.",
     ),
     Difference(
-        ("IG-R17", "F74"),
-        "A step may name a node, or a service, that cannot exist.",
-        "Refused at admission and at the router's start.",
-        "A slip of the pen shows before a request does.",
+        (Switch.GRAPH_VALIDATE_REFERENCES, "F74"),
+        "A step can refer to a missing node or an invalid service name.",
+        "Missing nodes and invalid service names are rejected at admission and router start-up.",
+        "A typo is caught before the first request.",
     ),
     Difference(
-        ("IG-R18",),
-        "In Knative mode a missing config-autoscaler stops every pass.",
-        "Its default holds: a scale of zero at the start is not allowed.",
-        "The default is what Knative itself takes.",
+        (Switch.GRAPH_AUTOSCALER_DEFAULTS,),
+        "In Knative mode, a missing config-autoscaler ConfigMap fails every reconcile.",
+        "Without config-autoscaler, its default applies: an initial scale of zero is not allowed.",
+        "Knative uses the same default.",
     ),
     Difference(
-        ("IG-R19",),
-        "maxReplicas below minReplicas, and negative numbers, are stored.",
-        "Refused at admission.",
-        "Autoscalers refuse them later, where nobody looks.",
+        (Switch.GRAPH_VALIDATE_NUMBERS,),
+        "Negative numbers and maxReplicas below minReplicas are accepted.",
+        "Negative numbers and maxReplicas below minReplicas are rejected at admission.",
+        "Otherwise the error appears later, on the autoscaler.",
     ),
     Difference(
-        ("IG-R20",),
-        "With the minimal CRD any router type, dependency or scale metric is stored.",
-        "The webhook checks them too.",
-        "A router cannot run what it does not know.",
+        (Switch.GRAPH_VALIDATE_ENUMS,),
+        "With the minimal CRD, any router type, dependency or scale metric is accepted.",
+        "Admission validates router types, dependencies and scale metrics.",
+        "The router cannot run unknown values.",
     ),
     Difference(
-        ("IG-R21",),
-        "Unreachable nodes, fields without effect and conditions that always hold are stored "
-        "silently.",
-        "They are stored with a warning.",
-        "What does nothing is mostly a mistake.",
+        (Switch.GRAPH_WARNINGS,),
+        "Unreachable nodes, ignored fields and always-true conditions are accepted silently.",
+        "Unreachable nodes, ignored fields and always-true conditions produce warnings.",
+        "They are usually mistakes.",
     ),
 )
 
 ALWAYS: tuple[Difference, ...] = (
     Difference(
-        ("Q8", "F110"),
-        "An object of that name that belongs to somebody else is overwritten.",
-        "It is left alone; a condition, and a finding, name it.",
-        "A new model must not take an application down.",
+        (Switch.PROTECT_FOREIGN_OBJECTS, "F110"),
+        "An object with the same name and a different owner is overwritten.",
+        "The object is left unchanged, and a condition and a finding name it.",
+        "A new model must not take another application down.",
     ),
     Difference(
-        ("Q50",),
-        "Two services that want one object overwrite each other in turn, for ever.",
-        "The older service has it; a condition, and a finding, name both and the object.",
+        (Switch.EXCLUSIVE_OBJECTS,),
+        "Two services that generate the same object overwrite each other indefinitely.",
+        "The older service owns the object. A condition and a finding name both services and the "
+        "object.",
         "Routes must not flap.",
     ),
     Difference(
-        ("Q30", "F58"),
-        "Stop crashes on a VirtualService without owner.",
-        "It is left alone.",
-        "Foreign objects are not ours to delete.",
+        (Switch.KEEP_UNOWNED_ROUTE_ON_STOP, "F58"),
+        "Stopping a service panics if its VirtualService has no owner.",
+        "A VirtualService without an owner is left unchanged.",
+        "ingressctl deletes only objects that it owns.",
     ),
     Difference(
-        ("Q33", "F32"),
-        "Objects are written in every pass, changed or not.",
-        "Nothing is written when nothing differs.",
-        "A pass over a quiet cluster costs nothing.",
+        (Switch.SKIP_UNCHANGED_WRITES, "F32"),
+        "Objects are written in every reconcile, even if they have not changed.",
+        "Unchanged objects are not written.",
+        "An idle cluster should cause no API writes.",
     ),
 )
-"""What no `compat` brings back."""
+"""Differences that cannot be switched off."""
 
-_INDEX = {identity: row for row in TABLE for identity in row.ids}
-_ALWAYS = frozenset(identity for row in ALWAYS for identity in row.ids)
-
-
-def known(identity: str) -> bool:
-    """Whether the table has that id or alias."""
-    return identity in _INDEX or identity in _ALWAYS
-
+_OPTIONAL = {key: row for row in TABLE for key in (*row.ids, row.name)}
+_ALWAYS = {key: row for row in ALWAYS for key in (*row.ids, row.name)}
 
 KSERVE = Compat.parse("kserve")
 BETTER = Compat.parse("better")

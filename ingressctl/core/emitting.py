@@ -1,4 +1,4 @@
-"""What every provider's emission shares: object frames and losses."""
+"""Helpers for providers: object metadata and findings for unsupported features."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ingressctl.core.outcome import Finding
 
 
 def frame(api_version: str, kind: str, route: Route, *, name: str = "") -> dict[str, Any]:
-    """apiVersion, kind and metadata of an object of the route, with its owner."""
+    """Return apiVersion, kind and metadata (with owner reference) for a route object."""
     meta: dict[str, Any] = {
         "name": name or route.ref.name,
         "namespace": route.ref.namespace,
@@ -23,5 +23,5 @@ def frame(api_version: str, kind: str, route: Route, *, name: str = "") -> dict[
 
 
 def loss(route: Route, provider: str, what: str, remedy: str = "") -> Finding:
-    """The finding that a provider cannot express something of a route."""
+    """Return the finding for a route feature that the provider cannot express."""
     return Finding.of("IC4001", route.owner.ref, provider=provider, what=what, remedy=remedy)

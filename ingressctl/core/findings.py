@@ -1,8 +1,7 @@
-"""The one table of finding codes. Numbers are never reused.
+"""The table of finding codes. Numbers are never reused.
 
-1xxx input, 2xxx names and domains, 3xxx traffic and tags, 4xxx what a provider cannot
-express, 5xxx what the cluster lacks, 6xxx graphs, 7xxx rollout. Reasons of status
-conditions stand beside the code that explains them.
+Ranges: 1xxx input, 2xxx names and domains, 3xxx traffic and tags, 4xxx provider limitations, 5xxx
+missing cluster resources, 6xxx graphs, 7xxx rollout.
 """
 
 from __future__ import annotations
@@ -14,10 +13,11 @@ from ingressctl.core.outcome import Finding, Level
 
 
 @dataclass(frozen=True, slots=True)
-class Code:
-    """A row: `template` and `help` are filled with the arguments of the finding.
+class FindingDefinition:
+    """The level and texts of a finding code.
 
-    `reports` are the field reports that the finding answers.
+    `template` and `help` are format strings that take the finding's arguments. `reports` identifies
+    the upstream problem reports that the finding addresses.
     """
 
     code: str
@@ -28,204 +28,204 @@ class Code:
     reports: tuple[str, ...] = ()
 
 
-def _rows(*rows: Code) -> dict[str, Code]:
+def _index_by_code(*rows: FindingDefinition) -> dict[str, FindingDefinition]:
     table = {row.code: row for row in rows}
-    assert len(table) == len(rows), "a code stands twice in the table"
+    assert len(table) == len(rows), "duplicate finding code"
     return table
 
 
-TABLE: dict[str, Code] = _rows(
-    Code(
+TABLE: dict[str, FindingDefinition] = _index_by_code(
+    FindingDefinition(
         "IC1501",
         "info",
-        "suppression without effect",
-        "{written} matches no finding",
-        "remove it",
+        "unused suppression",
+        "suppression {written} matches no finding",
+        "remove the suppression",
     ),
-    Code(
+    FindingDefinition(
         "IC1502",
         "warning",
-        "object given twice",
-        "it is given here and at {earlier}: this one holds, for it comes later",
-        "leave one of them out",
+        "duplicate object",
+        "the object is also defined at {earlier}; this later definition is used",
+        "remove one of the definitions",
     ),
-    Code(
+    FindingDefinition(
         "IC1102",
         "error",
-        "configuration refused",
+        "invalid configuration",
         "{text}",
-        "mend the key {key} of ConfigMap {namespace}/{name}",
+        "fix key {key} of ConfigMap {namespace}/{name}",
     ),
-    Code(
+    FindingDefinition(
         "IC1103",
         "warning",
         "unknown configuration key",
-        "key {unknown!r} in {key} is not known{guess}",
-        "correct or remove it; unknown keys have no effect",
+        "unknown key {unknown!r} in {key}{guess}",
+        "correct or remove the key; unknown keys are ignored",
         ("F112",),
     ),
-    Code(
+    FindingDefinition(
         "IC1104",
         "warning",
-        "setting inside the example",
+        "setting inside _example",
         "{setting} is set only inside _example, where it has no effect",
-        "move it out of _example",
+        "move the setting out of _example",
         ("F112",),
     ),
-    Code(
+    FindingDefinition(
         "IC1105",
         "warning",
-        "configuration key in another letter case",
+        "configuration key with wrong capitalization",
         "key {written!r} in {key} {means}",
-        "write the key once, as KServe spells it",
+        "set the key once, using KServe's capitalization",
         ("F112",),
     ),
-    Code(
+    FindingDefinition(
         "IC1106",
         "warning",
-        "part of a setting left out",
-        "{part!r} in {key} has no effect: {why}",
-        "correct or remove it",
+        "setting partly ignored",
+        "{part!r} in {key} is ignored: {why}",
+        "correct or remove the value",
         ("F112",),
     ),
-    Code(
+    FindingDefinition(
         "IC1120",
         "warning",
         "unknown field",
-        "an {kind} has no field {name!r}{guess}: an API server drops it",
-        "correct or remove it; it has no effect",
+        "{kind} has no field {name!r}{guess}; the API server drops unknown fields",
+        "correct or remove the field",
     ),
-    Code(
+    FindingDefinition(
         "IC1121",
         "warning",
         "unknown kind",
-        "there is no kind {written}: did you mean {meant}? It has no effect",
-        "write {meant}",
+        "unknown kind {written} is ignored; did you mean {meant}?",
+        "use {meant}",
     ),
-    Code(
+    FindingDefinition(
         "IC1122",
         "error",
-        "version that is not served",
-        "{kind} is not served in version {written}: no cluster takes the object",
-        "write apiVersion: {right}",
+        "unsupported API version",
+        "{kind} is not served in version {written}; the API server would reject the object",
+        "use apiVersion: {right}",
     ),
-    Code(
+    FindingDefinition(
         "IC1123",
         "info",
-        "kind without routes",
-        "{kind} is known, but no routes are made of it yet",
-        "its own hosts are missing from what is shown here",
+        "unsupported kind",
+        "ingressctl does not generate routes for {kind} yet",
+        "check this object's hosts separately; the output does not include them",
     ),
-    Code(
+    FindingDefinition(
         "IC1201",
         "warning",
         "unknown deployment mode",
-        "annotation {annotation} is {value!r}, which is no deployment mode: it is ignored",
-        "write Standard, Knative, or the older RawDeployment, Serverless",
+        "annotation {annotation} is ignored: {value!r} is not a deployment mode",
+        "use Standard or Knative (or their former names, RawDeployment and Serverless)",
     ),
-    Code(
+    FindingDefinition(
         "IC1601",
         "warning",
         "deployment mode cannot change",
-        "annotation {annotation} asks for {asked}, but the service runs in {kept} mode, which its "
-        "status says and which stays",
-        "delete the service and make it anew for another mode, or take the annotation back",
+        "annotation {annotation} requests {asked} mode, but the service stays in {kept} mode, as "
+        "recorded in its status",
+        "delete and recreate the service to change its mode, or revert the annotation",
     ),
-    Code(
+    FindingDefinition(
         "IC1202",
         "warning",
         "no default deployment mode",
-        "the ConfigMap has no key deploy: Knative mode is assumed",
+        "inferenceservice-config has no deploy key; assuming Knative mode",
         "set deploy.defaultDeploymentMode",
     ),
-    Code(
+    FindingDefinition(
         "IC1303",
         "warning",
         "configuration key ignored",
-        "key {key} cannot be read: its defaults hold",
-        "mend the JSON of the key",
+        "key {key} cannot be parsed; using its defaults",
+        "fix the JSON in this key",
         ("F112",),
     ),
-    Code(
+    FindingDefinition(
         "IC1203",
         "info",
-        "runtime assumed",
-        "no ClusterServingRuntime is given: {runtime}, which KServe installs, is assumed",
-        "add the runtimes of the cluster to the input; their images are not known here",
+        "default runtime assumed",
+        "the input has no ClusterServingRuntime; assuming KServe's default runtime {runtime}",
+        "add the cluster's runtimes to the input to see the actual images",
     ),
-    Code(
+    FindingDefinition(
         "IC1204",
         "info",
-        "way to fetch a model assumed",
-        "KServe itself cannot fetch {uri}: a ClusterStorageContainer that can is assumed",
-        "add the ClusterStorageContainers of the cluster to the input, or correct the URI",
+        "storage container assumed",
+        "KServe has no built-in support for {uri}; assuming a ClusterStorageContainer handles it",
+        "add the cluster's ClusterStorageContainers to the input, or correct the URI",
     ),
-    Code(
+    FindingDefinition(
         "IC1304",
         "error",
-        "cannot be derived",
+        "reconcile failed",
         "{text}",
-        "correct what the text names; nothing is made of the object meanwhile",
+        "fix the reported problem; nothing is generated for this object until then",
     ),
-    Code("IC1301", "error", "field of a wrong type", "{text}", "correct the field"),
-    Code(
+    FindingDefinition("IC1301", "error", "wrong field type", "{text}", "correct the field"),
+    FindingDefinition(
         "IC1302",
         "error",
-        "refused at admission",
+        "rejected at admission",
         "{text}",
         "{remedy}",
         ("F6", "F52"),
     ),
-    Code(
+    FindingDefinition(
         "IC2001",
         "error",
-        "host cannot be",
+        "invalid host",
         "{text}",
         "shorten the name or namespace, or change domainTemplate",
         ("F3", "F51", "F91"),
     ),
-    Code(
+    FindingDefinition(
         "IC2002",
         "error",
-        "path template cannot be",
+        "invalid path template",
         "{text}",
-        "mend pathTemplate: it must render a path, with the namespace in it",
+        "fix pathTemplate so that it renders a path that includes the namespace",
         ("F50",),
     ),
-    Code(
+    FindingDefinition(
         "IC1110",
         "error",
-        "visibility label that nobody reads",
-        "{key} is {value!r}, which nobody reads: the object is public",
-        "write the label {right}: cluster-local",
+        "unrecognized visibility label",
+        "{key} is {value!r}, which is not a recognized visibility setting; the object is public",
+        "set the label {right}: cluster-local",
         ("F23",),
     ),
-    Code(
+    FindingDefinition(
         "IC1111",
         "error",
-        "visibility label of the other mode",
-        "label {written} is not read in this deployment mode: the object is public",
-        "write the label {right}: cluster-local",
+        "visibility label for the wrong deployment mode",
+        "label {written} is ignored in this deployment mode; the object is public",
+        "set the label {right}: cluster-local",
         ("F23",),
     ),
-    Code(
+    FindingDefinition(
         "IC1112",
         "warning",
-        "visibility label of the other mode, honoured",
-        "label {written} is that of the other deployment mode: it is honoured here, but KServe "
-        "itself would make the object public",
-        "write the label {right}: cluster-local as well",
+        "visibility label that KServe would ignore",
+        "label {written} belongs to the other deployment mode; ingressctl honours it, but KServe "
+        "would make the object public",
+        "also set the label {right}: cluster-local",
         ("F23",),
     ),
-    Code(
+    FindingDefinition(
         "IC1113",
         "warning",
-        "visibility without effect",
-        "{key} is {value!r}, which nobody reads: the object is public with it and without it",
-        "remove it; only the label {right}: cluster-local has an effect",
+        "visibility setting has no effect",
+        "{key} is {value!r}, which has no effect; the object is public by default",
+        "remove the setting; only the label {right}: cluster-local changes visibility",
         ("F23",),
     ),
-    Code(
+    FindingDefinition(
         "IC2003",
         "error",
         "name too long",
@@ -233,517 +233,520 @@ TABLE: dict[str, Code] = _rows(
         "shorten the name of the service",
         ("F91",),
     ),
-    Code(
+    FindingDefinition(
         "IC2004",
         "error",
-        "object name of two owners",
-        "{kind} {namespace}/{name} is wanted by {holder} and by {other}: the first one has it, "
-        "the other goes without",
-        "rename one of the two, or the canary or predictor whose name is in it",
+        "object name conflict",
+        "{kind} {namespace}/{name} is generated by both {holder} and {other}; it is created only "
+        "for the first",
+        "rename one of the owners, or the canary or predictor that the name is derived from",
     ),
-    Code(
+    FindingDefinition(
         "IC2010",
         "warning",
-        "scheme of the URL contradicts Knative",
-        "urlScheme is {wanted} but Knative serves {url}: the published URL has the wrong scheme",
+        "URL scheme does not match Knative",
+        "urlScheme is {wanted} but Knative serves {url}, so the published URL has the wrong scheme",
         "set ingress.urlScheme to {scheme}",
         ("F13",),
     ),
-    Code(
+    FindingDefinition(
         "IC2610",
         "warning",
-        "scheme of the URL contradicts the gateway",
-        "urlScheme is {wanted} but gateway {gateway} serves {scheme} alone: the published URL "
+        "URL scheme does not match the gateway",
+        "urlScheme is {wanted} but gateway {gateway} serves only {scheme}, so the published URL "
         "has the wrong scheme",
         "set ingress.urlScheme to {scheme}",
         ("F13",),
     ),
-    Code(
+    FindingDefinition(
         "IC2011",
         "warning",
-        "service is internal by its domain",
-        "nobody asked for a private service, but config-domain makes it one: its URL {url} is "
-        "below {domain}, so no gateway of the outside leads to it",
-        "put a public domain into the ConfigMap config-domain",
+        "domain makes the service cluster-local",
+        "the service is not labelled cluster-local, but config-domain puts its URL {url} under "
+        "{domain}, so no external gateway routes to it",
+        "add a public domain to ConfigMap config-domain",
         ("F1",),
     ),
-    Code(
+    FindingDefinition(
         "IC2201",
         "error",
-        "route shadowed by an older one",
-        "{winner} {rank} {loser} and has the same match on host {host} at {entry}: it "
-        "gets the requests and {loser} gets none",
-        "delete one of the two, or give it another host",
+        "route shadowed by another route",
+        "{winner} {rank} {loser} and has the same match for host {host} at {entry}, so {loser} "
+        "receives none of those requests",
+        "delete one of the routes, or change its host",
         ("F101", "F4"),
     ),
-    Code(
+    FindingDefinition(
         "IC2202",
         "error",
-        "catch-all hidden by a host",
-        "{by} names host {host} at gateway {gateway}, so {hidden} with host {star} is no longer "
-        "asked for it: every path of {host} that no rule names becomes 404",
-        "choose the hosts of path rules with ingress.pathTemplateHosts, or use a domain of its own",
+        "wildcard route hidden by an exact host",
+        "{by} declares host {host} at gateway {gateway}, so {hidden} (host {star}) no longer "
+        "applies to it; paths of {host} without a matching rule return 404",
+        "set the hosts for path-based routing in ingress.pathTemplateHosts, or use a dedicated "
+        "domain",
         ("F8",),
     ),
-    Code(
+    FindingDefinition(
         "IC2203",
         "error",
-        "rule swallowed by an older one",
-        "{winner} is older and takes {broad} of host {host} at gateway {gateway}: rules of "
-        "{loser} are never reached",
-        "end the older prefix with a slash, or give one of the two another host",
+        "rules shadowed by an older prefix",
+        "{winner} is older and matches {broad} on host {host} at gateway {gateway}, so rules of "
+        "{loser} are unreachable",
+        "end the older prefix with a slash, or change the host of one of the routes",
         ("F9", "F100"),
     ),
-    Code(
+    FindingDefinition(
         "IC2301",
         "error",
-        "private host at a public gateway",
-        "cluster-local hosts {hosts} would have met a public gateway: they were kept from it",
-        "report this as a defect of the source or template that made the route",
+        "cluster-local host on a public gateway",
+        "the route would expose cluster-local hosts {hosts} on a public gateway; that binding was "
+        "removed",
+        "report this as a bug in the source or template that generated the route",
     ),
-    Code(
+    FindingDefinition(
         "IC3211",
         "warning",
-        "weights do not sum to 100",
-        "the weights of rule {rule} sum to {total}: proxies share by the sum, so nobody gets "
-        "the share that is written",
-        "let the canaries' percentages sum to at most 100",
+        "invalid traffic weights",
+        "the weights of rule {rule} add up to {total}; they must be non-negative and total 100, "
+        "or the actual split differs from the configured one",
+        "lower trafficPercent in spec.canary so that the total does not exceed 100",
         ("F94", "F98"),
     ),
-    Code(
+    FindingDefinition(
         "IC3202",
         "error",
-        "canary share without effect",
-        "canaryTrafficPercent has no effect in Standard mode: the new model gets all traffic at "
-        "once, because only spec.canary splits there",
-        "use spec.canary, or Knative mode",
+        "canaryTrafficPercent ignored",
+        "canaryTrafficPercent has no effect in Standard mode, where only spec.canary splits "
+        "traffic; the new model receives all traffic at once",
+        "use spec.canary, or deploy in Knative mode",
         ("F6",),
     ),
-    Code(
+    FindingDefinition(
         "IC3203",
         "warning",
-        "canaries without effect",
+        "spec.canary ignored",
         "spec.canary has no effect in Knative mode",
-        "use predictor.canaryTrafficPercent, or Standard mode",
+        "use predictor.canaryTrafficPercent, or deploy in Standard mode",
         ("F6",),
     ),
-    Code(
+    FindingDefinition(
         "IC3204",
         "warning",
         "canary behind a transformer",
-        "the transformer calls the stable predictor by name: requests that pass the transformer "
-        "never reach a canary, whatever its share",
-        "split at the host of the predictor, or run a canary of the whole service",
+        "the transformer calls the stable predictor directly, so requests through the transformer "
+        "never reach a canary",
+        "send requests to the predictor's host, or run a canary of the whole service",
         ("F46",),
     ),
-    Code(
+    FindingDefinition(
         "IC3205",
         "warning",
-        "tags without effect",
+        "tag routing ignored",
         "annotation {annotation} has no effect in Standard mode",
         "use Knative mode for tagged hosts",
         ("F28",),
     ),
-    Code(
+    FindingDefinition(
         "IC3220",
         "info",
         "traffic split changes in the Knative Service",
-        "the split lives in {service}, not in the routes: it changes from {old} to {new}",
-        "see the object with --write routes,workloads, and the way of a request with "
-        "explain --assume ready",
+        "the traffic split changes from {old} to {new}; it is set in {service}, not in the routes",
+        "use --write routes,workloads to see the object, or explain --assume ready to trace a "
+        "request",
     ),
-    Code(
+    FindingDefinition(
         "IC3221",
         "info",
-        "canary share before the first rollout",
-        "canaryTrafficPercent {percent} has no effect yet: no revision of {service} is known to "
-        "be rolled out, so the first one gets all traffic",
-        "roll a first revision out, then set the percentage beside a new model",
+        "canary percentage before the first rollout",
+        "canaryTrafficPercent {percent} has no effect yet: {service} has no known rolled-out "
+        "revision, so the first revision receives all traffic",
+        "roll out a first revision, then set the percentage together with the new model",
     ),
-    Code(
+    FindingDefinition(
         "IC3210",
         "error",
-        "timeout over Knative's maximum",
-        "{component}.timeout of {wanted} seconds is over {setting}, which is {most}: Knative "
-        "refuses the revision",
-        "raise {setting} in the ConfigMap config-defaults, or lower the timeout",
+        "timeout exceeds Knative's maximum",
+        "{component}.timeout of {wanted} seconds exceeds {setting} ({most}), so Knative rejects "
+        "the revision",
+        "raise {setting} in ConfigMap config-defaults, or lower the timeout",
         ("F5",),
     ),
-    Code(
+    FindingDefinition(
         "IC3401",
         "error",
-        "backend without such a port",
-        "{service} has no port {port}, only {present}: the backend never answers",
-        "name a port that the Service has",
+        "backend port not found",
+        "{service} has no port {port} (available: {present}), so requests to it fail",
+        "use a port that the Service exposes",
         ("F25",),
     ),
-    Code(
+    FindingDefinition(
         "IC3402",
         "info",
         "backend renamed",
-        "requests for {old} go to {new} from now on",
-        "look for clients and dashboards that use the old name",
+        "requests for {old} now go to {new}",
+        "update clients and dashboards that use the old name",
         ("F15",),
     ),
-    Code(
+    FindingDefinition(
         "IC3403",
         "warning",
         "reference to a renamed backend",
-        "it still sends to {old}, which becomes {new}: it will get 404",
-        "change it to the new name",
+        "the route still points to {old}, which is renamed to {new}; requests will return 404",
+        "update the route to use the new name",
         ("F15",),
     ),
-    Code(
+    FindingDefinition(
         "IC3404",
         "warning",
-        "Knative Service left behind",
-        "{old} was replaced by {new} and belongs to nobody any more",
-        "delete it once the new one is ready",
+        "orphaned Knative Service",
+        "{old} was replaced by {new} and is no longer managed",
+        "delete the old Knative Service once the new one is ready",
         ("F15",),
     ),
-    Code(
+    FindingDefinition(
         "IC5001",
         "error",
-        "no such gateway",
-        "there is no {kind} {gateway}: nothing serves the route",
+        "gateway not found",
+        "{kind} {gateway} does not exist, so the route is not served",
         "create the gateway, or correct its name in the configuration",
         ("F54", "F55"),
     ),
-    Code(
+    FindingDefinition(
         "IC5002",
         "info",
-        "gateway not among the input",
-        "gateway {gateway} is not among the input: it is taken to admit every host",
-        "add the Gateway to the input, or read the cluster, to know what it admits",
+        "gateway not in the input",
+        "gateway {gateway} is not in the input; assuming it accepts every host",
+        "add the Gateway to the input, or read from the cluster, to check its listeners",
         ("F54",),
     ),
-    Code(
+    FindingDefinition(
         "IC5003",
         "error",
-        "no such ingress class",
-        "there is no IngressClass {name}: no controller serves the Ingress",
+        "IngressClass not found",
+        "IngressClass {name} does not exist, so no controller serves the Ingress",
         "correct ingress.ingressClassName",
         ("F56", "F57"),
     ),
-    Code(
+    FindingDefinition(
         "IC5004",
         "error",
-        "no such gateway class",
-        "gateway {gateway} is of class {name}, which does not exist: no controller serves it",
+        "GatewayClass not found",
+        "gateway {gateway} uses GatewayClass {name}, which does not exist, so no controller "
+        "serves it",
         "install the controller, or correct gatewayClassName",
         ("F54",),
     ),
-    Code(
+    FindingDefinition(
         "IC5005",
         "error",
         "gateway not programmed",
-        "gateway {gateway} says that it is not {condition}: {text}",
-        "mend the gateway; its routes are not served meanwhile",
+        "gateway {gateway} is not {condition}: {text}",
+        "fix the gateway; its routes are not served until then",
         ("F54",),
     ),
-    Code(
+    FindingDefinition(
         "IC5006",
         "warning",
-        "gateway not offered",
-        "annotation {annotation} names {name}, which the configuration does not offer: {offered}",
-        "add it to ingress.ingressGateways, or choose another",
+        "gateway not configured",
+        "annotation {annotation} selects {name}, which is not a configured gateway (available: "
+        "{offered})",
+        "add the gateway to ingress.ingressGateways, or select another one",
         ("F55",),
     ),
-    Code(
+    FindingDefinition(
         "IC5007",
         "warning",
-        "Ingress for Istio",
-        "Standard mode makes an Ingress of class {name} (ingress.ingressClassName) and no "
-        "VirtualService; nothing here says that a controller serves the class",
-        'set provider to {{"Standard": "istio"}} in key ingress of inferenceservice-config for a '
-        "VirtualService, or "
-        "{gateway_api} for HTTPRoutes",
+        "Ingress generated for Istio",
+        "Standard mode generates an Ingress of class {name} (ingress.ingressClassName), not a "
+        "VirtualService, and no controller was found for that class",
+        'for a VirtualService, set provider to {{"Standard": "istio"}} in the ingress key of '
+        "inferenceservice-config; for HTTPRoutes, set {gateway_api}",
         ("F57",),
     ),
-    Code(
+    FindingDefinition(
         "IC5008",
         "warning",
-        "two gateway configurations",
-        "ingressGateway serves the service at {ours}, external-gateways of config-istio its "
-        "components at {theirs}: the two halves are at different gateways",
-        "let ingress.ingressGateway and config-istio name the same gateway",
+        "inconsistent gateway configuration",
+        "the service is exposed at {ours} (ingressGateway), but its components are exposed at "
+        "{theirs} (external-gateways in config-istio)",
+        "use the same gateway in ingress.ingressGateway and config-istio",
         ("F107",),
     ),
-    Code(
+    FindingDefinition(
         "IC5601",
         "warning",
-        "ingress class of the annotation without effect",
-        "annotation {annotation} asks for class {asked}, but ingress.ingressClassName makes the "
-        "Ingress one of class {given}: the annotation is left out",
+        "ingress class annotation ignored",
+        "annotation {annotation} requests class {asked}, but ingress.ingressClassName is {given}; "
+        "the annotation is not copied to the Ingress",
         "remove the annotation; the class comes from the configuration",
         ("F56",),
     ),
-    Code(
+    FindingDefinition(
         "IC2101",
         "error",
-        "host belongs to somebody else",
-        "host {host} is held by {holder}, which is {why}",
+        "host conflict",
+        "host {host} belongs to {holder}, which is {why}",
         "rename the service or change its domain",
         ("F4", "F117"),
     ),
-    Code(
+    FindingDefinition(
         "IC3001",
         "error",
-        "runtime not usable",
+        "no usable runtime",
         "{text}",
         "{remedy}",
     ),
-    Code(
+    FindingDefinition(
         "IC5009",
         "error",
-        "route that no listener admits",
-        "nothing at {entry} serves it: {reasons}",
-        "allow the namespace, host and kind at a listener, or choose another gateway",
+        "route not accepted by any listener",
+        "no listener of {entry} accepts the route: {reasons}",
+        "allow the route's namespace, host and kind on a listener, or use another gateway",
         ("F54",),
     ),
-    Code(
+    FindingDefinition(
         "IC4301",
         "warning",
-        "path template without effect",
-        "provider {provider} cannot cut a path off, so pathTemplate has no effect",
-        "use the provider gateway_api or istio",
+        "pathTemplate ignored",
+        "provider {provider} cannot strip a path prefix, so pathTemplate has no effect",
+        "use the gateway_api or istio provider",
         ("F12",),
     ),
-    Code(
+    FindingDefinition(
         "IC5101",
         "error",
-        "foreign object in the way",
-        "{kind} {namespace}/{name} is not owned by {owner}: it is left alone and the "
-        "route is not made",
-        "rename one of the two, or delete the object",
+        "existing object has another owner",
+        "{kind} {namespace}/{name} is not owned by {owner}; it is left unchanged and the route is "
+        "not created",
+        "rename the service, or rename or delete the existing object",
         ("F110", "F58"),
     ),
-    Code(
+    FindingDefinition(
         "IC3201",
         "error",
         "tag host too long",
-        "tag {tag} would make the host label {label!r} of {length} characters: "
-        "must be no more than 63 characters; the untagged route is kept",
-        "shorten the name, or take enable-tag-routing off",
+        "tag {tag} produces the host label {label!r} with {length} characters: must be no more "
+        "than 63 characters; the untagged route is kept",
+        "shorten the name, or remove the enable-tag-routing annotation",
         ("F28",),
     ),
-    Code(
+    FindingDefinition(
         "IC4101",
         "error",
         "provider template failed",
         "provider {provider}: {text}",
-        "mend the template; nothing of this object is written meanwhile",
+        "fix the template; nothing is written for this object until then",
     ),
-    Code(
+    FindingDefinition(
         "IC4160",
         "error",
         "route exceeds a limit",
         "{text}",
         "change the spec or the ingress configuration to fit; existing routes are kept until then",
     ),
-    Code(
+    FindingDefinition(
         "IC3301",
         "warning",
-        "login in front of the model",
-        "{policy} asks {login} about every request at {entry}: a call without a session or "
-        "token gets 302 to its login page instead of an answer",
-        "call with a token that {login} accepts (an Authorization: Bearer header), as programs "
-        "have no browser session",
+        "gateway requires a login",
+        "{policy} authorizes every request at {entry} through {login}; requests without a session "
+        "or token get a 302 redirect to the login page",
+        "send a token that {login} accepts in an Authorization: Bearer header",
         ("F105",),
     ),
-    Code(
+    FindingDefinition(
         "IC3302",
         "error",
-        "policy refuses probes",
-        "{policy} admits only calls with {needs}: it refuses the probes of activator and "
-        "autoscaler from namespace {knative} (RBAC: access denied), so the service stays "
-        "Unknown or unreachable",
-        "add a rule to it that admits source namespace {knative} to the paths {paths}; keep the "
-        "others",
+        "policy blocks Knative probes",
+        "{policy} allows only requests with {needs}, so it denies activator and autoscaler probes "
+        "from namespace {knative} (RBAC: access denied); the service stays Unknown or unreachable",
+        "add a rule that allows source namespace {knative} to reach {paths}, and keep the "
+        "existing rules",
         ("F105",),
     ),
-    Code(
+    FindingDefinition(
         "IC3304",
         "warning",
         "not evaluated",
-        "{what} is not evaluated: the answer may differ where it acts",
+        "{what} is not evaluated, so the actual result may differ",
         "",
     ),
-    Code(
+    FindingDefinition(
         "IC3305",
         "error",
-        "pattern refused",
+        "invalid regular expression",
         "{text}",
         "rewrite the expression in RE2 syntax, or match by exact path or prefix",
     ),
-    Code(
+    FindingDefinition(
         "IC3306",
         "warning",
-        "short name of a backend",
-        "destination host {host} is not completed by Istio: no such service is found (503)",
-        "write {full}",
+        "destination host not fully qualified",
+        "Istio does not expand destination host {host}, so it matches no service and requests "
+        "return 503",
+        "use {full}",
         ("F100",),
     ),
-    Code(
+    FindingDefinition(
         "IC3307",
         "warning",
         "backend not in the input",
-        "{backend}: a gateway answers {status} for its share",
+        "{backend}; the gateway returns {status} for requests sent to this backend",
         "add the Service, or correct the name or port",
     ),
-    Code(
+    FindingDefinition(
         "IC3308",
         "warning",
-        "requests go in a circle",
-        "{entry} sends the request for host {host} to itself",
+        "routing loop",
+        "{entry} forwards requests for host {host} back to itself",
         "change the Host rewrite of {rule}",
     ),
-    Code(
+    FindingDefinition(
         "IC3309",
         "warning",
-        "policy refuses the request",
-        "{policy} {why}: the call ends with 403 (RBAC: access denied)",
-        "add a rule to it that admits this call",
+        "policy denies the request",
+        "{policy} {why}; the request fails with 403 (RBAC: access denied)",
+        "change the policy to allow this request",
         ("F105",),
     ),
-    Code(
+    FindingDefinition(
         "IC3310",
         "warning",
-        "a later hop is more patient than an earlier one",
-        "{tight} ends the request after {limit}, although {patient} would wait {longer}",
-        "raise the limit of {tight}, or lower the other",
+        "earlier hop has a shorter timeout",
+        "{tight} times out after {limit}, although {patient} would wait {longer}",
+        "raise the timeout of {tight}, or lower that of {patient}",
         ("F5",),
     ),
-    Code(
+    FindingDefinition(
         "IC3311",
         "warning",
-        "hidden retries",
-        "{entry} repeats a failed {method} up to {attempts} times: a model may compute one "
-        "request several times",
+        "implicit retries",
+        "{entry} retries a failed {method} up to {attempts} times, so the model may process a "
+        "request more than once",
         "set retries.attempts: 0 in {rule}",
         ("F29", "F5"),
     ),
-    Code(
+    FindingDefinition(
         "IC4001",
         "warning",
-        "lost in translation",
+        "feature not supported by the provider",
         "provider {provider} cannot express {what}",
         "{remedy}",
     ),
-    Code(
+    FindingDefinition(
         "IC4201",
         "error",
-        "host served for somebody else",
-        "host {host} is served for {holder}: this owner's rules for it are left out",
-        "rename one of the two, or change its domain",
+        "host served for another owner",
+        "host {host} is already served for {holder}; this object's rules for the host are skipped",
+        "rename one of the objects, or change its domain",
     ),
-    Code(
+    FindingDefinition(
         "IC4202",
         "info",
         "served without TLS",
-        "{hosts} is served in clear text on this machine",
-        "use http:// in URLs for `up`",
+        "{hosts} is served over plain HTTP on this machine",
+        "use http:// URLs with `up`",
     ),
-    Code(
+    FindingDefinition(
         "IC7101",
         "info",
-        "writing is paused",
-        "{object} has the annotation ingressctl.dev/paused: nothing is written for it",
-        "take the annotation off to go on",
+        "reconciliation paused",
+        "{object} has the annotation ingressctl.dev/paused, so no changes are applied for it",
+        "remove the annotation to resume",
     ),
-    Code(
+    FindingDefinition(
         "IC6001",
         "warning",
-        "part of a graph without effect",
+        "graph setting has no effect",
         "{text}",
         "{remedy}",
     ),
-    Code(
+    FindingDefinition(
         "IC6002",
         "warning",
-        "step that cannot be called",
+        "step target unavailable",
         "{text}",
-        "the graph waits: make the target, or correct its name",
+        "create the target or correct its name; the graph is not ready until then",
     ),
-    Code(
+    FindingDefinition(
         "IC6003",
         "warning",
-        "step that calls a public name of the cluster",
-        "{host} is a public name of this cluster, no serviceName: from inside it leads to the "
-        "gateway and back, or to nothing",
-        "write the name of the InferenceService as serviceName instead of serviceUrl",
+        "step calls a public host of the cluster",
+        "the step calls {host}, a public host of this cluster, instead of using serviceName; the "
+        "request detours through the gateway or fails",
+        "replace serviceUrl with serviceName, set to the name of the InferenceService",
         ("F75",),
     ),
-    Code(
+    FindingDefinition(
         "IC6004",
         "warning",
-        "initial scale that is not taken",
-        "the annotation {annotation} is {value!r}, which Knative would refuse: it is left out",
-        "write a whole number; 0 only where config-autoscaler has allow-zero-initial-scale",
+        "invalid initial scale",
+        "annotation {annotation} is dropped because Knative would reject the value {value!r}",
+        "use an integer; 0 requires allow-zero-initial-scale in config-autoscaler",
         ("F115",),
     ),
-    Code(
+    FindingDefinition(
         "IC6005",
         "warning",
-        "step that calls the router of a graph for a model",
-        "{host} is the Service of {graph}, whose router answers there, and not a model",
-        "name the InferenceService as serviceName, or give the graph another name",
+        "step calls a graph router instead of a model",
+        "{host} is the Service of {graph}, so the step reaches that graph's router, not a model",
+        "refer to the InferenceService with serviceName, or rename the graph",
     ),
-    Code(
+    FindingDefinition(
         "IC7102",
         "warning",
-        "contested object",
-        "{manager} keeps changing {fields} of {object}: it is left alone for {seconds} s",
-        "let one of the two write it, or put ingressctl.dev/paused on it",
+        "field manager conflict",
+        "{manager} keeps changing {fields} of {object}; pausing writes to it for {seconds} s",
+        "stop the other manager from changing these fields, or annotate the object with "
+        "ingressctl.dev/paused",
     ),
-    Code(
+    FindingDefinition(
         "IC7103",
         "warning",
-        "write without effect",
-        "the API server stores {object} otherwise than it is written: {fields}",
-        "look for an admission webhook that changes it",
+        "stored object differs from the applied one",
+        "the API server stored {object} with different values than were applied: {fields}",
+        "check for a mutating admission webhook that changes these fields",
     ),
-    Code(
+    FindingDefinition(
         "IC7104",
         "error",
-        "write refused",
-        "the API server refuses {object}: {text}",
-        "correct what the text names; it is tried again",
+        "write rejected",
+        "the API server rejected {object}: {text}",
+        "fix the reported problem; the write is retried automatically",
     ),
 )
 
 
-class _Lenient(Formatter):
-    """Fills what is there; an argument that is absent is a defect shown as its name."""
+class _LenientFormatter(Formatter):
+    """A formatter that renders a missing argument as ``<name>`` instead of raising."""
 
     def get_value(self, key: int | str, args: object, kwargs: object) -> object:
         assert isinstance(kwargs, dict)
         return kwargs.get(key, f"<{key}>")
 
 
-_FORMATTER = _Lenient()
+_FORMATTER = _LenientFormatter()
 
 
-def row(finding: Finding) -> Code:
-    """The row of a finding's code."""
+def get_definition(finding: Finding) -> FindingDefinition:
+    """Return the definition of the finding's code."""
     return TABLE[finding.code]
 
 
-def message(finding: Finding) -> str:
-    """What happened, in one sentence."""
-    return _FORMATTER.vformat(row(finding).template, (), dict(finding.args))
+def format_message(finding: Finding) -> str:
+    """Return the sentence that describes the problem."""
+    return _FORMATTER.vformat(get_definition(finding).template, (), dict(finding.args))
 
 
-def remedy(finding: Finding) -> str:
-    """What to do next, or ""."""
-    return _FORMATTER.vformat(row(finding).help, (), dict(finding.args))
+def format_help(finding: Finding) -> str:
+    """Return the suggested fix, or "" if there is none."""
+    return _FORMATTER.vformat(get_definition(finding).help, (), dict(finding.args))
 
 
-def level(finding: Finding) -> Level:
-    """info, warning or error."""
-    return row(finding).level
+def get_level(finding: Finding) -> Level:
+    """Return "info", "warning" or "error"."""
+    return get_definition(finding).level
 
 
-def is_loud(finding: Finding) -> bool:
-    """Whether it is told even to somebody who asked for quiet."""
-    return level(finding) != "info"
+def is_warning_or_error(finding: Finding) -> bool:
+    """Return whether the finding is severe enough to print in quiet mode."""
+    return get_level(finding) != "info"

@@ -1,15 +1,17 @@
-"""The host names that Knative gives to a Route and its tags (spec/knative-routing.md 6.5).
+"""Render Knative's domain and tag templates into the hosts of a Route.
 
-Shared by whoever has to know a component's URL before Knative has written it. Labels and
-annotations are those of the Knative Service; its visibility label decides who sees it.
+This predicts a component's URL before Knative reports it. Labels and annotations are those of the
+Knative Service, whose visibility label selects a public or cluster-local host.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api import dns, gotemplate, knative_configmaps
-from ingressctl.api.knative_configmaps import Domain, Network
+from ingressctl.api import dns
+from ingressctl.api.formats import gotemplate
+from ingressctl.api.knative import network_config
+from ingressctl.api.knative.network_config import Domain, NetworkConfig
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
 from ingressctl.core.world import Reads
@@ -23,41 +25,41 @@ _HOST_MAPS = frozenset({"Annotations", "Labels"})
 _TAG_STRINGS = frozenset({"Name", "Tag"})
 
 
-def domain(labels: Mapping[str, str], *, reads: Reads) -> str:
-    """The domain for these labels; the cluster's own if they say cluster-local.
+def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
+    """Return the domain for these labels, or the cluster domain if cluster-local.
 
-    The selector with most labels wins, then the smaller name. Without any config-domain
-    it is the domain of KServe's own defaults. Raises ConfigFault.
+    The most specific selector wins, and ties are broken by domain name. Without config-domain,
+    KServe's default domain is used. Raises ConfigFault.
     """
-    own = f"svc.{reads.settings.cluster_domain}"
+    local_domain = f"svc.{reads.settings.cluster_domain}"
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
-        return own
-    if _configmap("config-domain", reads) is None:
+        return local_domain
+    if _get_configmap("config-domain", reads) is None:
         return ASSUMED_DOMAIN
-    known = knative_configmaps.parse_domains(_data("config-domain", reads))
+    known = network_config.parse_domains(_read_data("config-domain", reads))
     if all(entry.selector for entry in known):
-        known = (*known, Domain(own))
-    fitting = [entry for entry in known if set(entry.selector) <= labels.items()]
-    return min(fitting, key=lambda entry: (-len(entry.selector), entry.name)).name
+        known = (*known, Domain(local_domain))
+    matching = [entry for entry in known if set(entry.selector) <= labels.items()]
+    return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
 
 
 def is_local(labels: Mapping[str, str], *, reads: Reads) -> bool:
-    """Whether a Route with these labels is only reached from inside. Raises ConfigFault."""
-    return domain(labels, reads=reads) == f"svc.{reads.settings.cluster_domain}"
+    """Return whether a Route with these labels is cluster-local. Raises ConfigFault."""
+    return select_domain(labels, reads=reads) == f"svc.{reads.settings.cluster_domain}"
 
 
-def sub_name(name: str, tag: str, *, reads: Reads) -> str:
-    """The first part of a tag's host: the Route's name without a tag. Raises NameFault."""
+def render_tagged_name(name: str, tag: str, *, reads: Reads) -> str:
+    """Render tag-template, or return `name` if there is no tag. Raises NameFault."""
     if not tag:
         return name
-    template = network(reads).tag_template
+    template = load_network_config(reads).tag_template
     try:
         return gotemplate.parse(template, _TAG_STRINGS).render({"Name": name, "Tag": tag})
     except gotemplate.TemplateError as error:
         raise naming.NameFault(f"error rendering tag-template: {error}") from None
 
 
-def route_host(
+def render_host(
     name: str,
     namespace: str,
     *,
@@ -66,20 +68,20 @@ def route_host(
     reads: Reads,
     tag: str = "",
 ) -> str:
-    """The host in the URL of a Route, or of one of its tags: public, or the internal one.
+    """Return the validated host of a Route or of one of its tags.
 
-    Raises NameFault for a host that cannot be, ConfigFault for an unusable config-domain.
+    Raises NameFault for an invalid host and ConfigFault for an invalid config-domain.
     """
-    host = unchecked_host(
+    host = render_unvalidated_host(
         name, namespace, labels=labels, annotations=annotations, reads=reads, tag=tag
     )
-    fault = dns.fqdn_fault(host)
-    if fault:
-        raise naming.NameFault(f'invalid domain name "{host}" from domain-template: {fault}')
+    problem = dns.fqdn_fault(host)
+    if problem:
+        raise naming.NameFault(f'invalid domain name "{host}" from domain-template: {problem}')
     return host
 
 
-def unchecked_host(
+def render_unvalidated_host(
     name: str,
     namespace: str,
     *,
@@ -88,14 +90,16 @@ def unchecked_host(
     reads: Reads,
     tag: str = "",
 ) -> str:
-    """As route_host, whether or not the host can be. Raises NameFault, ConfigFault."""
-    base = domain(labels, reads=reads)
+    """Render the host without DNS validation. Raises NameFault or ConfigFault."""
+    base = select_domain(labels, reads=reads)
     local = labels.get(VISIBILITY) == CLUSTER_LOCAL
-    template = knative_configmaps.DOMAIN_TEMPLATE if local else network(reads).domain_template
+    template = (
+        network_config.DOMAIN_TEMPLATE if local else load_network_config(reads).domain_template
+    )
     return _render(
         template,
         {
-            "Name": sub_name(name, tag, reads=reads),
+            "Name": render_tagged_name(name, tag, reads=reads),
             "Namespace": namespace,
             "Domain": base,
             "Annotations": annotations,
@@ -104,23 +108,25 @@ def unchecked_host(
     )
 
 
-def local_hosts(name: str, namespace: str, *, reads: Reads, tag: str = "") -> tuple[str, str, str]:
-    """The names inside the cluster: the full one, ``name.ns.svc``, ``name.ns``."""
-    short = f"{sub_name(name, tag, reads=reads)}.{namespace}"
+def list_local_hosts(
+    name: str, namespace: str, *, reads: Reads, tag: str = ""
+) -> tuple[str, str, str]:
+    """Return the cluster-local hosts: the FQDN, ``name.ns.svc`` and ``name.ns``."""
+    short = f"{render_tagged_name(name, tag, reads=reads)}.{namespace}"
     return (f"{short}.svc.{reads.settings.cluster_domain}", f"{short}.svc", short)
 
 
-def scheme(labels: Mapping[str, str], *, reads: Reads) -> str:
-    """The scheme of a Route's URL: https by TLS, else as configured; http inside."""
+def get_scheme(labels: Mapping[str, str], *, reads: Reads) -> str:
+    """Return http if cluster-local, https if TLS is on, or else the configured scheme."""
     if is_local(labels, reads=reads):
         return "http"
-    settings = network(reads)
+    settings = load_network_config(reads)
     return "https" if settings.tls else settings.scheme
 
 
-def network(reads: Reads) -> Network:
-    """The parsed config-network; defaults where there is none."""
-    return knative_configmaps.parse_network(_data("config-network", reads))
+def load_network_config(reads: Reads) -> NetworkConfig:
+    """Return the parsed config-network, or the defaults if it does not exist."""
+    return network_config.parse_network(_read_data("config-network", reads))
 
 
 def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:
@@ -130,9 +136,9 @@ def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:
         raise naming.NameFault(f"error rendering domain-template: {error}") from None
 
 
-def _data(name: str, reads: Reads) -> knative_configmaps.Pairs:
-    return knative_configmaps.pairs((_configmap(name, reads) or {}).get("data"))
+def _read_data(name: str, reads: Reads) -> network_config.Pairs:
+    return network_config.to_pairs((_get_configmap(name, reads) or {}).get("data"))
 
 
-def _configmap(name: str, reads: Reads) -> Raw | None:
+def _get_configmap(name: str, reads: Reads) -> Raw | None:
     return reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))

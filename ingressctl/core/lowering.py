@@ -1,8 +1,7 @@
-"""Taking out of a route what a provider cannot express, and saying so.
+"""Remove the route features that a provider cannot express, and report them.
 
-A match that cannot be said is never widened: its rule is dropped. A share that cannot be
-said stays with the first backend. Everything taken out is one finding a route and thing,
-so that no loss is silent (ux.md 8.4).
+An unsupported match is dropped, never widened. The weight of a dropped backend goes to the first
+backend. Each removal produces one finding per route and feature.
 """
 
 from __future__ import annotations
@@ -26,24 +25,24 @@ from ingressctl.core.values import Value, replace
 
 
 class Limits(Value, frozen=True):
-    """What a provider can say. `backends` is the most splits of a rule; 0 is no limit."""
+    """A provider's capabilities. `backends` is the maximum per rule, or 0 for no limit."""
 
     provider: str
     capabilities: frozenset[Capability]
     backends: int = 0
 
     def can(self, capability: Capability) -> bool:
-        """Whether the provider has the capability."""
+        """Return whether the provider has the capability."""
         return capability in self.capabilities
 
     def enters(self, entry: Entry) -> bool:
-        """Whether the provider can take requests there."""
+        """Return whether the provider can attach routes to this gateway or mesh."""
         if entry.kind == "mesh" and not self.can("mesh"):
             return False
         return entry.reach != "local" or self.can("local-entry")
 
     def matches(self, match: Match) -> bool:
-        """Whether the provider can say all of a match."""
+        """Return whether the provider supports every part of the match."""
         if match.headers and not self.can("header-match"):
             return False
         if match.method and not self.can("method-match"):
@@ -57,7 +56,7 @@ class Limits(Value, frozen=True):
 def lower(
     routes: tuple[Route, ...], limits: Limits
 ) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
-    """The routes without what cannot be expressed, and a finding for each loss."""
+    """Return the routes without unsupported features, and a finding for each removal."""
     findings: dict[Finding, None] = {}
     lowered = []
     for route in routes:
@@ -65,7 +64,7 @@ def lower(
         groups = [
             kept
             for group in route.groups
-            if (kept := _group(group, limits, lost)).rules and kept.hosts
+            if (kept := _lower_group(group, limits, lost)).rules and kept.hosts
         ]
         lowered.append(route.with_groups(tuple(groups)))
         for what in lost:
@@ -73,7 +72,7 @@ def lower(
     return tuple(lowered), tuple(findings)
 
 
-def _group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:
+def _lower_group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:
     hosts = group.hosts
     if not limits.can("wildcard-host"):
         hosts = tuple(host for host in hosts if host.kind != "wildcard")
@@ -82,34 +81,34 @@ def _group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:
     if group.entries and not entries and not limits.can("local-entry"):
         lost |= {f"in-cluster host {host.name}": None for host in hosts}
         return replace(group, entries=(), rules=())
-    rules = [kept for rule in group.rules if (kept := _rule(rule, limits, lost))]
+    rules = [kept for rule in group.rules if (kept := _lower_rule(rule, limits, lost))]
     return replace(group, hosts=hosts, entries=entries, rules=tuple(rules))
 
 
-def _rule(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule | None:
+def _lower_rule(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule | None:
     matches = rule.matches
     if not all(map(limits.matches, matches)):
         matches = tuple(filter(limits.matches, matches))
         lost[f"the matches of rule {rule.name}"] = None
     if not matches:
         return None
-    barred = _unreachable(rule, limits)
-    if barred:
-        lost[f"{barred} of rule {rule.name}, which is left out"] = None
+    blocker = _find_blocking_feature(rule, limits)
+    if blocker:
+        lost[f"{blocker} of rule {rule.name}, so the rule is dropped"] = None
         return None
-    fitting = rule if matches is rule.matches else replace(rule, matches=matches)
-    return _weights(_filters(fitting, limits, lost), limits, lost)
+    supported = rule if matches is rule.matches else replace(rule, matches=matches)
+    return _lower_weights(_lower_filters(supported, limits, lost), limits, lost)
 
 
-def _unreachable(rule: Rule, limits: Limits) -> str:
-    """What makes the whole rule useless when it is missing; "" if nothing."""
+def _find_blocking_feature(rule: Rule, limits: Limits) -> str:
+    """Return an unsupported feature that the rule cannot work without, or ""."""
     if not limits.can("host-rewrite") and rule.filter(RewriteHost) is not None:
         return "the Host rewrite"
     rewrite = rule.filter(RewritePath)
     if rewrite and not limits.can("path-rewrite"):
         return "the path rewrite"
     if rewrite and rewrite.kind == "regex" and not limits.can("regex-rewrite"):
-        return "the path rewrite by expression"
+        return "the regex path rewrite"
     if not limits.can("external-target") and any(
         isinstance(split.target, External) for split in rule.splits
     ):
@@ -117,7 +116,7 @@ def _unreachable(rule: Rule, limits: Limits) -> str:
     return ""
 
 
-def _filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
+def _lower_filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
     kept: tuple[Filter, ...] = rule.filters
     if not limits.can("set-headers") and rule.filter(SetHeaders) is not None:
         kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
@@ -131,13 +130,13 @@ def _filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
     return replace(rule, filters=kept, timeout=timeout)
 
 
-def _weights(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
-    most = limits.backends if limits.can("weights") else 1
-    if not most or len(rule.splits) <= most:
+def _lower_weights(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
+    max_backends = limits.backends if limits.can("weights") else 1
+    if not max_backends or len(rule.splits) <= max_backends:
         return rule
-    extra = sum(split.weight or 0 for split in rule.splits[most:])
+    extra = sum(split.weight or 0 for split in rule.splits[max_backends:])
     first = rule.splits[0]
     if first.weight is not None:
         first = replace(first, weight=first.weight + extra)
-    lost[f"the weights of rule {rule.name} beyond {most} backend(s)"] = None
-    return replace(rule, splits=(first, *rule.splits[1:most]))
+    lost[f"the weights of rule {rule.name} beyond {max_backends} backend(s)"] = None
+    return replace(rule, splits=(first, *rule.splits[1:max_backends]))

@@ -1,9 +1,8 @@
-"""The route model: what every source makes and every provider lowers.
+"""The route model that sources produce and providers translate.
 
-Frozen values, independent of who asked and of who emits. A `Route` is one owner's wish
-under one name; rules hang under the hosts they are for, in order: the first rule that
-matches wins, as in VirtualService and Envoy. Providers with another precedence (Gateway
-API) emit so that the same rule wins, or report the loss.
+All values are immutable and provider-neutral. A `Route` is the desired routing of one owner under
+one name. Rules are grouped by host and the first match wins, as in VirtualService and Envoy. A
+provider with different precedence (Gateway API) must preserve the winner or report a finding.
 """
 
 from __future__ import annotations
@@ -24,13 +23,13 @@ PathKind = Literal["exact", "prefix", "regex"]
 EntryKind = Literal["gateway", "mesh", "class"]
 
 Pairs = tuple[tuple[str, str], ...]
-"""Header names and values in order; a name occurs once."""
+"""Ordered (name, value) pairs with unique names."""
 
 
 class Host(Value, frozen=True):
-    """A name that clients use. `reach` local hosts never meet a public entry.
+    """A host name. A host whose `reach` is "local" never binds to a public gateway.
 
-    `kind` short is an in-cluster abbreviation (``name.ns``) of another host of the route.
+    A "short" host is an in-cluster abbreviation (``name.ns``) of another host of the route.
     """
 
     name: str
@@ -40,9 +39,9 @@ class Host(Value, frozen=True):
 
 
 class Entry(Value, frozen=True):
-    """Where requests come in: a Gateway ``namespace/name``, the mesh, or an ingress class.
+    """A traffic entry point: a Gateway (``namespace/name``), the mesh or an ingress class.
 
-    `port` and `listener` narrow a Gateway; 0 and "" mean all of it.
+    `port` and `listener` select part of a Gateway. 0 and "" select all listeners.
     """
 
     kind: EntryKind
@@ -56,14 +55,14 @@ MESH = Entry("mesh", "mesh", reach="local")
 
 
 class PathMatch(Value, frozen=True):
-    """`prefix` is by path element: /a matches /a and /a/b, not /ab. `regex` is anchored."""
+    """A path match. Regexes are anchored, and prefix /a matches /a/b but not /ab."""
 
     kind: PathKind
     value: str
 
 
 class HeaderMatch(Value, frozen=True):
-    """One header; `regex` is anchored, `present` ignores the value."""
+    """A header match. Regexes are anchored, and "present" ignores `value`."""
 
     name: str
     kind: Literal["exact", "regex", "present", "prefix"]
@@ -71,7 +70,7 @@ class HeaderMatch(Value, frozen=True):
 
 
 class Match(Value, frozen=True):
-    """All parts must hold. Without parts it matches every request."""
+    """Conditions that must all be true. An empty match accepts every request."""
 
     path: PathMatch | None = None
     headers: tuple[HeaderMatch, ...] = ()
@@ -82,7 +81,7 @@ ANY = (Match(),)
 
 
 class SetHeaders(Value, frozen=True):
-    """Request headers to set, replacing what the client sent; `add` puts a value behind it."""
+    """Request header changes: `headers` overwrites, `add` appends, `remove` deletes."""
 
     headers: Pairs
     remove: tuple[str, ...] = ()
@@ -90,14 +89,17 @@ class SetHeaders(Value, frozen=True):
 
 
 class RewriteHost(Value, frozen=True):
-    """The Host that the backend sees."""
+    """A rewrite of the Host header sent to the backend."""
 
     host: str
 
 
 class RewritePath(Value, frozen=True):
-    r"""`prefix`: the matched prefix becomes `value`; `full`: the whole path does;
-    `regex`: `pattern` is replaced by `value` with \\1 for groups."""
+    r"""A path rewrite.
+
+    `value` replaces the matched prefix ("prefix"), the whole path ("full") or matches of
+    `pattern` ("regex", where \1 refers to a capture group).
+    """
 
     kind: Literal["prefix", "full", "regex"]
     value: str
@@ -105,7 +107,7 @@ class RewritePath(Value, frozen=True):
 
 
 class Redirect(Value, frozen=True):
-    """Answer with a redirect instead of a backend."""
+    """A redirect that the gateway returns instead of forwarding the request."""
 
     scheme: str = ""
     host: str = ""
@@ -118,16 +120,16 @@ Filter = SetHeaders | RewriteHost | RewritePath | Redirect
 
 
 class Service(Value, frozen=True):
-    """A Kubernetes Service as target."""
+    """A backend that is a Kubernetes Service."""
 
     namespace: str
     name: str
 
 
 class External(Value, frozen=True):
-    """A DNS name as target, such as the Service of the Knative local gateway.
+    """A backend given by DNS name, such as the Service of Knative's local gateway.
 
-    `entry` names the Gateway that listens there, so that the next hop is known.
+    `entry` names the Gateway behind that name, so that the next hop can be traced.
     """
 
     host: str
@@ -138,8 +140,11 @@ Target = Service | External
 
 
 class Split(Value, frozen=True):
-    """One backend of a rule. `weight` is a percentage; None where a rule has one backend
-    and says nothing of weights. `headers` are set on requests that take this split."""
+    """One backend of a rule.
+
+    `weight` is a percentage, or None for a single unweighted backend. `headers` are set on requests
+    sent to this backend.
+    """
 
     target: Target
     port: int
@@ -149,17 +154,18 @@ class Split(Value, frozen=True):
 
 
 class Retries(Value, frozen=True):
-    """`attempts` 0 switches a provider's own retries off."""
+    """A retry policy. Zero `attempts` disables the gateway's default retries."""
 
     attempts: int = 0
     on: tuple[str, ...] = ()
 
 
 class Rule(Value, frozen=True):
-    """`matches` are alternatives. `name` is stable and unique within a group.
+    """A routing rule, which applies if any of its `matches` does.
 
-    `timeout` is a Go duration of the whole request; "" leaves it to the provider,
-    "0s" means no limit. `reason` is a sentence for explain and annotations.
+    `name` is stable and unique within a group. `timeout` is a Go duration for the whole request: ""
+    uses the provider's default and "0s" disables it. `reason` describes the rule in `explain` and
+    annotations.
     """
 
     name: str
@@ -171,7 +177,7 @@ class Rule(Value, frozen=True):
     reason: str = ""
 
     def filter(self, kind: type[F]) -> F | None:
-        """The filter of that type, or None."""
+        """Return the filter of the given type, or None."""
         for item in self.filters:
             if isinstance(item, kind):
                 return item
@@ -179,10 +185,10 @@ class Rule(Value, frozen=True):
 
 
 class Group(Value, frozen=True):
-    """The same rules under the same hosts at the same entries.
+    """Rules that share the same hosts and gateways.
 
-    `suffix` distinguishes the objects of providers that need one object a group. `dead`
-    rules are written but never reached: their entries are none of the route's.
+    `suffix` keeps names unique for providers that emit one object per group. A `dead` group is
+    emitted but unreachable, because the route is not bound to its gateways.
     """
 
     hosts: tuple[Host, ...]
@@ -193,17 +199,16 @@ class Group(Value, frozen=True):
 
 
 class Tls(Value, frozen=True):
-    """Certificate for hosts, in a Secret of the route's namespace."""
+    """A certificate for `hosts`, stored in a Secret in the route's namespace."""
 
     hosts: tuple[str, ...]
     secret: str
 
 
 class Route(Value, frozen=True):
-    """Everything that one owner wants routed under one name.
+    """The desired routing of one owner under one name.
 
-    `ref` is the source's name for it (group and kind of the owner); providers derive
-    their objects' names from `ref.name`. `part` tells which role the route plays.
+    `ref` has the owner's group and kind. Providers derive object names from `ref.name`.
     """
 
     ref: Ref
@@ -213,15 +218,14 @@ class Route(Value, frozen=True):
     annotations: Pairs = ()
     tls: tuple[Tls, ...] = ()
     regex_paths: bool = True
-    """False where the gateway refuses regular expressions in paths (F11)."""
+    """False if the gateway does not support regular expressions in paths."""
     alias: str = ""
-    """Host name that an in-cluster alias (ExternalName Service of the route's name) points
-    to; "" makes none."""
+    """Target of an ExternalName Service named after the route, or "" for no Service."""
 
     def hosts(self) -> Iterator[Host]:
-        """Every host of every group, in order."""
+        """Yield the hosts of all groups, in order."""
         return (host for group in self.groups for host in group.hosts)
 
     def with_groups(self, groups: tuple[Group, ...]) -> Route:
-        """The same route with other groups; itself if they are equal. Passes use it."""
+        """Return a copy with the given groups, or this route if they are unchanged."""
         return self if groups == self.groups else replace(self, groups=groups)

@@ -1,7 +1,4 @@
-"""Host and path templates, and the names that Services have inside the cluster.
-
-KServe's template rules: spec/kserve-ingress.md 5.1 and 6.
-"""
+"""Render and validate domain and path templates, and build cluster-local names."""
 
 from __future__ import annotations
 
@@ -9,7 +6,8 @@ import re
 from collections.abc import Mapping
 from functools import lru_cache
 
-from ingressctl.api import dns, gotemplate
+from ingressctl.api import dns
+from ingressctl.api.formats import gotemplate
 
 _STRINGS = frozenset({"Name", "Namespace", "IngressDomain"})
 _MAPS = frozenset({"Annotations", "Labels"})
@@ -17,11 +15,11 @@ _PATH_STRINGS = frozenset({"Name", "Namespace"})
 
 
 class NameFault(ValueError):
-    """A name, host or template that cannot be. The text is what users see."""
+    """A name, host or template is invalid. The message is shown to users."""
 
 
 class PathFault(NameFault):
-    """A pathTemplate that does not render a usable path."""
+    """A pathTemplate does not render a valid path."""
 
 
 def render_host(
@@ -34,13 +32,13 @@ def render_host(
     labels: Mapping[str, str],
     name_missing_keys: bool,
 ) -> str:
-    """A host from a domainTemplate, checked to be fully qualified.
+    """Render a domainTemplate and check that the result is an FQDN. Raises NameFault.
 
-    `name_missing_keys` names an absent label or annotation instead of calling
-    ``<no value>`` invalid (Q17). Raises NameFault.
+    With `name_missing_keys`, the error names the missing label or annotation instead of reporting
+    ``<no value>`` as invalid.
     """
-    if not _reads_maps(template):
-        return _host_of_names(template, name, namespace, domain)
+    if not _has_metadata_references(template):
+        return _render_host_cached(template, name, namespace, domain)
     values: dict[str, gotemplate.Value] = {
         "Name": name,
         "Namespace": namespace,
@@ -48,26 +46,26 @@ def render_host(
         "Annotations": annotations,
         "Labels": labels,
     }
-    host, fault = _rendered(template, values)
-    if not fault:
+    host, problem = _render_and_validate(template, values)
+    if not problem:
         return host
-    missing = gotemplate.missing_keys(template, values) if name_missing_keys else ()
+    missing = gotemplate.find_missing_keys(template, values) if name_missing_keys else ()
     if missing:
         raise NameFault(
             f"domainTemplate {template!r} needs {', '.join(missing)}, which {name} lacks: "
             "set it or change the template"
         )
-    raise NameFault(_invalid(host, template, fault))
+    raise NameFault(_format_invalid_host(host, template, problem))
 
 
 @lru_cache(maxsize=256)
-def _reads_maps(template: str) -> bool:
+def _has_metadata_references(template: str) -> bool:
     return "Labels" in template or "Annotations" in template
 
 
 @lru_cache(maxsize=131_072)
-def _host_of_names(template: str, name: str, namespace: str, domain: str) -> str:
-    """As render_host, for templates without maps: one service asks several times."""
+def _render_host_cached(template: str, name: str, namespace: str, domain: str) -> str:
+    """Render a template without labels or annotations. Each host is needed repeatedly."""
     values: dict[str, gotemplate.Value] = {
         "Name": name,
         "Namespace": namespace,
@@ -75,13 +73,13 @@ def _host_of_names(template: str, name: str, namespace: str, domain: str) -> str
         "Annotations": {},
         "Labels": {},
     }
-    host, fault = _rendered(template, values)
-    if fault:
-        raise NameFault(_invalid(host, template, fault))
+    host, problem = _render_and_validate(template, values)
+    if problem:
+        raise NameFault(_format_invalid_host(host, template, problem))
     return host
 
 
-def _rendered(template: str, values: Mapping[str, gotemplate.Value]) -> tuple[str, str]:
+def _render_and_validate(template: str, values: Mapping[str, gotemplate.Value]) -> tuple[str, str]:
     try:
         host = gotemplate.parse(template, _STRINGS, _MAPS).render(values)
     except gotemplate.TemplateError as error:
@@ -89,12 +87,12 @@ def _rendered(template: str, values: Mapping[str, gotemplate.Value]) -> tuple[st
     return host, dns.fqdn_fault(host)
 
 
-def _invalid(host: str, template: str, fault: str) -> str:
-    return f'invalid domain name "{host}" from domainTemplate {template!r}: {fault}'
+def _format_invalid_host(host: str, template: str, problem: str) -> str:
+    return f'invalid domain name "{host}" from domainTemplate {template!r}: {problem}'
 
 
 def render_path(template: str, *, name: str, namespace: str) -> str:
-    """The path of a pathTemplate (spec/kserve-ingress.md 6). Raises PathFault."""
+    """Render a pathTemplate and validate the result. Raises PathFault."""
     try:
         text = gotemplate.parse(template, _PATH_STRINGS).render(
             {"Name": name, "Namespace": namespace}
@@ -114,11 +112,11 @@ def render_path(template: str, *, name: str, namespace: str) -> str:
 
 
 def internal_host(name: str, namespace: str, cluster_domain: str) -> str:
-    """``<service>.<namespace>.svc.<cluster domain>``"""
+    """Return ``<service>.<namespace>.svc.<cluster domain>``."""
     return f"{name}.{namespace}.svc.{cluster_domain}"
 
 
 def with_short_forms(host: str, cluster_domain: str) -> tuple[str, ...]:
-    """A host, and of one inside the cluster also ``name.ns.svc`` and ``name.ns``."""
+    """Return the host and, if it is cluster-local, ``name.ns.svc`` and ``name.ns``."""
     short = host.removesuffix(f".svc.{cluster_domain}")
     return (host,) if short == host else (host, f"{short}.svc", short)

@@ -1,4 +1,4 @@
-"""All that may leave a reconcile: one value, nothing on the side."""
+"""The result of a reconcile. Reconcilers return an Outcome and have no side effects."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from ingressctl.api.inferenceservices import ViewFault
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.values import Value, replace
@@ -16,7 +16,7 @@ Level = Literal["info", "warning", "error"]
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """Where an object was written: a file and the line it starts at (1-based)."""
+    """The file and 1-based line where an object is defined."""
 
     file: str
     line: int = 0
@@ -27,10 +27,11 @@ class Origin:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """Something a person should know. `code` is a row of core.findings.
+    """A diagnostic for the user. `code` is a key of `core.findings.TABLE`.
 
-    `refs` are the objects it is about, the first one foremost; `path` the field;
-    `args` fill the row's template; `difference` the id that made or would unmake it.
+    `refs` are the affected objects, the main one first, and `path` is the field. `args` fill the
+    message template. `difference` is the compatibility switch that causes or would resolve the
+    finding.
     """
 
     code: str
@@ -42,15 +43,15 @@ class Finding:
 
     @staticmethod
     def of(code: str, *refs: Ref, path: str = "", difference: str = "", **args: object) -> Finding:
-        """A finding with named arguments for its template."""
+        """Create a finding, using keyword arguments to fill its message template."""
         return Finding(code, refs, path, tuple(sorted(args.items())), None, difference)
 
 
 class Child(Value, frozen=True):
-    """An object to write, and what must exist before it.
+    """An owned object to apply once the objects in `after` exist.
 
-    `assumed` is the status that it is taken to get where readiness is assumed: the object
-    then counts as written, whoever writes it.
+    `assumed` is the status it receives when readiness is assumed. The object then counts as
+    applied, regardless of which controller manages it.
     """
 
     ref: Ref
@@ -61,7 +62,7 @@ class Child(Value, frozen=True):
 
 
 class Event(Value, frozen=True):
-    """A Kubernetes event on the reconciled object. Events of one `topic` revoke each other."""
+    """A Kubernetes Event. It supersedes earlier Events with the same `topic`."""
 
     type: Literal["Normal", "Warning"]
     reason: str
@@ -71,7 +72,7 @@ class Event(Value, frozen=True):
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """Why a reconcile did not come to its end: the text users and cases look for."""
+    """The error that stopped a reconcile, and the phase in which it occurred."""
 
     message: str
     where: Literal["config", "admission", "components", "routes"]
@@ -99,20 +100,20 @@ class Keep(Value, frozen=True):
 
     @property
     def holds_any(self) -> bool:
-        """Whether something may have to stay, so that not all that is wanted is known."""
+        """Whether anything is exempt, which means that the desired state is incomplete."""
         return self.everything or bool(self.names)
 
     def holds(self, ref: Ref) -> bool:
-        """Whether an owned object of that identity stays untouched."""
+        """Return whether the owned object is exempt from pruning."""
         return (self.everything or ref.name in self.names) and ref not in self.excluded
 
     def among(self, served: tuple[Route, ...], wanted: tuple[Route, ...]) -> tuple[Route, ...]:
-        """What proxies are to serve of routes that have no objects."""
+        """Combine desired and retained routes for a provider that writes no objects."""
         new = () if self.frozen and served else wanted
         taken = {route.ref for route in new if route.groups}  # an alias replaces nothing
         kept = [route for route in served if route.ref not in taken and self.holds(route.ref)]
         if self.hidden:
-            kept = [inside for inside in map(_inside, kept) if inside.groups]
+            kept = [inside for inside in map(_drop_public_groups, kept) if inside.groups]
         if self.additional_hosts is not None:
             kept = [_limit_additional_hosts(route, self.additional_hosts) for route in kept]
         held = {route.ref for route in kept}
@@ -130,21 +131,23 @@ def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
     return route.with_groups(tuple(groups))
 
 
-def _inside(route: Route) -> Route:
-    """The route without what comes in at public entries."""
+def _drop_public_groups(route: Route) -> Route:
     return route.with_groups(
-        tuple(group for group in route.groups if all(way.reach == "local" for way in group.entries))
+        tuple(
+            group
+            for group in route.groups
+            if all(entry.reach == "local" for entry in group.entries)
+        )
     )
 
 
 class Outcome(Value, frozen=True):
     """The result of one reconcile.
 
-    `children` are workloads and other objects besides routes, `gone` objects to delete,
-    `status` the whole new status (None: leave it), `again` seconds until another look.
-    `answers_for` is the condition that turns False when an object cannot be written,
-    because somebody else's stands in its place. `serving` are names among `gone` that routes
-    still lead to: those go later.
+    `children` are the desired objects other than routes. `gone` lists objects to delete, and
+    `serving` names those that still receive traffic and are deleted later. `status` replaces the
+    whole status unless it is None. `again` is the requeue delay in seconds. `answers_for` is the
+    condition to set to False if a desired object already exists with another owner.
     """
 
     children: tuple[Child, ...] = ()
@@ -161,8 +164,8 @@ class Outcome(Value, frozen=True):
     serving: tuple[str, ...] = ()
 
 
-def unreadable(fault: ViewFault, keep: Keep) -> Outcome:
-    """The outcome of an object with a field of a wrong type."""
+def unreadable(fault: FieldTypeError, keep: Keep) -> Outcome:
+    """Return the outcome for an object that has a field of the wrong type."""
     finding = Finding.of("IC1301", fault.ref, path=fault.path, text=fault.text)
     return Outcome(
         findings=(finding,), faults=(Fault(str(fault), "admission", fault.path),), keep=keep

@@ -1,7 +1,8 @@
-"""What a provider is, and what comes back when its objects are read again.
+"""The provider interface and its result types.
 
-A provider is one object with five pure functions, found through the entry-point group
-``ingressctl.providers``. `explain` evaluates only what `read` made from emitted objects.
+A provider is an object with pure methods, registered in the entry-point group
+``ingressctl.providers``. `explain` evaluates only the table that `read` builds from the emitted
+objects.
 """
 
 from __future__ import annotations
@@ -37,15 +38,15 @@ Capability = Literal[
 ]
 
 EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability))
-"""All capabilities; a provider takes out what it lacks."""
+"""All capabilities. A provider subtracts those it lacks."""
 
 
 class Emission(Value, frozen=True):
-    """What one owner's routes become.
+    """A provider's output for one owner.
 
-    `objects` are full Kubernetes objects with owner references; a provider without
-    objects (envoy) carries its parts in `routes`. `findings` tell every loss, and `failure`
-    why there is nothing at all: then what is stored stays.
+    `objects` are complete Kubernetes objects with owner references. A provider that writes no
+    objects (envoy) returns `routes` instead. `findings` report unsupported features. If `failure`
+    is set, nothing was emitted and the stored objects are kept.
     """
 
     owner: Owner
@@ -57,7 +58,7 @@ class Emission(Value, frozen=True):
 
 
 class Verdict(Value, frozen=True):
-    """Whether the emitted objects serve. `None` in `ready` means cannot tell."""
+    """The readiness of emitted objects. `ready` is None if it is unknown."""
 
     ready: bool | None
     reason: str = ""
@@ -66,7 +67,7 @@ class Verdict(Value, frozen=True):
 
 
 def nothing() -> Emission:
-    """The emission of no routes."""
+    """Return an empty emission."""
     return Emission(Owner(Ref("", "", "", ""), "", ""))
 
 
@@ -79,7 +80,7 @@ def reject_routes(owner: Owner, message: str) -> Emission:
 
 
 def side_by_side(emissions: Iterable[Emission]) -> Emission:
-    """Emissions that share nothing: all parts in their order."""
+    """Concatenate independent emissions, preserving their order."""
     parts = tuple(emissions)
     return Emission(
         parts[0].owner if parts else nothing().owner,
@@ -90,24 +91,24 @@ def side_by_side(emissions: Iterable[Emission]) -> Emission:
 
 
 class Provider(Protocol):
-    """One way to program a gateway."""
+    """A translator between the route model and one type of gateway configuration."""
 
     name: str
     kinds: tuple[Kind, ...]
     capabilities: frozenset[Capability]
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """The objects of one owner's routes, and what they cannot express."""
+        """Translate one owner's routes and report unsupported features."""
         ...
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """One emission of all owners; what they share is combined here."""
+        """Combine the emissions of all owners, merging any shared resources."""
         ...
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """A table of these objects, ours or somebody else's."""
+        """Build a route table from objects, whichever controller created them."""
         ...
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """Whether the gateway says that it serves the object made from `route`."""
+        """Return whether the gateway reports the route's object as ready."""
         ...

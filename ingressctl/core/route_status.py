@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 import msgspec
 
-from ingressctl.api import statuses
 from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.api.schemas import statuses
 from ingressctl.core import conditions
 
 READY_ANNOTATION = "ingressctl.dev/route-ready"
@@ -37,7 +37,7 @@ class _ConditionTypes(NamedTuple):
 
     @property
     def owned(self) -> tuple[str, ...]:
-        return (*self.others, self.route, conditions.SETTLED)
+        return (*self.others, self.route, conditions.TRAFFIC_SETTLED)
 
 
 _TYPES = {
@@ -62,19 +62,19 @@ def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
     if not (beside_kserve or is_published(obj)) or obj.get("kind") not in _TYPES:
         return obj
     types, published = _TYPES[obj["kind"]], _parse(obj)
-    status = _with_annotations(statuses.readable(obj).get("status") or {}, {})
+    status = _with_annotations(statuses.sanitize(obj).get("status") or {}, {})
     if published:
         merged = _merge_conditions(status, published, types)
         return {**obj, "status": {**_merge_urls(status, published), "conditions": merged}}
     if beside_kserve and status:
-        status = conditions.apart_from(status, types.owned)
+        status = conditions.omit_conditions(status, types.owned)
     return {**obj, "status": status}
 
 
 def encode(obj: Raw, desired: Status) -> Status:
     """Return the object's stored status with the route part of `desired` in its annotations."""
     stored, types = obj.get("status") or {}, _TYPES[obj["kind"]]
-    ready = conditions.stored_status(desired, types.route)
+    ready = conditions.get_status(desired, types.route)
     if not ready:
         return _with_annotations(stored, {})
     text = msgspec.json.encode(_route_part(desired, stored, types), order="sorted").decode()
@@ -87,9 +87,9 @@ def encode(obj: Raw, desired: Status) -> Status:
 def mark_pending(obj: Raw, desired: Status) -> Raw:
     """Report routes as Unknown if the controller should publish their status and has not."""
     types = _TYPES.get(obj["kind"])
-    if types is None or is_published(obj) or not conditions.stored_status(desired, types.route):
+    if types is None or is_published(obj) or not conditions.get_status(desired, types.route):
         return obj
-    pending = conditions.changed(
+    pending = conditions.set_dependent(
         obj.get("status") or {},
         types.route,
         "Unknown",
@@ -101,13 +101,15 @@ def mark_pending(obj: Raw, desired: Status) -> Raw:
 
 def _route_part(desired: Status, stored: Status, types: _ConditionTypes) -> Status:
     recorded = types.owned
-    if not conditions.stored_status(stored, types.workload):
+    if not conditions.get_status(stored, types.workload):
         recorded += (types.fallback,)
     part = {key: desired[key] for key in _URL_FIELDS if key in desired}
     part["conditions"] = [item for item in desired["conditions"] if item["type"] in recorded]
     if desired.get("deploymentMode") == "Standard":  # otherwise Knative routes the components
         components = (desired.get("components") or {}).items()
-        part["components"] = {name: {"url": one["url"]} for name, one in components if "url" in one}
+        part["components"] = {
+            name: {"url": item["url"]} for name, item in components if "url" in item
+        }
     return part
 
 
@@ -117,7 +119,7 @@ def _parse(obj: Raw) -> Status:
         status = msgspec.json.decode(_annotations(obj.get("status"))[STATUS_ANNOTATION])
     except (KeyError, TypeError, ValueError, RecursionError):
         return {}
-    return statuses.readable({**obj, "status": status}).get("status") or {}
+    return statuses.sanitize({**obj, "status": status}).get("status") or {}
 
 
 def _merge_urls(status: Status, published: Status) -> Status:
@@ -132,7 +134,7 @@ def _merge_urls(status: Status, published: Status) -> Status:
 
 def _merge_conditions(status: Status, published: Status, types: _ConditionTypes) -> list[Status]:
     """Combine both controllers' conditions. Ready requires the workload and the routes."""
-    from_kserve = conditions.apart_from(status, types.owned)["conditions"]
+    from_kserve = conditions.omit_conditions(status, types.owned)["conditions"]
     merged = {item["type"]: item for item in (*published.get("conditions", ()), *from_kserve)}
     unknown = {"status": "Unknown"}
     required = [

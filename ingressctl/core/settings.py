@@ -1,12 +1,12 @@
-"""What the person who runs ingressctl chose, as opposed to what the cluster says."""
+"""Settings that come from the command line, not from the cluster."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import Literal
 
+from ingressctl.api.formats.selectors import EVERYTHING, Selector
 from ingressctl.api.refs import Ref
-from ingressctl.api.selectors import EVERYTHING, Selector
 from ingressctl.core.differences import BETTER, Compat
 
 Assume = Literal["ready", "observed"]
@@ -15,12 +15,12 @@ Part = Literal["routes", "workloads"]
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """The flags of design.md section 5, and where things lie. Hashable on purpose.
+    """The options that affect reconciliation. Hashable, so usable as a cache key.
 
-    `provider` overrides configuration for both deployment modes; `absent` lists
-    (group, kind) pairs whose CRD the cluster lacks. `fresh` are objects that only files
-    hold, without a status: they and what they make are taken as ready under any `assume`.
-    `selector` are the labels of the owners that a controller reconciles.
+    `provider` overrides the configured provider in both deployment modes. `absent` lists the
+    (group, kind) pairs whose CRD is not installed. `fresh` lists objects that exist only in files
+    and have no status; they and their children are assumed ready regardless of `assume`. `selector`
+    limits which owners the controller reconciles.
     """
 
     compat: Compat = BETTER

@@ -1,10 +1,10 @@
-"""Routes as a proxy sees them: entries, virtual hosts, ordered rules.
+"""The route table: gateways, virtual hosts and ordered rules, as a proxy sees them.
 
-Providers read their objects into a `Table`, already sorted by the precedence of their
-target, so that answering a request is the same walk for all of them: entry, host by
-specificity, first rule that matches. What is refused before a rule is reached (listener,
-namespace, grant) stays in the table with the reason, so that explain can tell. Virtual
-hosts are indexed by entry and host: a question costs the same among ten thousand.
+Providers read their objects into a `Table`, sorted by their gateway's precedence rules. Evaluation
+is then the same for all of them: select the gateway, the most specific host and the first matching
+rule. Routes rejected by a listener, namespace policy or missing grant stay in the table with a
+reason for `explain`. Virtual hosts are indexed by gateway and host, so lookup time does not grow
+with their number.
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Literal
 
-from ingressctl.api import re2
+from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
-from ingressctl.core import rewriting
+from ingressctl.core import request_filters
 from ingressctl.core.model import Filter, HeaderMatch, Match, Redirect, Split
 from ingressctl.core.outcome import Finding
 
 NO_BACKEND = 503
-"""What proxies answer for a rule whose backends get nothing."""
+"""HTTP status for a rule that has no backend with a positive weight."""
 
 _PORT = re.compile(r":\d+$")
 
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A request as the gateway gets it. `headers` have lower-case names.
+    """A request as received by the gateway. Header names are lower case.
 
-    `port` 0 leaves the listener open; with a port the scheme has to be the listener's too.
+    Port 0 matches any listener. With any other port, the scheme must match the listener too.
     """
 
     method: str
@@ -44,16 +44,16 @@ class Request:
 
     @property
     def bare_host(self) -> str:
-        """The host in lower case without port."""
+        """The lower-case host without its port."""
         return _PORT.sub("", self.host).lower()
 
     @property
     def bare_path(self) -> str:
-        """The path without query and fragment, which no matcher sees, dots resolved."""
-        return rewriting.normalised(re.split(r"[?#]", self.path, maxsplit=1)[0])
+        """The normalized path without query and fragment, as used for matching."""
+        return request_filters.normalize_path(re.split(r"[?#]", self.path, maxsplit=1)[0])
 
     def header(self, name: str) -> str | None:
-        """A header's value, also of the pseudo headers that Envoy has; None if absent."""
+        """Return the value of a header or Envoy pseudo-header, or None."""
         pseudo = {
             ":authority": self.host,
             "host": self.host,
@@ -64,7 +64,7 @@ class Request:
         return pseudo.get(name.lower(), self.headers.get(name.lower()))
 
     def parameter(self, name: str) -> str | None:
-        """The first value of a query parameter; None if absent."""
+        """Return the first value of a query parameter, or None."""
         query = self.path.partition("#")[0].partition("?")[2]
         pairs = (part.partition("=") for part in query.split("&"))
         return next((value for key, _, value in pairs if key == name), None)
@@ -72,12 +72,12 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class TableMatch:
-    """A match as the target evaluates it.
+    """A match with gateway-specific semantics.
 
-    `prefix` tells whether a prefix is by element (Gateway API, Ingress) or by character
-    (VirtualService, Envoy). `without` are headers that must not match, `query` parameters.
-    `entries` limits the match to entries by name, `port` to one port. `never` is the
-    reason why nothing can match, such as a pattern that the proxy refuses.
+    `prefix` selects matching by path element (Gateway API, Ingress) or by character
+    (VirtualService, Envoy). `without` lists headers that must not match, and `query` lists
+    parameters that must. `entries` and `port` restrict the match to certain gateways or one port.
+    `never` explains why nothing can match, such as a pattern that the proxy rejects.
     """
 
     match: Match
@@ -92,7 +92,7 @@ class TableMatch:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """A backend that gets its share of the requests and answers each with `status`."""
+    """An invalid backend. The gateway returns `status` for its share of requests."""
 
     split: Split
     status: int
@@ -101,10 +101,10 @@ class Refused:
 
 @dataclass(frozen=True, slots=True)
 class TableRule:
-    """One rule in the order of evaluation, and the object it was written in.
+    """A rule and the object that defines it.
 
-    A rule without backends answers with `direct_status` (Gateway API: 500). `retries` is
-    the number that holds, None where the object leaves it to the gateway.
+    A rule without backends returns `direct_status` (500 in Gateway API). `retries` is None if the
+    gateway's default applies.
     """
 
     source: Ref
@@ -117,18 +117,18 @@ class TableRule:
     direct_status: int = 0
     refused: tuple[Refused, ...] = ()
     note: str = ""
-    """What of the object is not evaluated, for people."""
+    """A user-facing note about parts of the object that are not evaluated."""
 
     @property
     def status(self) -> int:
-        """What the proxy answers by itself; 0 if it asks a backend."""
+        """The status that the proxy returns directly, or 0 if it forwards the request."""
         redirect = next((item for item in self.filters if isinstance(item, Redirect)), None)
         if redirect is not None:
             return redirect.status
         return self.direct_status or (0 if self.shares() else NO_BACKEND)
 
     def shares(self) -> tuple[tuple[Split, float], ...]:
-        """Each backend with its part of the requests; refused ones keep theirs."""
+        """Return each backend, including invalid ones, with its fraction of the traffic."""
         splits = (*self.splits, *(item.split for item in self.refused))
         if len(splits) == 1 and splits[0].weight is None:
             return ((splits[0], 1.0),)
@@ -138,11 +138,11 @@ class TableRule:
 
 @dataclass(frozen=True, slots=True)
 class VirtualHost:
-    """Hosts and their rules at some entries. A host may be exact, ``*.x`` or ``*``.
+    """Hosts (exact, ``*.x`` or ``*``) and their rules on a set of gateways.
 
-    No `entries`: at every entry. No `ports`: at every port. `one_label`: ``*.x`` stands
-    for one label only (Ingress). Where a request leaves the port open, a host of its
-    `scheme` is asked first, then one of the other. `listener` names it for people.
+    Empty `entries` or `ports` match all gateways or ports. With `one_label`, a wildcard matches a
+    single DNS label, as in Ingress. For a request without a port, virtual hosts with the same
+    `scheme` are tried first. `listener` is a display name.
     """
 
     entries: tuple[str, ...]
@@ -154,13 +154,13 @@ class VirtualHost:
     listener: str = ""
 
     def hears(self, request: Request) -> bool:
-        """Whether a request comes by the port and protocol of this host's listener."""
+        """Return whether the request's port and scheme match the listener."""
         if not request.port or not self.ports:
             return True
         return request.port in self.ports and self.scheme in ("", request.scheme)
 
     def admits(self, pattern: str, request: Request) -> bool:
-        """Whether a request that the pattern fits comes by the listener of this host."""
+        """Check the listener and wildcard depth for a request that matches `pattern`."""
         if not self.hears(request):
             return False
         if not self.one_label or not pattern.startswith("*."):
@@ -170,7 +170,7 @@ class VirtualHost:
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """An object or part of it that no entry takes, with the reason for people."""
+    """An object, or part of one, that a gateway rejects, with a user-facing reason."""
 
     source: Ref
     entry: str
@@ -180,21 +180,21 @@ class Refusal:
 
 @dataclass(frozen=True, slots=True)
 class Loss:
-    """A rule that did not win, and why."""
+    """A rule that was not selected, with the reason."""
 
     source: Ref
     rule: str
     reason: str
     broken: bool = False
-    """Whether a pattern of the rule cannot be used, which is why it lost."""
+    """Whether the rule was skipped because of an invalid regular expression."""
 
 
 @dataclass(frozen=True, slots=True)
 class Hop:
-    """The rule that wins at one entry, and what it does to the request.
+    """The rule selected at one gateway, and the request that it forwards.
 
-    `virtual_host` is the host pattern that won; `host` and `path` are as the backend sees
-    them. `losers` are in the order in which they were asked.
+    `virtual_host` is the matching host pattern. `host` and `path` are the values after rewrites.
+    `losers` are in evaluation order.
     """
 
     entry: str
@@ -208,9 +208,9 @@ class Hop:
 
 @dataclass(frozen=True, slots=True)
 class NoRoute:
-    """Nothing takes the request. `status` is what the proxy answers.
+    """The result when no rule matches. The proxy responds with `status`.
 
-    `virtual_host` is the host pattern that was chosen and has no rule; "" for no host.
+    `virtual_host` is the selected host pattern, or "" if no host matched.
     """
 
     entry: str
@@ -221,10 +221,11 @@ class NoRoute:
 
 @dataclass(frozen=True)
 class Table:
-    """Everything one provider's objects route, ready to be asked.
+    """The routes defined by one provider's objects.
 
-    `known` are entries that exist although nothing may be bound to them; `findings` tell
-    what reading could not do. `any_spelling`: a final dot and ``.localhost`` say nothing.
+    `known` lists gateways that exist even if no route binds to them. `findings` report problems in
+    reading the objects. With `any_spelling`, a trailing dot or ``.localhost`` in the request's host
+    is ignored.
     """
 
     provider: str
@@ -245,45 +246,51 @@ class Table:
 
     @cached_property
     def entries(self) -> tuple[str, ...]:
-        """Every entry by name, in order of first appearance; "" is not among them."""
+        """The gateway names, in order of first appearance."""
         bound = (entry for virtual_host in self.hosts for entry in virtual_host.entries)
         return tuple(dict.fromkeys((*bound, *self.known)))
 
     def answer(self, request: Request) -> Hop | NoRoute:
-        """The rule that wins for `request` at `request.entry`, or why none does.
+        """Return the rule that handles `request` at its gateway, or why there is none.
 
-        The most specific host wins first (exact, longest wildcard, ``*``); then the first
-        rule that matches. A host without a matching rule answers 404: a less specific
-        host is never asked (Envoy, Istio and Gateway API agree).
+        The most specific host is selected (exact, longest wildcard, ``*``), then its first matching
+        rule. If no rule matches, the result is 404: Envoy, Istio and Gateway API never fall back to
+        a less specific host.
         """
         candidates = list(self.candidates(request))
         if not candidates:
-            return NoRoute(request.entry, 404, (*self._unheard(request), *self._refused(request)))
+            return NoRoute(
+                request.entry,
+                404,
+                (*self._iter_listener_mismatches(request), *self._list_rejections(request)),
+            )
         pattern, virtual_host = candidates[0]
-        hidden = _less_specific(pattern, candidates[1:])
+        hidden = _list_shadowed_rules(pattern, candidates[1:])
         losers: list[Loss] = []
-        for place, rule in enumerate(virtual_host.rules):
-            found = _try(rule, request, pattern)
+        for index, rule in enumerate(virtual_host.rules):
+            found = _evaluate_rule(rule, request, pattern)
             if isinstance(found, Loss):
                 losers.append(found)
                 continue
-            later = virtual_host.rules[place + 1 :]
+            later = virtual_host.rules[index + 1 :]
             losers += [Loss(late.source, late.name, "comes later") for late in later]
-            return replace(found, losers=(*losers, *hidden, *self._refused(request)))
-        return NoRoute(request.entry, 404, (*losers, *hidden, *self._refused(request)), pattern)
+            return replace(found, losers=(*losers, *hidden, *self._list_rejections(request)))
+        return NoRoute(
+            request.entry, 404, (*losers, *hidden, *self._list_rejections(request)), pattern
+        )
 
     def pattern_faults(self, *, trusted: Container[Ref] = ()) -> Iterator[tuple[TableRule, str]]:
-        """Rules of other than the trusted objects with a pattern that cannot be used, and why."""
+        """Yield (rule, error) for each invalid regex outside the `trusted` objects."""
         for rule in dict.fromkeys(rule for host in self.hosts for rule in host.rules):
             if rule.source in trusted:
                 continue
-            fault = next(filter(None, map(pattern_fault, rule.matches)), "")
-            if fault:
-                yield rule, fault
+            error = next(filter(None, map(pattern_fault, rule.matches)), "")
+            if error:
+                yield rule, error
 
     def candidates(self, request: Request) -> Iterator[tuple[str, VirtualHost]]:
-        """Every host pattern that fits the request, the most specific first."""
-        for pattern in self._patterns(request.bare_host):
+        """Yield the matching host patterns and virtual hosts, most specific first."""
+        for pattern in self._iter_host_patterns(request.bare_host):
             hosts = [
                 virtual_host
                 for entry in dict.fromkeys((request.entry, ""))
@@ -293,16 +300,16 @@ class Table:
             hosts.sort(key=lambda found: found.scheme not in ("", request.scheme))
             yield from ((pattern, virtual_host) for virtual_host in hosts)
 
-    def _patterns(self, host: str) -> Iterator[str]:
-        """The host as it was sent comes before what it is spelt for, and that before wildcards."""
+    def _iter_host_patterns(self, host: str) -> Iterator[str]:
+        """Yield the host as sent, then its canonical form, then wildcards."""
         if not self.any_spelling:
             return patterns(host)
         bare = host.removesuffix(".")
-        spelt = bare.removesuffix(".localhost") or bare
-        return iter(dict.fromkeys((host, *patterns(spelt))))
+        canonical = bare.removesuffix(".localhost") or bare
+        return iter(dict.fromkeys((host, *patterns(canonical))))
 
-    def _unheard(self, request: Request) -> Iterator[Loss]:
-        """Objects that have the host at other listeners of the entry only."""
+    def _iter_listener_mismatches(self, request: Request) -> Iterator[Loss]:
+        """Yield the objects that serve the host only on other listeners of the gateway."""
         for _, virtual_host in self.candidates(replace(request, port=0)):
             ports = " and ".join(map(str, virtual_host.ports))
             protocol = f"{virtual_host.scheme.upper()} " if virtual_host.scheme else ""
@@ -313,7 +320,7 @@ class Table:
             sources = dict.fromkeys(rule.source for rule in virtual_host.rules)
             yield from (Loss(source, "", reason) for source in sources)
 
-    def _refused(self, request: Request) -> tuple[Loss, ...]:
+    def _list_rejections(self, request: Request) -> tuple[Loss, ...]:
         return tuple(
             Loss(refusal.source, "", refusal.reason)
             for refusal in self.refusals
@@ -323,17 +330,17 @@ class Table:
 
 
 def patterns(host: str) -> Iterator[str]:
-    """Every pattern that takes a bare host, the most specific first."""
+    """Yield every pattern that matches a host without port, most specific first."""
     yield host
-    place = host.find(".")
-    while place >= 0:
-        yield "*" + host[place:]
-        place = host.find(".", place + 1)
+    index = host.find(".")
+    while index >= 0:
+        yield "*" + host[index:]
+        index = host.find(".", index + 1)
     yield "*"
 
 
 def host_matches(pattern: str, host: str) -> bool:
-    """Whether a host pattern (exact, ``*.x``, ``*``) takes a bare lower-case host."""
+    """Return whether a pattern (exact, ``*.x``, ``*``) matches a lower-case host."""
     pattern = pattern.lower()
     if pattern in ("*", ""):
         return True
@@ -342,23 +349,23 @@ def host_matches(pattern: str, host: str) -> bool:
     return pattern == host
 
 
-def _try(rule: TableRule, request: Request, pattern: str) -> Hop | Loss:
-    """What the rule makes of the request, or why it does not take it."""
+def _evaluate_rule(rule: TableRule, request: Request, pattern: str) -> Hop | Loss:
+    """Return the resulting hop if the rule matches, otherwise the reason it does not."""
     reasons: dict[str, None] = {}
     broken = False
     for match in rule.matches or (None,):
         try:
             reason = mismatch(match, request) if match else ""
             if not reason:
-                return _hop(request, rule, match, pattern)
-        except re2.PatternFault as fault:
-            reason, broken = str(fault), True
+                return _build_hop(request, rule, match, pattern)
+        except re2.PatternError as error:
+            reason, broken = str(error), True
         reasons[reason] = None
     return Loss(rule.source, rule.name, "; ".join(reasons), broken)
 
 
 def pattern_fault(table_match: TableMatch) -> str:
-    """Why a pattern of the match cannot be used; "" if all can."""
+    """Return the error for the first invalid regex in the match, or ""."""
     match = table_match.match
     values = [
         part.value
@@ -367,11 +374,11 @@ def pattern_fault(table_match: TableMatch) -> str:
     ]
     if match.path is not None and match.path.kind == "regex":
         values.append(match.path.value)
-    return next(filter(None, map(re2.fault, values)), "")
+    return next(filter(None, map(re2.find_error, values)), "")
 
 
 def mismatch(table_match: TableMatch, request: Request) -> str:
-    """Why a match does not take the request; "" if it does. Raises re2.PatternFault."""
+    """Return why the request does not match, or "" if it does. Raises PatternFault."""
     if table_match.never:
         return table_match.never
     if table_match.entries and request.entry not in table_match.entries:
@@ -381,51 +388,51 @@ def mismatch(table_match: TableMatch, request: Request) -> str:
     match = table_match.match
     if match.method and match.method != request.method:
         return f"method is not {match.method}"
-    path = _path_mismatch(table_match, request.bare_path)
-    return path or next(_value_mismatches(table_match, request), "")
+    path = _find_path_mismatch(table_match, request.bare_path)
+    return path or next(_iter_value_mismatches(table_match, request), "")
 
 
-def _value_mismatches(table_match: TableMatch, request: Request) -> Iterator[str]:
+def _iter_value_mismatches(table_match: TableMatch, request: Request) -> Iterator[str]:
     for header in table_match.match.headers:
         if not header_matches(header, request.header(header.name)):
-            yield f"header {header.name} is not {_wanted(header)}"
+            yield f"header {header.name} is not {_describe_match(header)}"
     for header in table_match.without:
         value = request.header(header.name)
         if header_matches(header, value if header.kind == "present" else value or ""):
-            yield f"header {header.name} is {_wanted(header)}, which is excluded"
+            yield f"header {header.name} is {_describe_match(header)}, which is excluded"
     for parameter in table_match.query:
         if not header_matches(parameter, request.parameter(parameter.name)):
-            yield f"query parameter {parameter.name} is not {_wanted(parameter)}"
+            yield f"query parameter {parameter.name} is not {_describe_match(parameter)}"
 
 
-def _wanted(header: HeaderMatch) -> str:
+def _describe_match(header: HeaderMatch) -> str:
     return "present" if header.kind == "present" else f"{header.kind} {header.value!r}"
 
 
-def _path_mismatch(table_match: TableMatch, path: str) -> str:
-    wanted = table_match.match.path
-    if wanted is None:
+def _find_path_mismatch(table_match: TableMatch, path: str) -> str:
+    path_match = table_match.match.path
+    if path_match is None:
         return ""
-    value = wanted.value
-    if wanted.kind == "regex":
-        return "" if re2.full_match(value, path) else f"path is not {value}"
+    value = path_match.value
+    if path_match.kind == "regex":
+        return "" if re2.full_match(value, path) else f"path does not match {value}"
     if table_match.ignore_case:
         path, value = path.lower(), value.lower()
-    if wanted.kind == "exact":
-        return "" if path == value else f"path is not {wanted.value}"
+    if path_match.kind == "exact":
+        return "" if path == value else f"path is not {path_match.value}"
     by_character = table_match.prefix == "character"
     fits = path.startswith(value) if by_character else below(path, value)
-    return "" if fits else f"path is not below {wanted.value}"
+    return "" if fits else f"path does not have prefix {path_match.value}"
 
 
 def below(path: str, prefix: str) -> bool:
-    """Whether `path` is `prefix` or one of its elements: /a holds /a, /a/ and /a/b."""
+    """Return whether `prefix` matches by path element: /a matches /a, /a/ and /a/b."""
     bare = prefix.rstrip("/")
     return path == bare or path.startswith(bare + "/")
 
 
 def header_matches(header: HeaderMatch, value: str | None) -> bool:
-    """Whether a value (None: absent) satisfies the match."""
+    """Return whether a header value (None if missing) satisfies the match."""
     if value is None:
         return False
     if header.kind == "present":
@@ -437,10 +444,10 @@ def header_matches(header: HeaderMatch, value: str | None) -> bool:
     return re2.full_match(header.value, value)
 
 
-def _less_specific(pattern: str, candidates: Iterable[tuple[str, VirtualHost]]) -> list[Loss]:
-    """Rules that are never asked because another object names the host more closely.
+def _list_shadowed_rules(pattern: str, candidates: Iterable[tuple[str, VirtualHost]]) -> list[Loss]:
+    """Return the rules hidden by a more specific host.
 
-    The same host at another port is no loss.
+    The same host on another port does not count as hidden.
     """
     return [
         Loss(rule.source, rule.name, f"its host {other} is less specific than {pattern}")
@@ -450,14 +457,16 @@ def _less_specific(pattern: str, candidates: Iterable[tuple[str, VirtualHost]]) 
     ]
 
 
-def _hop(request: Request, rule: TableRule, won: TableMatch | None, pattern: str) -> Hop:
-    """Raises re2.PatternFault for a rewrite that cannot be."""
-    host, path, headers = rewriting.apply(request, rule.filters, won)
+def _build_hop(
+    request: Request, rule: TableRule, winning_match: TableMatch | None, pattern: str
+) -> Hop:
+    """Apply the rule's filters. Raises PatternFault for an invalid rewrite."""
+    host, path, headers = request_filters.apply(request, rule.filters, winning_match)
     return Hop(request.entry, rule, pattern, host, path, headers)
 
 
 def sources(tables: Iterable[Table]) -> frozenset[Ref]:
-    """Every object that some rule of the tables was written in."""
+    """Return the objects that define the rules in `tables`."""
     return frozenset(
         rule.source
         for table in tables

@@ -1,7 +1,7 @@
-"""Frozen values that are made by the hundred thousand.
+"""The base class for immutable values that are created in large numbers.
 
-Structs are made, compared and hashed in C: a world of 10,000 services makes 500,000 of
-them, and the constructor of a frozen dataclass was the first entry of every profile.
+msgspec Structs are constructed, compared and hashed in C. Reconciling 10,000 services creates about
+500,000 values, where frozen dataclass constructors would dominate the run time.
 """
 
 from __future__ import annotations
@@ -10,8 +10,8 @@ import msgspec
 
 
 class Value(msgspec.Struct, frozen=True, gc=False):
-    """A frozen value. None is part of a reference cycle, so the collector skips them."""
+    """An immutable value. It is not tracked by the GC, so it must not form cycles."""
 
 
 replace = msgspec.structs.replace
-"""The value with some fields changed."""
+"""Return a copy of a value with the given fields changed."""

@@ -1,8 +1,7 @@
-"""An immutable picture of the objects that exist, and the recorder around it.
+"""An immutable snapshot of objects (World) and its recording reader (Reads).
 
-Reconcile functions see objects through `Reads` only, so that what they looked at
-(also in vain) is known. The controller re-queues by it; nobody keeps a list of
-"if this changes, look at those".
+Reconcilers access objects only through `Reads`, which records every lookup, including misses. The
+controller uses those records to decide what to re-queue.
 """
 
 from __future__ import annotations
@@ -10,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
-from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - where a world is, its kinds are too
+from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of World
 from ingressctl.api.refs import Owner, Raw, Ref, labels_of, ref_of
-from ingressctl.core.indexes import Index
 from ingressctl.core.settings import Settings
+from ingressctl.core.store.indexes import ObjectIndex
 from ingressctl.core.values import Value
 
 if TYPE_CHECKING:
@@ -21,8 +20,11 @@ if TYPE_CHECKING:
 
 
 class Claim(Value, frozen=True):
-    """Somebody asks for a host. He `holds` that very host, or `serves` some public one, as
-    everybody does between two domains."""
+    """An object's claim on a host.
+
+    `holds` means that the object already serves this host. `serves` means that it serves some
+    public host, as is the case during a domain change.
+    """
 
     holder: Ref
     host: str
@@ -32,13 +34,13 @@ class Claim(Value, frozen=True):
 
 
 Claims = Mapping[str, tuple[Claim, ...]]
-"""By host, the rightful one first."""
+"""Claims by host, with the winning claim first."""
 
 
 class Claimant(NamedTuple):
-    """What one source's objects claim; registered by the source.
+    """A source's function for computing host claims.
 
-    `of` gives the claims of one object of `kind` from what it reads, and never raises.
+    `of` returns the claims of one object of `kind` and must not raise.
     """
 
     kind: Kind
@@ -49,26 +51,26 @@ T = TypeVar("T")
 
 
 class World:
-    """Objects by identity, with an index by kind and namespace. Never changes.
+    """An immutable snapshot of objects, indexed by kind, namespace and owner.
 
-    `memo` holds what readers derived from the world and want to derive once only;
-    `derivations` the same together with what was read for it (Reads.derived).
+    `memo` caches values computed from the snapshot. `derivations` caches them together with the
+    lookups they depend on (see `Reads.derived`).
     """
 
     __slots__ = ("_claims", "_index", "_objects", "derivations", "get", "memo")
 
-    def __init__(self, objects: Mapping[Ref, Raw], index: Index | None = None) -> None:
+    def __init__(self, objects: Mapping[Ref, Raw], index: ObjectIndex | None = None) -> None:
         self._objects = objects
         self._index = index
         self.get: Callable[[Ref], Raw | None] = objects.get
-        """The object, or None."""
+        """Return the object, or None."""
         self.memo: dict[Any, Any] = {}
         self.derivations: Derivations = {}
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
 
     @classmethod
     def of(cls, objects: Iterable[Raw]) -> World:
-        """A world of these objects; of two with one identity the later holds."""
+        """Build a snapshot. If two objects have the same Ref, the later one wins."""
         return cls({ref_of(obj): obj for obj in objects})
 
     def __iter__(self) -> Iterator[Raw]:
@@ -83,54 +85,55 @@ class World:
         namespace: str | None = None,
         labels: Mapping[str, str] | None = None,
     ) -> tuple[Raw, ...]:
-        """All objects of a kind by namespace and name; None means every namespace."""
-        found = (self._objects[ref] for ref in self.index.refs(kind, namespace))
+        """Return the objects of a kind, sorted. A namespace of None means all namespaces."""
+        found = (self._objects[ref] for ref in self.index.list_refs(kind, namespace))
         if not labels:
             return tuple(found)
         return tuple(obj for obj in found if labels.items() <= labels_of(obj).items())
 
     def holds(self, kind: Kind, namespace: str | None = None) -> bool:
-        """Whether there is any object of a kind; None means in any namespace."""
-        return self.index.holds(kind, namespace)
+        """Return whether any object of a kind exists. None means in any namespace."""
+        return self.index.has_any(kind, namespace)
 
     def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
-        """All objects in the owner's namespace that it controls, `but` some."""
-        found = [self._objects[ref] for ref in self.index.owned(owner) if ref not in but]
+        """Return the objects that `owner` controls in its namespace, except those in `but`."""
+        found = [self._objects[ref] for ref in self.index.list_owned(owner) if ref not in but]
         return tuple(filter(owner.controls, found))
 
     @property
-    def index(self) -> Index:
-        """By kind and by controller, made when first asked for."""
+    def index(self) -> ObjectIndex:
+        """The index by kind and controller, built on first use."""
         if self._index is None:
-            self._index = Index.of(self._objects)
+            self._index = ObjectIndex.of(self._objects)
         return self._index
 
     def overlay(self, objects: Iterable[Raw], *, without: Iterable[Ref] = ()) -> World:
-        """A new world with `objects` put over this one and `without` taken out."""
+        """Return a new snapshot with `objects` added or replaced and `without` removed."""
         merged = dict(self._objects)
-        written, gone = tuple(objects), tuple(without)
-        for ref in gone:
+        written, deleted = tuple(objects), tuple(without)
+        for ref in deleted:
             merged.pop(ref, None)
         merged.update((ref_of(obj), obj) for obj in written)
-        index = self._index and self._index.after(self._objects, written=written, gone=gone)
+        index = self._index and self._index.with_changes(
+            self._objects, written=written, deleted=deleted
+        )
         return World(merged, index)
 
     def claims(
         self, host: str, *, settings: Settings, claimants: tuple[Claimant, ...]
     ) -> tuple[Claim, ...]:
-        """Who asks for `host`, the rightful one first.
+        """Return the claims on `host`, with the winner first.
 
-        The one that holds it now wins, else the older object, else namespace and name
-        (design.md section 4).
+        The current holder wins, then the older object, then the first by namespace and name.
         """
-        held = self._claims
-        if held is None or held[0] is not settings or held[1] is not claimants:
-            held = (settings, claimants, _claim_index(self, settings, claimants))
-            self._claims = held
-        return held[2].get(host, ())
+        cached = self._claims
+        if cached is None or cached[0] is not settings or cached[1] is not claimants:
+            cached = (settings, claimants, _build_claim_index(self, settings, claimants))
+            self._claims = cached
+        return cached[2].get(host, ())
 
 
-def _claim_index(world: World, settings: Settings, claimants: tuple[Claimant, ...]) -> Claims:
+def _build_claim_index(world: World, settings: Settings, claimants: tuple[Claimant, ...]) -> Claims:
     found: dict[str, tuple[Claim, ...]] = {}
     contested: set[str] = set()
     reads = Reads(world, settings, providers={})
@@ -147,7 +150,7 @@ def _claim_index(world: World, settings: Settings, claimants: tuple[Claimant, ..
 
 
 def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
-    """Sort key: the holder, then who serves at all, the older one, namespace and name."""
+    """Return the sort key: holds the host, serves any host, age, namespace, name."""
     return (
         not claim.holds,
         not claim.serves,
@@ -159,12 +162,15 @@ def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
 
 
 class Lookup(Value, frozen=True, cache_hash=True):
-    """One thing a reconcile looked at, and the answer's kind.
+    """A recorded lookup, and whether it found anything.
 
-    By `what`, the `key` is: get and exists a Ref; list (group, kind, namespace or
-    None, labels); holds
-    (group, kind, namespace or None); owned the owner's Ref; config (namespace, name, key);
-    claims (host,).
+    The form of `key` depends on `what`:
+
+    - get, exists, owned: a Ref
+    - list: (group, kind, namespace or None, labels)
+    - holds: (group, kind, namespace or None)
+    - config: (namespace, name, key)
+    - claims: (host,)
     """
 
     what: str
@@ -173,13 +179,13 @@ class Lookup(Value, frozen=True, cache_hash=True):
 
 
 Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]
-"""Derived values by key, each with what was read for it."""
+"""Derived values by key, each with the lookups that it depends on."""
 
 
 class Reads:
-    """A world that remembers what was asked of it during one reconcile.
+    """A snapshot reader that records the lookups of one reconcile.
 
-    A few objects may lie in front of the world: what a phase has decided to make.
+    Objects generated by an earlier phase can be overlaid on the snapshot with `over`.
     """
 
     __slots__ = (
@@ -206,19 +212,19 @@ class Reads:
         self.providers = providers
         self.claimants = claimants
         self.differs = settings.compat.differs
-        """Whether the deliberate difference of that id is on (core.differences)."""
+        """Return whether a compatibility switch is on."""
         self.lookups: dict[Lookup, None] = {}
         self._front: Mapping[Ref, Raw] = {}
         self._derivations = world.derivations
 
     def get(self, ref: Ref) -> Raw | None:
-        """The object, or None; both are recorded."""
+        """Return the object or None, recording the lookup in both cases."""
         obj = self._front.get(ref) or self.world.get(ref)
         self.lookups[Lookup("get", ref, obj is not None)] = None
         return obj
 
     def exists(self, ref: Ref) -> bool:
-        """Whether there is such an object, recorded: what it says does not matter."""
+        """Return whether the object exists, without depending on its content."""
         found = ref in self._front or self.world.get(ref) is not None
         self.lookups[Lookup("exists", ref, found)] = None
         return found
@@ -229,16 +235,16 @@ class Reads:
         namespace: str | None = None,
         labels: Mapping[str, str] | None = None,
     ) -> tuple[Raw, ...]:
-        """As World.list, recorded."""
+        """Call `World.list` and record the lookup."""
         found = self.world.list(kind, namespace, labels)
         if self._front:
-            found = _joined(found, World(self._front).list(kind, namespace, labels))
-        wanted = tuple(sorted((labels or {}).items()))
-        self.lookups[Lookup("list", (*kind, namespace, wanted), bool(found))] = None
+            found = _merge_objects(found, World(self._front).list(kind, namespace, labels))
+        selector = tuple(sorted((labels or {}).items()))
+        self.lookups[Lookup("list", (*kind, namespace, selector), bool(found))] = None
         return found
 
     def holds(self, kind: Kind, namespace: str | None = None) -> bool:
-        """As World.holds, recorded: only the first and the last object change the answer."""
+        """Return whether any object of a kind exists, without depending on which."""
         found = self.world.holds(kind, namespace) or any(
             ref[:2] == kind and namespace in (None, ref.namespace) for ref in self._front
         )
@@ -246,18 +252,18 @@ class Reads:
         return found
 
     def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
-        """As World.owned, recorded."""
+        """Call `World.owned` and record the lookup."""
         found = self.world.owned(owner, but=but)
         self.lookups[Lookup("owned", owner.ref, bool(found))] = None
         return found
 
     def derived(self, key: Any, make: Callable[[Reads], T]) -> T:
-        """What `make` derives from what it reads, made once a world; `key` is unique to it.
+        """Return the result of `make`, cached per snapshot under the unique `key`.
 
-        All that `make` read counts as read by everybody who asks for the value.
+        Every caller inherits the lookups that `make` performed.
         """
         if key not in self._derivations:
-            inner = self._again()
+            inner = self._fork()
             try:
                 self._derivations[key] = (make(inner), inner.lookups)
             finally:
@@ -268,7 +274,7 @@ class Reads:
         return value
 
     def config(self, namespace: str, name: str, key: str) -> str | None:
-        """One key of a ConfigMap's data, or None when map or key is absent."""
+        """Return a ConfigMap value, or None if the ConfigMap or key is missing."""
         ref = Ref("", "ConfigMap", namespace, name)
         obj = self._front.get(ref) or self.world.get(ref)
         value = ((obj or {}).get("data") or {}).get(key)
@@ -276,29 +282,31 @@ class Reads:
         return value if value is None or isinstance(value, str) else str(value)
 
     def claims(self, host: str) -> tuple[Claim, ...]:
-        """Who asks for `host`, the rightful one first; recorded."""
+        """Return the claims on `host`, with the winner first, and record the lookup."""
         self.lookups[Lookup("claims", (host,), True)] = None
         return self.world.claims(host, settings=self.settings, claimants=self.claimants)
 
     def assumes_ready(self, ref: Ref) -> bool:
-        """Whether what `ref` makes counts as ready without anybody's word for it."""
+        """Return whether the object's children are assumed ready regardless of status."""
         return self.settings.assume == "ready" or ref in self.settings.fresh
 
     def over(self, objects: Iterable[Raw]) -> Reads:
-        """The same recorder with `objects` in front of the world."""
-        wider = self._again()
-        wider.lookups = self.lookups
-        wider._front = {**self._front, **{ref_of(obj): obj for obj in objects}}
-        wider._derivations = {}
-        return wider
+        """Return a reader with `objects` overlaid that shares this reader's lookups."""
+        reader = self._fork()
+        reader.lookups = self.lookups
+        reader._front = {**self._front, **{ref_of(obj): obj for obj in objects}}
+        reader._derivations = {}
+        return reader
 
-    def _again(self) -> Reads:
-        """Another recorder of the same picture, with nothing recorded."""
-        again = Reads(self.world, self.settings, providers=self.providers, claimants=self.claimants)
-        again._front, again._derivations = self._front, self._derivations
-        return again
+    def _fork(self) -> Reads:
+        """Return a reader of the same objects with no recorded lookups."""
+        reader = Reads(
+            self.world, self.settings, providers=self.providers, claimants=self.claimants
+        )
+        reader._front, reader._derivations = self._front, self._derivations
+        return reader
 
 
-def _joined(found: tuple[Raw, ...], front: tuple[Raw, ...]) -> tuple[Raw, ...]:
+def _merge_objects(found: tuple[Raw, ...], front: tuple[Raw, ...]) -> tuple[Raw, ...]:
     merged = {ref_of(obj): obj for obj in (*found, *front)}
     return tuple(merged[ref] for ref in sorted(merged))

@@ -1,1 +1,1 @@
-"""Programs that carry requests: the router of InferenceGraphs."""
+"""Components on the request path: the HTTP stack and the InferenceGraph router."""

@@ -1,1 +1,1 @@
-"""Questions answered without touching anything: cascade, diff, explain, findings."""
+"""Side-effect-free planning: simulation, write plans, previews, traces and checks."""

@@ -1,6 +1,6 @@
-"""The kinds that questions are answered from: what a cluster is asked for, what a file may hold.
+"""The table of Kubernetes kinds that ingressctl reads from clusters and manifests.
 
-One table. A kind that is not in it is kept in the world and never looked at, which inputs say.
+Objects of other kinds stay in the snapshot but are ignored, and loading them prints a notice.
 """
 
 from __future__ import annotations
@@ -9,13 +9,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
-from ingressctl.api import spelling
+from ingressctl.api.formats import spelling
 from ingressctl.core.world import Kind
 
 
 @dataclass(frozen=True, slots=True)
 class Resource:
-    """A kind as an API server serves it: versions in the order of preference."""
+    """An API resource, with its versions in order of preference."""
 
     group: str
     kind: str
@@ -25,18 +25,18 @@ class Resource:
 
     @property
     def identity(self) -> Kind:
-        """(group, kind)"""
+        """The (group, kind) pair."""
         return (self.group, self.kind)
 
     def api_version(self, version: str) -> str:
-        """``group/version``; the core group has no name."""
+        """Return ``group/version``, or just the version for the core group."""
         return f"{self.group}/{version}" if self.group else version
 
     def path(self, version: str, namespace: str = "") -> str:
-        """Where a kind is listed: in a namespace, or everywhere."""
+        """Return the collection's URL path, in one namespace or cluster-wide."""
         root = f"{'/apis' if self.group else '/api'}/{self.api_version(version)}"
-        place = f"/namespaces/{namespace}" if namespace else ""
-        return f"{root}{place}/{self.plural}"
+        scope = f"/namespaces/{namespace}" if namespace else ""
+        return f"{root}{scope}/{self.plural}"
 
 
 KSERVE = "serving.kserve.io"
@@ -97,14 +97,14 @@ RESOURCES: tuple[Resource, ...] = (
 BY_IDENTITY: Mapping[Kind, Resource] = {resource.identity: resource for resource in RESOURCES}
 
 
-def namespaced(kind: Kind) -> bool:
-    """Whether objects of the kind live in a namespace; unknown kinds are taken as if not."""
+def is_namespaced(kind: Kind) -> bool:
+    """Return whether a kind is namespaced. Unknown kinds count as cluster-scoped."""
     resource = BY_IDENTITY.get(kind)
     return resource is not None and resource.namespaced
 
 
-def known(kind: Kind) -> bool:
-    """Whether anything here looks at objects of the kind."""
+def is_known(kind: Kind) -> bool:
+    """Return whether ingressctl reads objects of this kind."""
     return kind in BY_IDENTITY
 
 
@@ -113,9 +113,9 @@ ROUTELESS: tuple[Kind, ...] = (
     ("serving.kserve.io", "LLMInferenceService"),
     ("serving.kserve.io", "TrainedModel"),
 )
-"""Kinds that KServe makes routes of, and that may have no source here."""
+"""Kinds that KServe creates routes for but ingressctl may have no source for."""
 
-_OTHERS: Mapping[str, str] = {
+_IGNORED_KINDS: Mapping[str, str] = {
     "serving.kserve.io": "LLMInferenceService LLMInferenceServiceConfig LocalModelCache "
     "LocalModelNamespaceCache LocalModelNode LocalModelNodeGroup TrainedModel",
     "serving.knative.dev": "Configuration DomainMapping Revision Route",
@@ -123,34 +123,36 @@ _OTHERS: Mapping[str, str] = {
     "gateway.networking.k8s.io": "BackendLBPolicy BackendTLSPolicy BackendTrafficPolicy "
     "ListenerSet TCPRoute TLSRoute UDPRoute XBackendTrafficPolicy XListenerSet XMesh",
 }
-"""Further kinds of the groups that routes are written in: nothing here looks at them."""
+"""Valid kinds in the routing API groups that ingressctl does not read."""
 
-_OLDER: Mapping[str, tuple[str, ...]] = {
+_LEGACY_VERSIONS: Mapping[str, tuple[str, ...]] = {
     "gateway.networking.k8s.io": ("v1alpha2", "v1alpha3"),
 }
-"""Versions that some clusters still serve beside those of `RESOURCES`."""
+"""Versions that some clusters still serve in addition to those in `RESOURCES`."""
 
 
 @lru_cache(maxsize=256)
-def meant(group: str, kind: str) -> str:
-    """``Kind (group)`` that an unknown one resembles; "" where it is known or like none."""
-    if known((group, kind)) or kind in _OTHERS.get(group, "").split():
+def suggest_kind(group: str, kind: str) -> str:
+    """Return the ``Kind (group)`` that an unknown kind resembles, or ""."""
+    if is_known((group, kind)) or kind in _IGNORED_KINDS.get(group, "").split():
         return ""
-    if group in _OTHERS:
-        inside = [item.kind for item in RESOURCES if item.group == group]
-        found = spelling.closest(kind, inside)
-        return f"{found} ({group})" if found else ""
-    ours = {item.group for item in RESOURCES if item.kind == kind and item.group in _OTHERS}
-    alone = KSERVE if KSERVE in ours else ""  # nobody else has kinds of these names
-    found = spelling.closest(group, ours) or alone
-    return f"{kind} ({found})" if found else ""
+    if group in _IGNORED_KINDS:
+        group_kinds = [item.kind for item in RESOURCES if item.group == group]
+        closest = spelling.suggest(kind, group_kinds)
+        return f"{closest} ({group})" if closest else ""
+    groups = {
+        item.group for item in RESOURCES if item.kind == kind and item.group in _IGNORED_KINDS
+    }
+    fallback = KSERVE if KSERVE in groups else ""  # these kind names are unique to KServe
+    closest = spelling.suggest(group, groups) or fallback
+    return f"{kind} ({closest})" if closest else ""
 
 
 @lru_cache(maxsize=256)
-def unserved(group: str, kind: str, version: str) -> tuple[str, ...]:
-    """The versions that are served, where `version` is none of them; () where it may be."""
+def suggest_versions(group: str, kind: str, version: str) -> tuple[str, ...]:
+    """Return the served versions if `version` is known to be invalid, else ()."""
     resource = BY_IDENTITY.get((group, kind))
-    if resource is None or group not in _OTHERS:
+    if resource is None or group not in _IGNORED_KINDS:
         return ()
-    fine = version in resource.versions or version in _OLDER.get(group, ())
-    return () if fine else resource.versions
+    is_served = version in resource.versions or version in _LEGACY_VERSIONS.get(group, ())
+    return () if is_served else resource.versions

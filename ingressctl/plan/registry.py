@@ -1,4 +1,4 @@
-"""Providers by name, found through the entry-point group ``ingressctl.providers``."""
+"""Discover providers through the ``ingressctl.providers`` entry point group."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ GROUP = "ingressctl.providers"
 
 
 @cache
-def providers() -> Mapping[str, Provider]:
-    """Every installed provider."""
+def load_providers() -> Mapping[str, Provider]:
+    """Return every installed provider by name."""
     found = {point.name: point.load() for point in metadata.entry_points(group=GROUP)}
     return MappingProxyType(dict(sorted(found.items())))
 
 
-def routing_kinds(given: Mapping[str, Provider]) -> tuple[Kind, ...]:
-    """All kinds that some of these providers writes: what pruning looks through."""
-    written = (alias_service.list_written_kinds(provider.kinds) for provider in given.values())
+def list_routing_kinds(by_name: Mapping[str, Provider]) -> tuple[Kind, ...]:
+    """Return the kinds that these providers write, which are the kinds to prune."""
+    written = (alias_service.list_written_kinds(provider.kinds) for provider in by_name.values())
     return tuple({kind: None for kinds in written for kind in kinds})

@@ -1,1 +1,1 @@
-"""Kinds in: one room a family, each a pure reconcile function told in story files."""
+"""Pure reconcilers that turn KServe and Knative objects into routes and workloads."""

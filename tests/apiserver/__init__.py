@@ -1,1 +1,1 @@
-"""An API server in memory: enough of a real one to run a controller against in a test's loop."""
+"""An in-memory Kubernetes API server that runs in a test's event loop."""

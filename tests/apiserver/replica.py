@@ -1,4 +1,4 @@
-"""`ingressctl run` in the loop of a test: the same parts, without ports and signals' help."""
+"""Run the controller in a test's event loop, without fixed ports or signals."""
 
 from __future__ import annotations
 
@@ -10,83 +10,88 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ingressctl.api import selectors
-from ingressctl.cluster import running
-from ingressctl.cluster.connection import Choice
-from ingressctl.cluster.controller import Options
-from ingressctl.cluster.informers import Timing
-from ingressctl.cluster.installation import Follower, Plan
-from ingressctl.cluster.leases import Terms
+from ingressctl.api.formats import selectors
+from ingressctl.cluster.cache.informers import InformerTiming
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.controller import manager
+from ingressctl.cluster.controller.leader_election import LeaseTiming
+from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
+from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.settings import Settings
-from ingressctl.plan import cascade, registry
+from ingressctl.plan import registry
+from ingressctl.plan.simulate import engine
 
-SECONDS = 30.0
-"""Until then what is waited for is there, on the slowest machine."""
+TIMEOUT_SECONDS = 30.0
+"""Polling timeout, long enough for a heavily loaded machine."""
 
-FAST = Timing(silence=2.0, absent_again=0.1, first_retry=0.01, most_retry=0.2)
-TERMS = Terms(duration=1.0, deadline=0.6, period=0.05)
+FAST = InformerTiming(idle_timeout=2.0, discovery_retry=0.1, first_retry=0.01, max_retry=0.2)
+TERMS = LeaseTiming(duration=1.0, deadline=0.6, period=0.05)
 
 
-def plan(*providers: str, **changes: Any) -> Plan:
-    """What a replica does: everything of Standard mode, by the Gateway API, unless told else."""
-    named = providers or ("gateway_api",)
-    made = Plan(
+def build_config(*providers: str, **changes: Any) -> ManagerConfig:
+    """Build a controller configuration; the default is Standard mode with Gateway API."""
+    names = providers or ("gateway_api",)
+    defaults = ManagerConfig(
         settings=Settings(write=frozenset({"routes", "workloads"})),
-        providers={name: registry.providers()[name] for name in named},
-        sources=cascade.SOURCES,
-        options=Options(settle=0.05, workers=8),
+        providers={name: registry.load_providers()[name] for name in names},
+        sources=engine.SOURCES,
+        options=ControllerOptions(settle=0.05, workers=8),
         knative=False,
         lease_namespace="kserve",
         identity="replica-0",
         health_port=0,
         metrics_port=0,
         timing=FAST,
-        terms=Terms(period=TERMS.period),  # a short lease would keep lapsing on a busy machine
+        lease_timing=LeaseTiming(
+            period=TERMS.period
+        ),  # a short lease would keep lapsing on a busy machine
         request_seconds=5.0,
     )
-    return replace(made, **changes)
+    return replace(defaults, **changes)
 
 
-def selecting(labels: str) -> Plan:
-    """The same with --selector."""
-    return plan(settings=replace(plan().settings, selector=selectors.parse(labels)))
+def build_selector_config(labels: str) -> ManagerConfig:
+    """Build the default configuration with a --selector."""
+    return build_config(settings=replace(build_config().settings, selector=selectors.parse(labels)))
 
 
 @contextlib.asynccontextmanager
 async def running_replica(
-    kubeconfig: Path, given: Plan | None = None, carrier: Follower | None = None
+    kubeconfig: Path, given: ManagerConfig | None = None, carrier: RouteServer | None = None
 ) -> AsyncIterator[asyncio.Task[None]]:
-    """A replica from here to the end of the block; it fails the test if it ended by itself."""
-    choice = Choice(kubeconfig=str(kubeconfig))
-    task = asyncio.ensure_future(running.run(given or plan(), choice, carrier))
+    """Run a replica for the duration of the block. Fail if it exits early."""
+    choice = KubeOptions(kubeconfig=str(kubeconfig))
+    task = asyncio.ensure_future(manager.run(given or build_config(), choice, carrier))
     try:
         yield task
         if task.done() and not task.cancelled():
             task.result()
-            raise AssertionError("the replica ended by itself")
+            raise AssertionError("the replica exited unexpectedly")
     finally:
         task.cancel()
         with contextlib.suppress(asyncio.CancelledError):
             await task
 
 
-async def eventually(what: str, ask: Callable[[], Any], seconds: float = SECONDS) -> Any:
-    """The first true answer."""
+async def eventually(
+    description: str, poll: Callable[[], Any], seconds: float = TIMEOUT_SECONDS
+) -> Any:
+    """Poll until the callback returns a truthy value, and return that value."""
     end = time.monotonic() + seconds
-    while not (found := ask()):
+    while not (found := poll()):
         if time.monotonic() > end:
-            raise AssertionError(f"{what}: not within {seconds:g} s; the last answer: {found!r}")
+            raise AssertionError(f"{description}: not within {seconds:g} s; last result: {found!r}")
         await asyncio.sleep(0.01)
     return found
 
 
-async def quiet(ask: Callable[[], int], *, for_seconds: float = 0.4) -> int:
-    """The count once it has stood still for a while."""
-    last, since, end = ask(), time.monotonic(), time.monotonic() + SECONDS
+async def wait_until_stable(poll: Callable[[], int], *, for_seconds: float = 0.4) -> int:
+    """Wait until a counter stops changing and return its value."""
+    last, since, end = poll(), time.monotonic(), time.monotonic() + TIMEOUT_SECONDS
     while time.monotonic() - since < for_seconds:
         await asyncio.sleep(0.02)
-        now = ask()
+        now = poll()
         if now != last:
             last, since = now, time.monotonic()
-        assert time.monotonic() < end, f"it never stands still: {now}"
+        assert time.monotonic() < end, f"the counter keeps changing: {now}"
     return last

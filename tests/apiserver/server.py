@@ -1,7 +1,7 @@
-"""The server itself: paths and verbs over `store`, in the loop of a test.
+"""The HTTP front end of the in-memory API server.
 
-What tests steer: `refuse` verbs, take kinds away or bring them, `compact` the history, cut or
-stall watches, put `faults` before single answers; `counts` and `log` tell what was asked.
+Tests can forbid verbs, install and remove CRDs, compact the history, disconnect or stall watches
+and inject responses through `faults`. `counts` and `log` record the requests.
 """
 
 from __future__ import annotations
@@ -17,19 +17,19 @@ from typing import Any, NamedTuple
 import yaml
 from aiohttp import web
 
-from tests.apiserver import applying, table
-from tests.apiserver.asking import Asking
-from tests.apiserver.statuses import Refused, status
-from tests.apiserver.store import Key, Objects, key_of
-from tests.apiserver.table import Kind, Place
-from tests.apiserver.watching import Watches
+from tests.apiserver import api_resources, field_ownership
+from tests.apiserver.api_resources import GroupResource, Kind
+from tests.apiserver.request_info import RequestInfo
+from tests.apiserver.statuses import StatusError, build_status
+from tests.apiserver.store import Key, Storage, key_of
+from tests.apiserver.watches import Watches
 
 PAGE = 500
 WRITES = frozenset({"create", "update", "patch", "delete"})
 
 
-class Asked(NamedTuple):
-    """One request: who, what, and what it was answered."""
+class AuditEntry(NamedTuple):
+    """A request and the status code of its response."""
 
     user: str
     verb: str
@@ -42,35 +42,35 @@ class Asked(NamedTuple):
 
 
 class ApiServer:
-    """Use as an async context manager. `absent` kinds are served only after `bring`."""
+    """An async context manager. `absent` kinds are not served until `bring` is called."""
 
-    def __init__(self, *, absent: tuple[Place, ...] = (), bookmarks: float = 0.2) -> None:
-        self.objects = Objects()
+    def __init__(self, *, absent: tuple[GroupResource, ...] = (), bookmarks: float = 0.2) -> None:
+        self.objects = Storage()
         self.watches = Watches(self.objects, bookmarks=bookmarks)
         self.absent = set(absent)
         self.versions: dict[str, tuple[str, ...]] = {}
-        """The versions of a group, where they are not all."""
+        """Overrides the served versions of an API group."""
         self.forbidden: set[tuple[str, str]] = set()
         """(verb, plural) pairs that are refused with 403; "*" is any."""
         self.only_in = ""
-        """Nothing may be asked outside of this namespace."""
+        """If set, requests outside this namespace are forbidden."""
         self.closed: set[str] = set()
-        """Namespaces in which nothing may be asked."""
+        """Namespaces in which every request is forbidden."""
         self.tokens: set[str] = set()
-        """Tokens that are known; empty: anybody."""
+        """Valid bearer tokens. If empty, authentication is off."""
         self.faults: list[Callable[[str, str], web.StreamResponse | None]] = []
-        """Asked with verb and plural before an answer is made; what they return is sent."""
-        self.log: list[Asked] = []
+        """Hooks called with verb and plural. A response they return replaces the real one."""
+        self.log: list[AuditEntry] = []
         self.page = PAGE
         self.url = ""
-        self._going = asyncio.Event()
-        self._going.set()
+        self._unpaused = asyncio.Event()
+        self._unpaused.set()
         self._waiting: list[tuple[str, str]] = []
         self._pages: dict[str, tuple[int, list[dict[str, Any]]]] = {}
 
     async def __aenter__(self) -> ApiServer:
         app = web.Application(client_max_size=1 << 26)
-        app.router.add_route("*", "/{path:.*}", self._answer)
+        app.router.add_route("*", "/{path:.*}", self._handle)
         self._runner = web.AppRunner(
             app, access_log=None, shutdown_timeout=0.1, handler_cancellation=True
         )
@@ -93,68 +93,72 @@ class ApiServer:
     @property
     def counts(self) -> Counter[tuple[str, str]]:
         """Requests by verb and plural."""
-        return Counter((asked.verb, asked.plural) for asked in self.log)
+        return Counter((entry.verb, entry.plural) for entry in self.log)
 
     @property
-    def written(self) -> list[Asked]:
-        """Writes, leases and events aside."""
-        aside = ("leases", "events")
-        return [asked for asked in self.log if asked.verb in WRITES and asked.plural not in aside]
+    def written(self) -> list[AuditEntry]:
+        """Write requests, excluding Leases and Events."""
+        ignored = ("leases", "events")
+        return [entry for entry in self.log if entry.verb in WRITES and entry.plural not in ignored]
 
     def refused(self, verb: str, plural: str) -> int:
-        """Requests of that sort that were refused so far."""
-        mine = (asked for asked in self.log if (asked.verb, asked.plural) == (verb, plural))
-        return sum(asked.status >= 400 for asked in mine)
+        """Count the failed requests with this verb and resource."""
+        matching = (entry for entry in self.log if (entry.verb, entry.plural) == (verb, plural))
+        return sum(entry.status >= 400 for entry in matching)
 
     @property
     def places(self) -> set[str]:
-        """Namespaces that were asked about; "" stands for all of them."""
-        return {asked.namespace for asked in self.log if asked.verb != "discover"}
+        """The namespaces that were accessed; "" means cluster-wide."""
+        return {entry.namespace for entry in self.log if entry.verb != "discover"}
 
     @property
     def work(self) -> int:
-        """Requests so far, those for leases aside: they never end."""
-        return sum(asked.plural != "leases" for asked in self.log)
+        """The number of requests, excluding periodic Lease traffic."""
+        return sum(entry.plural != "leases" for entry in self.log)
 
     def put(self, *objects: dict[str, Any], manager: str = "kubectl") -> None:
-        """Have objects as they are given, made or changed by a person; a status counts too."""
-        for given in objects:
-            kind, key, obj = table.of(given), key_of(given), json.loads(json.dumps(given))
+        """Create or update objects as a user, including their status."""
+        for supplied in objects:
+            kind, key, obj = (
+                api_resources.get_kind(supplied),
+                key_of(supplied),
+                json.loads(json.dumps(supplied)),
+            )
             if self.objects.find(key) is None:
                 self.objects.create(kind, obj, manager)
             else:
                 self.objects.update(kind, key, {**self.objects.get(key), **obj}, manager, "")
-            if "status" in given:
+            if "status" in supplied:
                 self.objects.update(kind, key, {"status": obj["status"]}, manager, "status")
 
     def patch(self, kind: str, name: str, patch: dict[str, Any], **more: str) -> None:
-        """A person's merge patch; `namespace`, `manager`, `subresource` by name."""
-        found, key = self._named(kind, name, more.get("namespace", "team-a"))
-        made = applying.merged(self.objects.get(key), patch)
+        """Merge-patch an object. Keywords: `namespace`, `manager`, `subresource`."""
+        found, key = self._resolve(kind, name, more.get("namespace", "team-a"))
+        result = field_ownership.merge_patch(self.objects.get(key), patch)
         manager, subresource = more.get("manager", "kubectl"), more.get("subresource", "")
-        made["metadata"].pop("resourceVersion", None)
-        self.objects.update(found, key, made, manager, subresource)
+        result["metadata"].pop("resourceVersion", None)
+        self.objects.update(found, key, result, manager, subresource)
 
     def get(self, kind: str, name: str, namespace: str = "team-a") -> dict[str, Any] | None:
-        """One object; None if there is none."""
-        return self.objects.find(self._named(kind, name, namespace)[1])
+        """Return an object, or None if it does not exist."""
+        return self.objects.find(self._resolve(kind, name, namespace)[1])
 
     def delete(self, kind: str, name: str, namespace: str = "team-a") -> None:
-        """As a person does."""
-        self.objects.delete(self._named(kind, name, namespace)[1], {})
+        """Delete an object and its dependents."""
+        self.objects.delete(self._resolve(kind, name, namespace)[1], {})
 
-    def bring(self, *places: Place) -> None:
-        """CRDs are made."""
-        self.absent -= set(places)
+    def bring(self, *resources: GroupResource) -> None:
+        """Install the CRDs of these resources."""
+        self.absent -= set(resources)
 
-    def take(self, *places: Place) -> None:
-        """CRDs are deleted, and their objects with them."""
-        self.objects.vanish(places)
-        self.absent |= set(places)
-        self.watches.cut(places)
+    def take(self, *resources: GroupResource) -> None:
+        """Remove the CRDs of these resources, and their objects."""
+        self.objects.vanish(resources)
+        self.absent |= set(resources)
+        self.watches.cut(resources)
 
     def kubeconfig(self, path: Path, *, token: str = "secret", url: str = "") -> Path:
-        """A file that leads here, or to `url` before it."""
+        """Write a kubeconfig for this server, or for a proxy at `url`."""
         context = {"cluster": "here", "user": "me", "namespace": "kserve"}
         config = {
             "apiVersion": "v1",
@@ -168,138 +172,142 @@ class ApiServer:
         return path
 
     def pause(self) -> None:
-        """No answer comes any more; what is asked waits, or its asker goes."""
-        self._going.clear()
+        """Block requests until `resume` is called or the client disconnects."""
+        self._unpaused.clear()
 
     def waiting(self, verb: str, plural: str) -> int:
-        """Requests that wait for an answer while the server is paused."""
+        """Count the requests that are blocked by `pause`."""
         return self._waiting.count((verb, plural))
 
     def resume(self) -> None:
-        """Answers come again, late ones too."""
-        self._going.set()
+        """Serve requests again, including the blocked ones."""
+        self._unpaused.set()
 
-    def _named(self, kind: str, name: str, namespace: str) -> tuple[Kind, Key]:
-        """The first kind of that name; ``plural.group`` names one exactly."""
+    def _resolve(self, kind: str, name: str, namespace: str) -> tuple[Kind, Key]:
+        """Find the first kind with this name; ``plural.group`` is unambiguous."""
         found = next(
             item
-            for item in table.EVERY
+            for item in api_resources.ALL_KINDS
             if kind in (item.kind, item.plural, f"{item.plural}.{item.group}")
         )
         return found, (found.place, namespace if found.namespaced else "", name)
 
-    async def _answer(self, request: web.Request) -> web.StreamResponse:
-        asking = Asking(request)
-        self._waiting.append((asking.verb, asking.plural))
+    async def _handle(self, request: web.Request) -> web.StreamResponse:
+        info = RequestInfo(request)
+        self._waiting.append((info.verb, info.plural))
         try:
-            await self._going.wait()
+            await self._unpaused.wait()
         finally:
-            self._waiting.remove((asking.verb, asking.plural))
-        answer = await self._guarded(asking)
+            self._waiting.remove((info.verb, info.plural))
+        response = await self._dispatch(info)
         user = request.headers.get("Authorization", "").rpartition(" ")[2]
         at = asyncio.get_running_loop().time()
         manager = request.query.get("fieldManager", "")
-        what = (asking.verb, asking.plural, asking.name)
-        self.log.append(Asked(user, *what, answer.status, at, manager, asking.namespace))
-        if asking.verb == "watch" and answer.status == 200:
-            return await self.watches.serve(asking, answer)
-        return answer
+        what = (info.verb, info.plural, info.name)
+        self.log.append(AuditEntry(user, *what, response.status, at, manager, info.namespace))
+        if info.verb == "watch" and response.status == 200:
+            return await self.watches.serve(info, response)
+        return response
 
-    async def _guarded(self, asking: Asking) -> web.StreamResponse:
+    async def _dispatch(self, info: RequestInfo) -> web.StreamResponse:
         try:
             for fault in self.faults:
-                if (instead := fault(asking.verb, asking.plural)) is not None:
-                    return instead
-            self._allow(asking)
-            return await _VERBS[asking.verb](self, asking)
-        except Refused as refused:
+                if (injected := fault(info.verb, info.plural)) is not None:
+                    return injected
+            self._authorize(info)
+            return await _VERBS[info.verb](self, info)
+        except StatusError as refused:
             return web.json_response(refused.body, status=refused.code)
 
-    def _allow(self, asking: Asking) -> None:
-        token = asking.request.headers.get("Authorization", "").rpartition(" ")[2]
+    def _authorize(self, info: RequestInfo) -> None:
+        token = info.request.headers.get("Authorization", "").rpartition(" ")[2]
         if self.tokens and token not in self.tokens:
-            raise Refused(401, "Unauthorized")
-        if asking.verb == "discover":
+            raise StatusError(401, "Unauthorized")
+        if info.verb == "discover":
             return
-        pairs = {(asking.verb, asking.plural), ("*", asking.plural), (asking.verb, "*")}
-        outside = self.only_in and asking.namespace != self.only_in
-        if pairs & self.forbidden or outside or asking.namespace in self.closed:
-            raise Refused(403, f"{asking.plural} is forbidden: cannot {asking.verb}")
+        pairs = {(info.verb, info.plural), ("*", info.plural), (info.verb, "*")}
+        outside = self.only_in and info.namespace != self.only_in
+        if pairs & self.forbidden or outside or info.namespace in self.closed:
+            raise StatusError(403, f"{info.plural} is forbidden: cannot {info.verb}")
 
-    def _versions(self, kind: Kind) -> tuple[str, ...]:
+    def _get_versions(self, kind: Kind) -> tuple[str, ...]:
         return () if kind.place in self.absent else self.versions.get(kind.group, kind.versions)
 
-    def _kind(self, asking: Asking) -> Kind:
-        kind = table.BY_PLACE.get(asking.place)
-        if kind is None or asking.version not in self._versions(kind):
-            raise Refused(404, "the server could not find the requested resource")
+    def _require_kind(self, info: RequestInfo) -> Kind:
+        kind = api_resources.BY_GROUP_RESOURCE.get(info.place)
+        if kind is None or info.version not in self._get_versions(kind):
+            raise StatusError(404, "the server could not find the requested resource")
         return kind
 
-    async def discover(self, asking: Asking) -> web.StreamResponse:
-        served = (kind._replace(versions=self._versions(kind)) for kind in table.EVERY)
-        found = table.groups(kind for kind in served if kind.versions)
-        if not asking.group:
-            return web.json_response({"groups": [_group(*item) for item in found.items()]})
-        if asking.group not in found:
-            raise Refused(404, "the server could not find the requested resource")
-        return web.json_response(_group(asking.group, found[asking.group]))
+    async def discover(self, info: RequestInfo) -> web.StreamResponse:
+        served = (
+            kind._replace(versions=self._get_versions(kind)) for kind in api_resources.ALL_KINDS
+        )
+        found = api_resources.list_group_versions(kind for kind in served if kind.versions)
+        if not info.group:
+            return web.json_response(
+                {"groups": [_build_api_group(*item) for item in found.items()]}
+            )
+        if info.group not in found:
+            raise StatusError(404, "the server could not find the requested resource")
+        return web.json_response(_build_api_group(info.group, found[info.group]))
 
-    async def list(self, asking: Asking) -> web.StreamResponse:
-        self._kind(asking)
-        found, version = self.objects.select(asking.place, asking.namespace), self.objects.version
-        if token := asking.request.query.get("continue"):
+    async def list(self, info: RequestInfo) -> web.StreamResponse:
+        self._require_kind(info)
+        found, version = self.objects.select(info.place, info.namespace), self.objects.version
+        if token := info.request.query.get("continue"):
             version, found = self._pages.pop(token, (0, []))
             if version <= self.objects.oldest:
-                raise Refused(410, "the provided continue parameter is too old")
-        end = min(self.page, int(asking.request.query.get("limit") or PAGE))
+                raise StatusError(410, "the provided continue parameter is too old")
+        end = min(self.page, int(info.request.query.get("limit") or PAGE))
         meta = {"resourceVersion": str(version)}
         if end < len(found):
             meta["continue"] = f"{version}:{len(self.log)}"
             self._pages[meta["continue"]] = (version, found[end:])
-        items = [asking.served(obj) for obj in found[:end] if asking.selects(obj)]
+        items = [info.convert(obj) for obj in found[:end] if info.matches_selector(obj)]
         return web.json_response({"kind": "List", "metadata": meta, "items": items})
 
-    async def watch(self, asking: Asking) -> web.StreamResponse:
-        self._kind(asking)
-        if int(asking.request.query.get("resourceVersion") or 0) < self.objects.oldest:
-            raise Refused(410, "too old resource version")
+    async def watch(self, info: RequestInfo) -> web.StreamResponse:
+        self._require_kind(info)
+        if int(info.request.query.get("resourceVersion") or 0) < self.objects.oldest:
+            raise StatusError(410, "too old resource version")
         return web.StreamResponse()
 
-    async def read(self, asking: Asking) -> web.StreamResponse:
-        self._kind(asking)
-        return web.json_response(asking.served(self.objects.get(asking.key)))
+    async def read(self, info: RequestInfo) -> web.StreamResponse:
+        self._require_kind(info)
+        return web.json_response(info.convert(self.objects.get(info.key)))
 
-    async def create(self, asking: Asking) -> web.StreamResponse:
-        kind, obj = self._kind(asking), await asking.body()
-        obj.setdefault("metadata", {}).setdefault("namespace", asking.namespace)
-        return web.json_response(self.objects.create(kind, obj, asking.manager), status=201)
+    async def create(self, info: RequestInfo) -> web.StreamResponse:
+        kind, obj = self._require_kind(info), await info.body()
+        obj.setdefault("metadata", {}).setdefault("namespace", info.namespace)
+        return web.json_response(self.objects.create(kind, obj, info.manager), status=201)
 
-    async def update(self, asking: Asking) -> web.StreamResponse:
-        kind, obj = self._kind(asking), await asking.body()
-        made = self.objects.update(kind, asking.key, obj, asking.manager, asking.subresource)
-        return web.json_response(asking.served(made))
+    async def update(self, info: RequestInfo) -> web.StreamResponse:
+        kind, obj = self._require_kind(info), await info.body()
+        result = self.objects.update(kind, info.key, obj, info.manager, info.subresource)
+        return web.json_response(info.convert(result))
 
-    async def change(self, asking: Asking) -> web.StreamResponse:
-        kind, patch = self._kind(asking), await asking.body()
-        if "apply-patch" in asking.request.content_type:
-            force = asking.request.query.get("force") == "true"
-            made, new = self.objects.apply(kind, asking.key, patch, asking.manager, force=force)
-            return web.json_response(asking.served(made), status=201 if new else 200)
-        stored = self.objects.get(asking.key)
-        given = patch.get("metadata") or {}
-        made = applying.merged(stored, patch)
-        made["metadata"]["resourceVersion"] = given.get("resourceVersion")
-        made = self.objects.update(kind, asking.key, made, asking.manager, asking.subresource)
-        return web.json_response(asking.served(made))
+    async def change(self, info: RequestInfo) -> web.StreamResponse:
+        kind, patch = self._require_kind(info), await info.body()
+        if "apply-patch" in info.request.content_type:
+            force = info.request.query.get("force") == "true"
+            result, new = self.objects.apply(kind, info.key, patch, info.manager, force=force)
+            return web.json_response(info.convert(result), status=201 if new else 200)
+        stored = self.objects.get(info.key)
+        supplied = patch.get("metadata") or {}
+        result = field_ownership.merge_patch(stored, patch)
+        result["metadata"]["resourceVersion"] = supplied.get("resourceVersion")
+        result = self.objects.update(kind, info.key, result, info.manager, info.subresource)
+        return web.json_response(info.convert(result))
 
-    async def remove(self, asking: Asking) -> web.StreamResponse:
-        self._kind(asking)
-        options = await asking.body() if asking.request.can_read_body else {}
-        self.objects.delete(asking.key, options.get("preconditions") or {})
+    async def remove(self, info: RequestInfo) -> web.StreamResponse:
+        self._require_kind(info)
+        options = await info.body() if info.request.can_read_body else {}
+        self.objects.delete(info.key, options.get("preconditions") or {})
         return web.json_response({"kind": "Status", "status": "Success"})
 
 
-_VERBS: dict[str, Callable[[ApiServer, Asking], Awaitable[web.StreamResponse]]] = {
+_VERBS: dict[str, Callable[[ApiServer, RequestInfo], Awaitable[web.StreamResponse]]] = {
     "discover": ApiServer.discover,
     "list": ApiServer.list,
     "watch": ApiServer.watch,
@@ -311,7 +319,7 @@ _VERBS: dict[str, Callable[[ApiServer, Asking], Awaitable[web.StreamResponse]]] 
 }
 
 
-def _group(name: str, versions: list[str]) -> dict[str, Any]:
+def _build_api_group(name: str, versions: list[str]) -> dict[str, Any]:
     return {
         "kind": "APIGroup",
         "name": name,
@@ -319,7 +327,7 @@ def _group(name: str, versions: list[str]) -> dict[str, Any]:
     }
 
 
-def too_many(seconds: int = 1) -> web.Response:
-    """As a server under load answers."""
-    body = status(429, "too many requests, please try again later")
+def too_many_requests(seconds: int = 1) -> web.Response:
+    """Build a 429 response with Retry-After."""
+    body = build_status(429, "too many requests, please try again later")
     return web.json_response(body, status=429, headers={"Retry-After": str(seconds)})

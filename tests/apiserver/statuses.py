@@ -1,4 +1,4 @@
-"""What the server answers that is no success, in the API's own form."""
+"""Error responses in the metav1.Status format."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ REASONS = {
 }
 
 
-class Refused(Exception):
-    """A request is answered with a status that is no success."""
+class StatusError(Exception):
+    """Fails the current request with an HTTP error status."""
 
     def __init__(self, code: int, message: str, *, reason: str = "") -> None:
         super().__init__(message)
@@ -28,11 +28,11 @@ class Refused(Exception):
 
     @property
     def body(self) -> dict[str, Any]:
-        return status(self.code, str(self), self.reason)
+        return build_status(self.code, str(self), self.reason)
 
 
-def status(code: int, message: str, reason: str = "") -> dict[str, Any]:
-    """A metav1.Status."""
+def build_status(code: int, message: str, reason: str = "") -> dict[str, Any]:
+    """Build a metav1.Status for a failure."""
     return {
         "kind": "Status",
         "apiVersion": "v1",

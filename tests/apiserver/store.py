@@ -1,4 +1,4 @@
-"""The objects, their versions, and the history that watches are fed from."""
+"""Object storage with resource versions and an event history for watches."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
-from tests.apiserver import table
-from tests.apiserver.applying import Object, Owners
-from tests.apiserver.statuses import Refused
-from tests.apiserver.table import Kind, Place
+from tests.apiserver import api_resources
+from tests.apiserver.api_resources import GroupResource, Kind
+from tests.apiserver.field_ownership import FieldManagers, Object
+from tests.apiserver.statuses import StatusError
 
-Key = tuple[Place, str, str]
-"""(place, namespace, name)"""
+Key = tuple[GroupResource, str, str]
+"""(resource, namespace, name)"""
 
 WITH_STATUS = frozenset(
     {
@@ -31,14 +31,14 @@ WITH_STATUS = frozenset(
         ("", "services"),
     }
 )
-"""Kinds whose status is written by its own path alone."""
+"""Resources that have a status subresource."""
 
-Store = Callable[[Object], Object]
-"""What a server makes of an object before it stores it: defaults, pruned fields."""
+Defaulter = Callable[[Object], Object]
+"""Applies defaults and pruning to an object before it is stored."""
 
 
 class Event(NamedTuple):
-    """A change as watches tell it."""
+    """A watch event."""
 
     version: int
     type: str
@@ -47,184 +47,189 @@ class Event(NamedTuple):
 
 
 @dataclass
-class _Held:
+class _Entry:
     obj: Object
-    owners: Owners = field(default_factory=Owners)
+    owners: FieldManagers = field(default_factory=FieldManagers)
 
 
-class Objects:
-    """All objects. `defaulting` is asked by place for what is stored instead of what is sent."""
+class Storage:
+    """All stored objects. `defaulting` holds an optional hook for each resource."""
 
     def __init__(self) -> None:
-        self._held: dict[Key, _Held] = {}
+        self._entries: dict[Key, _Entry] = {}
         self._versions = itertools.count(1)
         self.version = next(self._versions)
         self.history: list[Event] = []
         self.oldest = 0
-        """Watches and pages from before this version are answered by 410."""
-        self.defaulting: dict[Place, Store] = {}
+        """Watches and pages from before this version get 410 Gone."""
+        self.defaulting: dict[GroupResource, Defaulter] = {}
         self.changed = asyncio.Event()
 
     def find(self, key: Key) -> Object | None:
-        """One object."""
-        held = self._held.get(key)
-        return held.obj if held else None
+        """Return an object, or None if it does not exist."""
+        entry = self._entries.get(key)
+        return entry.obj if entry else None
 
     def get(self, key: Key) -> Object:
-        """One object. Raises Refused."""
+        """Return an object. Raise StatusError if it does not exist."""
         obj = self.find(key)
         if obj is None:
-            raise Refused(404, f"{key[0][1]} {key[2]!r} not found")
+            raise StatusError(404, f"{key[0][1]} {key[2]!r} not found")
         return obj
 
-    def select(self, place: Place, namespace: str) -> list[Object]:
-        """The objects of a place, in a namespace or in all."""
+    def select(self, resource: GroupResource, namespace: str) -> list[Object]:
+        """List a resource in one namespace, or in all if `namespace` is empty."""
         return [
-            held.obj
-            for key, held in sorted(self._held.items(), key=lambda item: item[0])
-            if key[0] == place and namespace in ("", key[1])
+            entry.obj
+            for key, entry in sorted(self._entries.items(), key=lambda item: item[0])
+            if key[0] == resource and namespace in ("", key[1])
         ]
 
     def since(self, version: int) -> list[Event]:
-        """What happened after a version."""
+        """Return the events after a resource version."""
         return self.history[bisect.bisect_right(self.history, version, key=lambda it: it.version) :]
 
     def everything(self) -> list[Object]:
-        """All objects."""
-        return [held.obj for held in self._held.values()]
+        """Return all objects."""
+        return [entry.obj for entry in self._entries.values()]
 
     def create(self, kind: Kind, obj: Object, manager: str) -> Object:
-        """A new object. Raises Refused."""
-        key = _key(kind, obj)
-        if key in self._held:
-            raise Refused(409, f"{kind.plural} {key[2]!r} already exists", reason="AlreadyExists")
-        held = _Held({})
+        """Create an object. Raise StatusError if it already exists."""
+        key = _build_key(kind, obj)
+        if key in self._entries:
+            raise StatusError(
+                409, f"{kind.plural} {key[2]!r} already exists", reason="AlreadyExists"
+            )
+        entry = _Entry({})
         owners_of = {"apiVersion": obj["apiVersion"], "kind": obj["kind"], **obj}
-        held.owners.updated({}, owners_of, manager, subresource="", when=_now())
-        return self._create(kind, key, held, obj)
+        entry.owners.record_update({}, owners_of, manager, subresource="", when=_now())
+        return self._create(kind, key, entry, obj)
 
     def apply(
         self, kind: Kind, key: Key, obj: Object, manager: str, *, force: bool
     ) -> tuple[Object, bool]:
-        """Server-side apply; the object, and whether it is new. Raises Refused."""
-        held = self._held.get(key)
+        """Run a server-side apply. Return the object and whether it was created."""
+        entry = self._entries.get(key)
         meta = obj.get("metadata") or {}
-        if held is None:
+        if entry is None:
             if meta.get("uid"):
-                raise Refused(409, f"{kind.plural} {key[2]!r}: there is none with that uid")
-            held = _Held({})
-            made = held.owners.applied({}, obj, manager, force=force, when=_now())
-            made = {**made, "apiVersion": obj["apiVersion"], "kind": kind.kind}
-            made.setdefault("metadata", {}).update(namespace=key[1], name=key[2])
-            return self._create(kind, key, held, made), True
-        _check(held.obj, meta)
-        owners = copy.deepcopy(held.owners)
-        made = owners.applied(held.obj, obj, manager, force=force, when=_now())
-        held.owners, before = owners, held.obj
-        return self._replace(kind, key, held, before, made), False
+                raise StatusError(409, f"{kind.plural} {key[2]!r}: there is none with that uid")
+            entry = _Entry({})
+            result = entry.owners.apply({}, obj, manager, force=force, when=_now())
+            result = {**result, "apiVersion": obj["apiVersion"], "kind": kind.kind}
+            result.setdefault("metadata", {}).update(namespace=key[1], name=key[2])
+            return self._create(kind, key, entry, result), True
+        _check_preconditions(entry.obj, meta)
+        owners = copy.deepcopy(entry.owners)
+        result = owners.apply(entry.obj, obj, manager, force=force, when=_now())
+        entry.owners, before = owners, entry.obj
+        return self._replace(kind, key, entry, before, result), False
 
     def update(self, kind: Kind, key: Key, obj: Object, manager: str, subresource: str) -> Object:
-        """Replace an object, or its status alone. Raises Refused."""
-        held = self._held.get(key)
-        if held is None:
-            raise Refused(404, f"{kind.plural} {key[2]!r} not found")
-        _check(held.obj, obj.get("metadata") or {})
-        made = _parted(kind, held.obj, obj, subresource)
-        held.owners.updated(held.obj, made, manager, subresource=subresource, when=_now())
-        return self._replace(kind, key, held, held.obj, made)
+        """Replace an object or its status. Raise StatusError on 404 or 409."""
+        entry = self._entries.get(key)
+        if entry is None:
+            raise StatusError(404, f"{kind.plural} {key[2]!r} not found")
+        _check_preconditions(entry.obj, obj.get("metadata") or {})
+        result = _restrict_to_subresource(kind, entry.obj, obj, subresource)
+        entry.owners.record_update(entry.obj, result, manager, subresource=subresource, when=_now())
+        return self._replace(kind, key, entry, entry.obj, result)
 
     def delete(self, key: Key, preconditions: dict[str, Any]) -> Object:
-        """Take an object away, and by and by what it owns. Raises Refused."""
+        """Delete an object and its dependents. Raise StatusError on 404 or 409."""
         obj = self.get(key)
-        _check(obj, preconditions)
-        del self._held[key]
-        self._tell("DELETED", key, {**obj, "metadata": {**obj["metadata"], **self._next()}})
-        self._collect(str(obj["metadata"]["uid"]))
+        _check_preconditions(obj, preconditions)
+        del self._entries[key]
+        self._record_event(
+            "DELETED", key, {**obj, "metadata": {**obj["metadata"], **self._bump_version()}}
+        )
+        self._delete_dependents(str(obj["metadata"]["uid"]))
         return obj
 
-    def vanish(self, places: Iterable[Place]) -> None:
-        """All objects of some places are gone, as with their CRD."""
-        for key in [key for key in self._held if key[0] in places]:
+    def vanish(self, resources: Iterable[GroupResource]) -> None:
+        """Delete every object of these resources, as removing their CRDs does."""
+        for key in [key for key in self._entries if key[0] in resources]:
             self.delete(key, {})
 
     def expire(self) -> None:
-        """Compact: what was before is known no more."""
+        """Compact the history, so that older resource versions get 410."""
         self.oldest = self.version
         self.history = []
 
-    def _create(self, kind: Kind, key: Key, held: _Held, obj: Object) -> Object:
-        made = copy.deepcopy(obj)
-        made = self.defaulting.get(kind.place, _same)(made)
-        meta = made["metadata"]
+    def _create(self, kind: Kind, key: Key, entry: _Entry, obj: Object) -> Object:
+        result = copy.deepcopy(obj)
+        result = self.defaulting.get(kind.place, _identity)(result)
+        meta = result["metadata"]
         if kind.place in WITH_STATUS:
-            made.pop("status", None)
+            result.pop("status", None)
         meta |= {"uid": str(uuid.uuid4()), "creationTimestamp": _now(), "generation": 1}
-        meta |= {"managedFields": held.owners.told(), **self._next()}
+        meta |= {"managedFields": entry.owners.to_managed_fields(), **self._bump_version()}
         if not kind.namespaced:
             meta.pop("namespace", None)
-        held.obj = made
-        self._held[key] = held
-        self._tell("ADDED", key, made)
-        return made
+        entry.obj = result
+        self._entries[key] = entry
+        self._record_event("ADDED", key, result)
+        return result
 
-    def _replace(self, kind: Kind, key: Key, held: _Held, before: Object, after: Object) -> Object:
-        made = self.defaulting.get(kind.place, _same)(copy.deepcopy(after))
+    def _replace(
+        self, kind: Kind, key: Key, entry: _Entry, before: Object, after: Object
+    ) -> Object:
+        result = self.defaulting.get(kind.place, _identity)(copy.deepcopy(after))
         old = before["metadata"]
-        meta = {**made["metadata"], "name": old["name"], "uid": old["uid"]}
+        meta = {**result["metadata"], "name": old["name"], "uid": old["uid"]}
         meta["creationTimestamp"] = old["creationTimestamp"]
-        meta["managedFields"] = held.owners.told()
+        meta["managedFields"] = entry.owners.to_managed_fields()
         meta["resourceVersion"] = old["resourceVersion"]
         meta["generation"] = old["generation"]
-        made["metadata"] = meta
-        if made == before:
+        result["metadata"] = meta
+        if result == before:
             return before
-        if made.get("spec") != before.get("spec"):
+        if result.get("spec") != before.get("spec"):
             meta["generation"] = old["generation"] + 1
-        meta |= self._next()
-        held.obj = made
-        self._tell("MODIFIED", key, made)
-        return made
+        meta |= self._bump_version()
+        entry.obj = result
+        self._record_event("MODIFIED", key, result)
+        return result
 
-    def _collect(self, uid: str) -> None:
-        for key, held in list(self._held.items()):
-            owners = held.obj["metadata"].get("ownerReferences") or ()
-            if any(owner.get("uid") == uid for owner in owners) and key in self._held:
+    def _delete_dependents(self, uid: str) -> None:
+        for key, entry in list(self._entries.items()):
+            owners = entry.obj["metadata"].get("ownerReferences") or ()
+            if any(owner.get("uid") == uid for owner in owners) and key in self._entries:
                 self.delete(key, {})
 
-    def _next(self) -> dict[str, Any]:
+    def _bump_version(self) -> dict[str, Any]:
         self.version = next(self._versions)
         return {"resourceVersion": str(self.version)}
 
-    def _tell(self, kind: str, key: Key, obj: Object) -> None:
+    def _record_event(self, kind: str, key: Key, obj: Object) -> None:
         self.history.append(Event(self.version, kind, key, obj))
         self.changed.set()
         self.changed = asyncio.Event()
 
 
-def _same(obj: Object) -> Object:
+def _identity(obj: Object) -> Object:
     return obj
 
 
-def _key(kind: Kind, obj: Object) -> Key:
+def _build_key(kind: Kind, obj: Object) -> Key:
     meta = obj["metadata"]
     return kind.place, str(meta.get("namespace") or "") if kind.namespaced else "", meta["name"]
 
 
 def key_of(obj: Object) -> Key:
-    """Where an object lies."""
-    return _key(table.of(obj), obj)
+    """Return the storage key of an object."""
+    return _build_key(api_resources.get_kind(obj), obj)
 
 
-def _check(stored: Object, wanted: dict[str, Any]) -> None:
-    """Preconditions."""
+def _check_preconditions(stored: Object, preconditions: dict[str, Any]) -> None:
     for field_, reason in (("uid", "Conflict"), ("resourceVersion", "Conflict")):
-        if wanted.get(field_) and wanted[field_] != stored["metadata"][field_]:
+        if preconditions.get(field_) and preconditions[field_] != stored["metadata"][field_]:
             text = f"{stored['metadata']['name']!r}: the {field_} is another one"
-            raise Refused(409, text, reason=reason)
+            raise StatusError(409, text, reason=reason)
 
 
-def _parted(kind: Kind, stored: Object, new: Object, subresource: str) -> Object:
-    """The status goes by its own path, and nothing else does."""
+def _restrict_to_subresource(kind: Kind, stored: Object, new: Object, subresource: str) -> Object:
+    """Let a status update change only the status, and other updates only the rest."""
     if subresource:
         return {**stored, "status": new.get("status") or {}}
     if kind.place not in WITH_STATUS:

@@ -1,1 +1,1 @@
-"""Measurements of what the README promises. ``make bench`` runs them all."""
+"""Benchmarks behind the documented performance figures. Run with ``make bench``."""

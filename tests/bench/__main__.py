@@ -1,7 +1,7 @@
-"""``make bench``: every figure of the README in one run, medians of a few runs each.
+"""Run the benchmarks and print the median of each figure (``make bench``).
 
-Absolute times depend on the machine; compare figures of one run only. Each measure runs in
-a process of its own and prints JSON. ``python -m tests.bench NAME...`` runs some of them.
+Absolute times depend on the machine, so compare figures only within one run. Each benchmark runs in
+its own process and prints JSON. ``python -m tests.bench NAME...`` runs a subset.
 """
 
 from __future__ import annotations
@@ -26,19 +26,19 @@ RUNS = 3
 
 
 @dataclass(frozen=True)
-class Figure:
-    """One row of the table. `wanted` is the promise of the README, "" if there is none."""
+class ResultRow:
+    """One row of the results. `target` is the documented goal, if there is one."""
 
-    what: str
+    label: str
     median: float
     spread: str
     unit: str
-    wanted: str = ""
+    target: str = ""
 
 
 @dataclass(frozen=True)
-class Measure:
-    """A module with arguments that prints a JSON mapping, and which keys become rows."""
+class Benchmark:
+    """A command that prints a JSON object, and the keys to report from it."""
 
     name: str
     arguments: tuple[str, ...]
@@ -47,76 +47,81 @@ class Measure:
     seconds: int = 600
 
 
-def render(mode: str, provider: str) -> Measure:
-    what = f"10,000 InferenceServices, bytes to {provider}"
-    return Measure(
+def define_render_benchmark(mode: str, provider: str) -> Benchmark:
+    label = f"10,000 InferenceServices, bytes to {provider}"
+    return Benchmark(
         f"render-{provider}",
         ("-m", "tests.bench.render", mode, provider, "10000"),
-        (("cpu", f"{what}: CPU", "s", "< 3"), ("mb", f"{what}: memory", "MB", "< 300")),
+        (("cpu", f"{label}: CPU", "s", "< 3"), ("mb", f"{label}: memory", "MB", "< 300")),
     )
 
 
-def controller(services: int) -> Measure:
-    """`run` before a real API server, whose programs are built with Go if need be."""
-    what, big = f"run, {services:,} services", services == 10_000
-    return Measure(
+def define_controller_benchmark(services: int) -> Benchmark:
+    """Benchmark `run` against a real API server, which is built with Go if needed."""
+    label, big = f"run, {services:,} services", services == 10_000
+    return Benchmark(
         f"controller-{services}",
         ("-m", "e2e.bench", str(services)),
         (
-            ("start_cpu", f"{what} in place: start and first pass, CPU", "s", ""),
-            ("read_cpu", f"{what} in place: reading them alone, CPU", "s", ""),
-            ("start_cpu_to_reads", f"{what}: start-up CPU / bare reads", "", "<= 6" if big else ""),
-            ("start_mb", f"{what} in place: greatest memory", "MiB", "< 400" if big else ""),
-            ("start_writes", f"{what} in place: writes", "", "0"),
-            ("resync_requests_beyond_leases", f"{what}: requests of a resync", "", "0"),
-            ("cold_cpu", f"{what}: all routes made anew, CPU", "s", ""),
-            ("loop_cpu", f"{what}: writing the same routes alone, CPU", "s", ""),
-            ("cold_cpu_to_writes", f"{what}: cold CPU / bare writes", "", "<= 3" if big else ""),
-            ("cold_to_loop", f"{what}: the same, wall time to a plain loop's", "", "<= 1.3"),
-            ("edit_p50_ms", f"{what}: edit to route, p50", "ms", ""),
+            ("start_cpu", f"{label} in place: start and first pass, CPU", "s", ""),
+            ("read_cpu", f"{label} in sync: list-only baseline, CPU", "s", ""),
+            (
+                "start_cpu_to_reads",
+                f"{label}: start-up CPU / bare reads",
+                "",
+                "<= 6" if big else "",
+            ),
+            ("start_mb", f"{label} in sync: peak memory", "MiB", "< 400" if big else ""),
+            ("start_writes", f"{label} in sync: writes", "", "0"),
+            ("resync_requests_beyond_leases", f"{label}: requests per resync", "", "0"),
+            ("cold_cpu", f"{label}: all routes made anew, CPU", "s", ""),
+            ("loop_cpu", f"{label}: write-only baseline, CPU", "s", ""),
+            ("cold_cpu_to_writes", f"{label}: cold CPU / bare writes", "", "<= 3" if big else ""),
+            ("cold_to_loop", f"{label}: create all routes, time / baseline", "", "<= 1.3"),
+            ("edit_p50_ms", f"{label}: edit to route, p50", "ms", ""),
             (
                 "edit_to_both_writes",
-                f"{what}: the same, to its two writes by themselves",
+                f"{label}: the same, to its two writes by themselves",
                 "",
                 "<= 1.5" if big else "",
             ),
-            ("edit_p99_ms", f"{what}: edit to route, p99", "ms", "<= 50"),
-            ("domain_wall", f"{what}: another domain reaches all routes", "s", ""),
-            ("edit_during_domain_p50_ms", f"{what}: an edit meanwhile, p50", "ms", ""),
+            ("edit_p99_ms", f"{label}: edit to route, p99", "ms", "<= 50"),
+            ("domain_wall", f"{label}: domain change reaches all routes", "s", ""),
+            ("edit_during_domain_p50_ms", f"{label}: edit during domain change, p50", "ms", ""),
         ),
         runs=1,
         seconds=3600,
     )
 
 
-def router(shape: str) -> Measure:
-    """The graph router, and a plain aiohttp one as the yardstick of the machine."""
+def define_router_benchmark(shape: str) -> Benchmark:
+    """Benchmark the graph router against a plain aiohttp baseline."""
     rows = []
     for size, delay in itertools.product(graphs.SIZES, graphs.DELAYS):
-        place = f"{shape}, {size // 1000} KB, {delay} ms"
+        scenario = f"{shape}, {size // 1000} KB, {delay} ms"
         for connections, kind in itertools.product(graphs.CONNECTIONS, graphs.ROUTERS):
-            what = f"{place}, {connections} connections, {kind}"
+            label = f"{scenario}, {connections} connections, {kind}"
             for key, name, unit in ROUTER_FIGURES:
                 found = graphs.key(kind, size, delay, connections, key)
-                rows.append((found, f"{what}: {name}", unit, ""))
+                rows.append((found, f"{label}: {name}", unit, ""))
         for kind in graphs.ROUTERS:
             key = graphs.key(kind, size, delay, graphs.CONNECTIONS[-1], "mb")
-            wanted = "" if kind == graphs.ROUTERS[-1] else "< 80"
-            rows.append((key, f"{place}, {kind}: memory", "MB", wanted))
-    return Measure(f"router-{shape}", ("-m", "tests.bench.router", shape), tuple(rows), runs=1)
+            target = "" if kind == graphs.ROUTERS[-1] else "< 80"
+            rows.append((key, f"{scenario}, {kind}: memory", "MB", target))
+    return Benchmark(f"router-{shape}", ("-m", "tests.bench.router", shape), tuple(rows), runs=1)
 
 
 ROUTER_FIGURES = (
-    ("rps", "requests a second", ""),
+    ("rps", "requests per second", ""),
     ("p50_ms", "p50", "ms"),
     ("p99_ms", "p99", "ms"),
-    ("cpu_us", "CPU a request", "us"),
+    ("cpu_us", "CPU per request", "us"),
 )
 
-MEASURES = (
-    render("Knative", "istio"),
-    render("Standard", "gateway_api"),
-    Measure(
+BENCHMARKS = (
+    define_render_benchmark("Knative", "istio"),
+    define_render_benchmark("Standard", "gateway_api"),
+    Benchmark(
         "commands",
         ("-m", "tests.bench.commands"),
         (
@@ -126,18 +131,18 @@ MEASURES = (
             ("explain", "explain over 1,000 services", "s", "< 0.5"),
         ),
     ),
-    Measure(
+    Benchmark(
         "envoy",
         ("-m", "tests.bench.envoy_change"),
         (
             ("p50", "one of 10,000 hosts, changed weight served: p50", "ms", "<= 5"),
             ("p99", "one of 10,000 hosts, changed weight served: p99", "ms", "<= 20"),
-            ("request_us", "a request by a Host in lower case", "us", ""),
-            ("capitals_us", "a request by a Host with capitals", "us", ""),
+            ("request_us", "request with a lowercase Host", "us", ""),
+            ("capitals_us", "request with a mixed-case Host", "us", ""),
         ),
         runs=1,
     ),
-    Measure(
+    Benchmark(
         "gateway",
         ("-m", "tests.bench.envoy_gateway"),
         (
@@ -150,58 +155,60 @@ MEASURES = (
         ),
         runs=1,
     ),
-    Measure(
+    Benchmark(
         "first-pass",
         ("-m", "tests.bench.first_pass", "10000"),
         (
-            ("cpu", "10,000 services at rest, bytes to a whole first pass: CPU", "s", ""),
-            ("mb", "the same: memory, with the bytes", "MB", ""),
+            ("cpu", "10,000 services in sync, decode and first pass: CPU", "s", ""),
+            ("mb", "10,000 services in sync, first pass: memory including input", "MB", ""),
         ),
         runs=1,
     ),
-    controller(2000),
-    controller(10_000),
-    Measure(
+    define_controller_benchmark(2000),
+    define_controller_benchmark(10_000),
+    Benchmark(
         "file",
         ("-m", "tests.bench.file_change"),
-        (("p50", "up: a written file is served: p50", "ms", "< 100"),),
+        (("p50", "up: file change to first response: p50", "ms", "< 100"),),
         runs=1,
     ),
-    *(router(shape) for shape in graphs.SHAPES),
+    *(define_router_benchmark(shape) for shape in graphs.SHAPES),
 )
 
 
-def outcome(measure: Measure) -> dict[str, float]:
-    """One run in a process of its own."""
-    ran = subprocess.run(
-        [sys.executable, *measure.arguments],
+def run_once(benchmark: Benchmark) -> dict[str, float]:
+    """Run a benchmark in a subprocess and return its results."""
+    process = subprocess.run(
+        [sys.executable, *benchmark.arguments],
         cwd=ROOT,
         stdout=subprocess.PIPE,
-        timeout=measure.seconds,
+        timeout=benchmark.seconds,
         check=True,
     )
-    values: dict[str, float] = json.loads(ran.stdout)
+    values: dict[str, float] = json.loads(process.stdout)
     return values
 
 
-def figures(measure: Measure, run: Callable[[Measure], dict[str, float]]) -> Iterator[Figure]:
-    """The rows of one measure from its runs; none if it cannot be had, which it has said."""
-    found = [run(measure) for _ in range(measure.runs)]
-    for key, what, unit, wanted in measure.rows if all(found) else ():
+def collect_rows(
+    benchmark: Benchmark, run: Callable[[Benchmark], dict[str, float]]
+) -> Iterator[ResultRow]:
+    """Yield a benchmark's rows, or none if it reported that it cannot run here."""
+    found = [run(benchmark) for _ in range(benchmark.runs)]
+    for key, label, unit, target in benchmark.rows if all(found) else ():
         values = sorted(values[key] for values in found)
         spread = f"{values[0]:.3g} - {values[-1]:.3g}" if len(values) > 1 else ""
-        yield Figure(what, statistics.median(values), spread, unit, wanted)
+        yield ResultRow(label, statistics.median(values), spread, unit, target)
 
 
 def main(names: list[str]) -> None:
-    """Run the measures and print the table; progress goes to stderr."""
-    table = Table("figure", "median", "min - max", "unit", "wanted", box=None, pad_edge=False)
-    chosen = [measure for measure in MEASURES if not names or measure.name in names]
-    for measure in chosen:
+    """Run the benchmarks and print the table. Progress goes to stderr."""
+    table = Table("figure", "median", "min - max", "unit", "target", box=None, pad_edge=False)
+    chosen = [benchmark for benchmark in BENCHMARKS if not names or benchmark.name in names]
+    for benchmark in chosen:
         start = time.monotonic()
-        for row in figures(measure, outcome):
-            table.add_row(row.what, f"{row.median:.3g}", row.spread, row.unit, row.wanted)
-        print(f"{measure.name}: {time.monotonic() - start:.0f} s", file=sys.stderr)
+        for row in collect_rows(benchmark, run_once):
+            table.add_row(row.label, f"{row.median:.3g}", row.spread, row.unit, row.target)
+        print(f"{benchmark.name}: {time.monotonic() - start:.0f} s", file=sys.stderr)
     Console(width=110).print(table)
 
 

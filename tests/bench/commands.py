@@ -1,4 +1,4 @@
-"""Commands as a person runs them: whole processes over 1,000 InferenceServices of 1 KB."""
+"""Time CLI commands, including startup, on 1,000 InferenceServices of 1 KB each."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ from pathlib import Path
 
 import yaml
 
-from tests.bench import worlds
+from tests.bench import builders
 
 COUNT = 1_000
 HOST = "model-00007-team-07.example.com"
 
 
 def write_inputs(folder: Path) -> None:
-    """The services as YAML and as JSON, and the base they are compared with."""
-    services = [small(number) for number in range(COUNT)]
-    base = [worlds.config("Standard"), worlds.runtime()]
+    """Write the services as YAML and JSON, and the base to compare them with."""
+    services = [build_manifest(number) for number in range(COUNT)]
+    base = [builders.config("Standard"), builders.runtime()]
     (folder / "base").mkdir()
     (folder / "base" / "base.yaml").write_text(yaml.dump_all(base, Dumper=yaml.CSafeDumper))
     (folder / "services.yaml").write_text(yaml.dump_all(services, Dumper=yaml.CSafeDumper))
@@ -29,26 +29,26 @@ def write_inputs(folder: Path) -> None:
     (folder / "services.json").write_text(json.dumps(listed))
 
 
-def small(number: int) -> dict[str, object]:
-    """A service as people write it, about 1 KB of YAML."""
-    made = worlds.service(number)
-    meta = {key: made["metadata"][key] for key in ("name", "namespace", "labels")}
-    meta["annotations"] = {**made["metadata"]["annotations"], "about": "x" * 500}
-    return {**{key: made[key] for key in ("apiVersion", "kind", "spec")}, "metadata": meta}
+def build_manifest(number: int) -> dict[str, object]:
+    """Build a typical user manifest of about 1 KB."""
+    service = builders.service(number)
+    meta = {key: service["metadata"][key] for key in ("name", "namespace", "labels")}
+    meta["annotations"] = {**service["metadata"]["annotations"], "about": "x" * 500}
+    return {**{key: service[key] for key in ("apiVersion", "kind", "spec")}, "metadata": meta}
 
 
-def seconds(*arguments: str) -> float:
-    """Wall time of one command; its output is thrown away, a fault is not."""
+def time_command(*arguments: str) -> float:
+    """Return the wall time of a command. Exit with its stderr if it fails."""
     start = time.monotonic()
-    ran = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", "ingressctl", *arguments],
         stdout=subprocess.DEVNULL,
         stderr=subprocess.PIPE,
         env={**os.environ, "KUBECONFIG": "/nonexistent"},
         check=False,
     )
-    if ran.returncode not in (0, 1):
-        raise SystemExit(ran.stderr.decode())
+    if process.returncode not in (0, 1):
+        raise SystemExit(process.stderr.decode())
     return time.monotonic() - start
 
 
@@ -60,10 +60,10 @@ def main() -> None:
         base = str(folder / "base")
         yaml_file, json_file = str(folder / "services.yaml"), str(folder / "services.json")
         figures = {
-            "help": seconds("--help"),
-            "preview_yaml": seconds("preview", "-f", yaml_file, "--against", base),
-            "preview_json": seconds("preview", "-f", json_file, "--against", base),
-            "explain": seconds(
+            "help": time_command("--help"),
+            "preview_yaml": time_command("preview", "-f", yaml_file, "--against", base),
+            "preview_json": time_command("preview", "-f", json_file, "--against", base),
+            "explain": time_command(
                 "explain", f"http://{HOST}/v1/models/m:predict", "-f", json_file, "-f", base
             ),
         }

@@ -1,8 +1,7 @@
-"""In a world of 10,000 hosts, one weight is moved: how long until a request is sent the new way.
+"""Measure how quickly a weight change reaches traffic when Envoy has 10,000 hosts.
 
-From the decision (a new Route value) over the table's bytes, the xDS message and Envoy's
-swap to the first answer of the other backend. Also what a request costs that is found by
-another spelling of its Host. Prints JSON.
+The time runs from the new Route value to the first response from the new backend, so it covers
+serialization, xDS and Envoy's update. Also measures requests with a mixed-case Host. Prints JSON.
 """
 
 from __future__ import annotations
@@ -16,10 +15,10 @@ import time
 
 from ingressctl.core.model import External, Group, Host, Route, Rule, Service, Split
 from ingressctl.providers.envoy import snapshot
-from ingressctl.providers.envoy.facts import Address
-from ingressctl.proxy.envoy import claim_port
-from ingressctl.proxy.serving import Gateway
-from tests.envoy import makers
+from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.proxy.local.envoy import claim_port
+from ingressctl.proxy.local.gateway import LocalGateway
+from tests.envoy import route_builders
 
 HOSTS = 10_000
 CHANGES = 300
@@ -27,7 +26,7 @@ REQUESTS = 3_000
 
 
 class TwoBackends:
-    """Every canary is served at one port, every other Service at another."""
+    """Resolves the canary to one port and every other Service to another."""
 
     def __init__(self, stable: int, canary: int) -> None:
         self.stable, self.canary = stable, canary
@@ -40,8 +39,8 @@ class TwoBackends:
         return (Address("127.0.0.1", self.canary if is_canary else self.stable),)
 
 
-async def backend(letter: bytes) -> asyncio.Server:
-    """Answers one letter to every request, on connections that stay."""
+async def start_backend(letter: bytes) -> asyncio.Server:
+    """Start a keep-alive server that responds with one letter."""
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         while True:
@@ -56,13 +55,13 @@ async def backend(letter: bytes) -> asyncio.Server:
 
 
 class Client:
-    """One connection to Envoy that stays."""
+    """A keep-alive connection to Envoy."""
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.reader, self.writer = reader, writer
 
     async def ask(self, host: str) -> bytes:
-        """The letter of the backend that answers."""
+        """Send a request and return the letter of the backend that served it."""
         self.writer.write(f"GET / HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
         head = await self.reader.readuntil(b"\r\n\r\n")
         assert head.startswith(b"HTTP/1.1 200"), head
@@ -73,36 +72,36 @@ def host_name(number: int) -> str:
     return f"model-{number}.team-{number % 50}.example.com"
 
 
-def route(number: int, canary: int) -> Route:
-    """One service's route; all requests go to the canary at 100."""
+def build_route(number: int, canary: int) -> Route:
+    """Build a route that sends `canary` percent of traffic to the canary."""
     splits = tuple(
         Split(Service("ns", name), 80, weight)
         for name, weight in ((f"model-{number}", 100 - canary), ("canary", canary))
     )
-    group = Group((Host(host_name(number)),), (makers.PUBLIC,), (Rule("predict", splits),))
-    return makers.route(f"model-{number}", group)
+    group = Group((Host(host_name(number)),), (route_builders.PUBLIC,), (Rule("predict", splits),))
+    return route_builders.route(f"model-{number}", group)
 
 
 async def measure() -> dict[str, float]:
-    one, other = await backend(b"a"), await backend(b"b")
-    ports = [server.sockets[0].getsockname()[1] for server in (one, other)]
+    stable, canary = await start_backend(b"a"), await start_backend(b"b")
+    ports = [server.sockets[0].getsockname()[1] for server in (stable, canary)]
     port = claim_port(0)
-    gateway = Gateway(lambda refusal: sys.exit(str(refusal)), concurrency=1)
-    book = snapshot.Book(TwoBackends(*ports), port)
+    gateway = LocalGateway(lambda refusal: sys.exit(str(refusal)), concurrency=1)
+    book = snapshot.SnapshotBuilder(TwoBackends(*ports), port)
     start = time.perf_counter()
-    routes = [route(number, 0) for number in range(HOSTS)]
+    routes = [build_route(number, 0) for number in range(HOSTS)]
     book.update({item.owner.ref: (item,) for item in routes})
     built = time.perf_counter()
     try:
         await gateway.start(book.resources)
         loaded = time.perf_counter()
         client = Client(*await asyncio.open_connection("127.0.0.1", port))
-        times = await changes(book, gateway, client)
-        plain = await cost(client, host_name(7))
-        capitals = await cost(client, host_name(7).title())
+        times = await time_changes(book, gateway, client)
+        plain = await time_requests(client, host_name(7))
+        mixed_case = await time_requests(client, host_name(7).title())
     finally:
         await gateway.stop()
-        for server in (one, other):
+        for server in (stable, canary):
             server.close()
     ordered = sorted(times)
     return {
@@ -111,31 +110,33 @@ async def measure() -> dict[str, float]:
         "build": built - start,
         "load": loaded - built,
         "request_us": plain * 1e6,
-        "capitals_us": capitals * 1e6,
+        "capitals_us": mixed_case * 1e6,
     }
 
 
-async def changes(book: snapshot.Book, gateway: Gateway, client: Client) -> list[float]:
-    """Seconds from each decision to the first answer of the other backend."""
-    choose, times = random.Random(1), []
-    now = dict.fromkeys(range(HOSTS), 0)
+async def time_changes(
+    book: snapshot.SnapshotBuilder, gateway: LocalGateway, client: Client
+) -> list[float]:
+    """Return the seconds from each change to the new backend's first response."""
+    rng, times = random.Random(1), []
+    weights = dict.fromkeys(range(HOSTS), 0)
     for _ in range(CHANGES):
-        number = choose.randrange(HOSTS)
-        now[number] = 100 - now[number]
-        wanted, name = b"b" if now[number] else b"a", host_name(number)
-        await client.ask(name)  # Envoy makes what it needs of a cluster at its first request
-        changed = route(number, now[number])
+        number = rng.randrange(HOSTS)
+        weights[number] = 100 - weights[number]
+        expected, name = b"b" if weights[number] else b"a", host_name(number)
+        await client.ask(name)  # warm up: Envoy initializes a cluster on first use
+        changed = build_route(number, weights[number])
         start = time.perf_counter()
         gateway.server.publish(book.update({changed.owner.ref: (changed,)}))
-        while await client.ask(name) != wanted:
+        while await client.ask(name) != expected:
             pass
         times.append(time.perf_counter() - start)
         await asyncio.sleep(0.002)
     return times
 
 
-async def cost(client: Client, host: str) -> float:
-    """Seconds a request, one after another."""
+async def time_requests(client: Client, host: str) -> float:
+    """Return the mean latency of sequential requests, in seconds."""
     start = time.perf_counter()
     for _ in range(REQUESTS):
         await client.ask(host)

@@ -16,7 +16,7 @@ from pathlib import Path
 import aiohttp
 from aiohttp import web
 
-from e2e.bed.absence import Absent
+from e2e.bed.prerequisites import UnavailableError
 from e2e.gateway_pod import build_rig
 from ingressctl.providers.envoy.options import GatewayOptions
 from tests.envoy import backends
@@ -94,7 +94,7 @@ async def measure():
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
     try:
         results = await measure_balancing()
-    except Absent as error:
+    except UnavailableError as error:
         print(f"skipped: {error}", file=sys.stderr)
         return {}
     return results | {name: await measure_flood(*flood) for name, flood in FLOODS.items()}

@@ -1,4 +1,4 @@
-"""`up` over a file: how long from writing it until a request is answered by it. Prints JSON."""
+"""Measure how quickly `up` serves a changed manifest file. Prints JSON."""
 
 from __future__ import annotations
 

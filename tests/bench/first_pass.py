@@ -1,7 +1,7 @@
-"""The first pass of the controller over a cluster at rest, without a network: CPU and memory.
+"""Measure CPU and memory of the first reconcile pass over a converged cluster.
 
-``python -m tests.bench.first_pass N`` prints JSON. Objects are what the controller itself would
-have written, as JSON bytes in the order of lists.
+``python -m tests.bench.first_pass N`` prints JSON. No network is involved: the input is the
+serialized objects that the controller would have written.
 """
 
 from __future__ import annotations
@@ -19,48 +19,55 @@ import orjson
 
 from e2e.bench import cluster
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cluster import decoding
-from ingressctl.cluster.mirror import Mirror
-from ingressctl.cluster.queue import Urgency
-from ingressctl.cluster.running import THRESHOLDS
+from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.client import codec
+from ingressctl.cluster.controller.manager import GC_THRESHOLDS
+from ingressctl.cluster.workqueue import Priority
 from ingressctl.core import conditions
-from ingressctl.core.packing import Packer
 from ingressctl.core.settings import Settings
+from ingressctl.core.store.serialization import ObjectScanner
 from ingressctl.core.world import Lookup, World
-from ingressctl.plan import cascade, registry, writes
-from tests.bench import worlds
+from ingressctl.plan import registry
+from ingressctl.plan.apply import planner
+from ingressctl.plan.simulate import engine
+from tests.bench import builders
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
 
 
-def at_rest(size: int) -> list[bytes]:
-    """All objects of a cluster whose controller has nothing left to do."""
+def build_converged_cluster(size: int) -> list[bytes]:
+    """Return the serialized objects of a cluster that needs no writes."""
     settings = Settings(write=frozenset({"routes", "workloads"}))
-    config = worlds.config("Standard", kserveIngressGateway="kserve/kserve-ingress-gateway")
-    found: list[bytes] = [orjson.dumps(stored(config, 1))]
+    config = builders.config("Standard", kserveIngressGateway="kserve/kserve-ingress-gateway")
+    found: list[bytes] = [orjson.dumps(add_server_metadata(config, 1))]
     for first in range(0, size, 100):
-        services = [stored(cluster.service(number), number) for number in range(first, first + 100)]
+        services = [
+            add_server_metadata(cluster.build_service(number), number)
+            for number in range(first, first + 100)
+        ]
         world = World.of([config, *services])
         for _ in range(8):
-            done = cascade.run(world, settings, now=NOW, passes=1)
-            world = done.world.overlay(_ready(obj) for obj in done.world)
-        found += [orjson.dumps(_timed(obj)) for obj in world if obj["kind"] != "ConfigMap"]
+            done = engine.run(world, settings, now=NOW, passes=1)
+            world = done.world.overlay(_mark_ready(obj) for obj in done.world)
+        found += [
+            orjson.dumps(_stamp_conditions(obj)) for obj in world if obj["kind"] != "ConfigMap"
+        ]
     return found
 
 
-def _ready(obj: Raw) -> Raw:
-    """What others say of an object: uid, version, and that it is ready."""
+def _mark_ready(obj: Raw) -> Raw:
+    """Add server metadata and the status that other controllers would set."""
     kind = ref_of(obj)[:2]
-    obj = stored(obj, hash(ref_of(obj)) % 10**9)
+    obj = add_server_metadata(obj, hash(ref_of(obj)) % 10**9)
     if kind == cluster.DEPLOYMENT:
         return {**obj, "status": cluster.AVAILABLE}
     if kind == cluster.HTTP_ROUTE:
-        return {**obj, "status": cluster.accepted(obj)}
+        return {**obj, "status": cluster.build_accepted_status(obj)}
     return obj
 
 
-def stored(obj: Raw, number: int) -> Raw:
-    """As an API server has it: with uid, version, managedFields."""
+def add_server_metadata(obj: Raw, number: int) -> Raw:
+    """Add the uid, resourceVersion and managedFields that an API server sets."""
     meta = {
         "uid": f"00000000-0000-0000-0000-{number:012d}",
         "creationTimestamp": "2026-01-01T00:00:00Z",
@@ -73,105 +80,109 @@ def stored(obj: Raw, number: int) -> Raw:
                 "operation": "Apply",
                 "time": "2026-01-01T00:00:00Z",
                 "fieldsType": "FieldsV1",
-                "fieldsV1": {"f:spec": _fields(obj.get("spec") or {})},
+                "fieldsV1": {"f:spec": _to_fields_v1(obj.get("spec") or {})},
             }
         ],
     }
     return {**obj, "metadata": meta}
 
 
-def _fields(value: Any) -> dict[str, Any]:
-    """What an apply of a value owns, lists as a whole."""
+def _to_fields_v1(value: Any) -> dict[str, Any]:
+    """Return the fields that an apply owns, treating lists as atomic."""
     if not isinstance(value, dict):
         return {}
-    return {f"f:{key}": _fields(inner) for key, inner in value.items()}
+    return {f"f:{key}": _to_fields_v1(inner) for key, inner in value.items()}
 
 
-def _timed(obj: Raw) -> Raw:
+def _stamp_conditions(obj: Raw) -> Raw:
     status = obj.get("status")
     if ref_of(obj)[:2] != cluster.INFERENCE_SERVICE or not status:
         return obj
-    return {**obj, "status": conditions.stamped(status, {}, "2026-01-01T00:00:00Z")}
+    return {**obj, "status": conditions.stamp_transition_times(status, {}, "2026-01-01T00:00:00Z")}
 
 
-class Silent:
-    """Nobody listens."""
+class NullReporter:
+    """Ignores every call."""
 
     def __getattr__(self, name: str) -> Any:
         return lambda *_: None
 
 
-def first_pass(objects: list[bytes]) -> dict[str, float]:
-    """Decode, put into the picture, reconcile, plan: everything but the network."""
-    gc.set_threshold(*THRESHOLDS)
+def measure_first_pass(objects: list[bytes]) -> dict[str, float]:
+    """Decode, cache, reconcile and plan writes for all objects."""
+    gc.set_threshold(*GC_THRESHOLDS)
     settings = Settings(write=frozenset({"routes", "workloads"}))
-    woken: list[Ref] = []
+    enqueued: list[Ref] = []
 
-    def wake(ref: Ref, urgency: Urgency) -> None:
-        woken.append(ref)
+    def wake(ref: Ref, urgency: Priority) -> None:
+        enqueued.append(ref)
 
-    packers = [Packer(obj["apiVersion"], obj["kind"]) for obj in map(orjson.loads, objects)]
-    began = time.process_time()
-    mirror = Mirror(
-        settings, claimants=cascade.CLAIMANTS, sources=cascade.SOURCES, wake=wake, heard=Silent()
+    packers = [ObjectScanner(obj["apiVersion"], obj["kind"]) for obj in map(orjson.loads, objects)]
+    started = time.process_time()
+    cache = ClusterCache(
+        settings,
+        claimants=engine.CLAIMANTS,
+        sources=engine.SOURCES,
+        enqueue=wake,
+        observer=NullReporter(),
     )
     for raw, packer in zip(objects, packers, strict=True):
-        mirror.put(decoding.item(raw, packer))
+        cache.put(codec.decode_item(raw, packer))
     listed = time.process_time()
     gc.collect()
     gc.freeze()
-    asyncio.run(mirror.begin())
-    providers = {"gateway_api": registry.providers()["gateway_api"]}
-    kinds = registry.routing_kinds(providers)
-    writing = 0
-    for ref in woken:
-        obj = mirror.picture.get(ref)
+    asyncio.run(cache.start())
+    providers = {"gateway_api": registry.load_providers()["gateway_api"]}
+    kinds = registry.list_routing_kinds(providers)
+    out_of_sync = 0
+    for ref in enqueued:
+        obj = cache.store.get(ref)
         assert obj is not None
-        step = cascade.reconcile_one(
+        step = engine.reconcile_one(
             obj,
-            cascade.SOURCES[ref[:2]],
-            mirror.picture,
-            mirror.settings,
+            engine.SOURCES[ref[:2]],
+            cache.store,
+            cache.settings,
             now=NOW,
             providers=providers,
         )
-        mirror.picture.learn(ref, (*step.lookups, Lookup("get", ref, True)))
-        plan = writes.plan(
+        cache.store.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
+        plan = planner.build_plan(
             obj,
             step,
-            mirror.picture,
-            mirror.settings,
+            cache.store,
+            cache.settings,
             kinds=kinds,
-            bearings=writes.Bearings(settle=5.0),
+            context=planner.ApplyContext(settle=5.0),
             now=NOW,
         )
-        mirror.picture.rest()
-        writing += not plan.quiet
+        cache.store.release_caches()
+        out_of_sync += not plan.is_empty
     ended = time.process_time()
-    if writing:
-        sys.exit(f"{writing} of {len(woken)} services are not at rest")
+    if out_of_sync:
+        sys.exit(f"{out_of_sync} of {len(enqueued)} services still need writes")
     return {
-        "list_cpu": listed - began,
+        "list_cpu": listed - started,
         "pass_cpu": ended - listed,
-        "cpu": ended - began,
+        "cpu": ended - started,
         "mb": resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024,
     }
 
 
 def main() -> None:
-    """Make the cluster in a process of its own, for its memory must not count."""
+    """Generate the input in a subprocess to exclude its memory, then measure."""
     size = int(sys.argv[1])
     if sys.argv[2:] == ["make"]:
-        sys.stdout.buffer.write(b"\n".join(at_rest(size)))
+        sys.stdout.buffer.write(b"\n".join(build_converged_cluster(size)))
         return
     import subprocess  # noqa: PLC0415 - only the parent needs it
 
-    made = subprocess.run(
+    output = subprocess.run(
         [sys.executable, "-m", "tests.bench.first_pass", str(size), "make"],
         check=True,
         stdout=subprocess.PIPE,
     ).stdout
-    print(json.dumps(first_pass(made.split(b"\n"))))
+    print(json.dumps(measure_first_pass(output.split(b"\n"))))
 
 
 if __name__ == "__main__":

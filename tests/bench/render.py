@@ -1,8 +1,8 @@
-"""10,000 InferenceServices from JSON bytes to the JSON bytes of their routing objects.
+"""Measure rendering of routes from InferenceServices, JSON bytes to JSON bytes.
 
-As a controller does it: lists come in pages, `managedFields` are dropped as they come, and
-each service is reconciled, emitted and settled by itself. Each way runs in a process of its
-own, so that memory is its own. Prints CPU seconds and the greatest resident memory.
+As in the controller, lists arrive in pages, `managedFields` are dropped on arrival and each service
+is reconciled separately. Each provider runs in its own process to isolate memory use. Prints CPU
+seconds and peak resident memory.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ import orjson
 from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from tests.bench import worlds
+from ingressctl.plan.simulate import engine
+from tests.bench import builders
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 KIND = ("serving.kserve.io", "InferenceService")
 PAGE = 500
 
 
-def decoded(pages: list[bytes]) -> Iterator[Raw]:
-    """The objects of a list, page by page."""
+def decode_pages(pages: list[bytes]) -> Iterator[Raw]:
+    """Yield the objects of a list, freeing each page once it is decoded."""
     while pages:
         for item in orjson.loads(pages.pop(0))["items"]:
             item["metadata"].pop("managedFields", None)
@@ -38,18 +38,21 @@ def decoded(pages: list[bytes]) -> Iterator[Raw]:
 
 
 def run(mode: str, provider: str, count: int) -> dict[str, float]:
-    """CPU seconds from bytes to bytes, the number of objects, and peak memory in MB."""
-    pages = [worlds.listed(start, min(PAGE, count - start)) for start in range(0, count, PAGE)]
+    """Return CPU seconds, the number of rendered objects and peak memory in MB."""
+    pages = [
+        builders.encode_list_page(start, min(PAGE, count - start))
+        for start in range(0, count, PAGE)
+    ]
     size = sum(map(len, pages))
     gc.set_threshold(50_000, 50, 1000)
     start = time.process_time()
-    base = [worlds.config(mode), worlds.autoscaler(), worlds.runtime()]
-    world = World.of([*base, *decoded(pages)])
+    base = [builders.config(mode), builders.autoscaler(), builders.runtime()]
+    world = World.of([*base, *decode_pages(pages)])
     settings = Settings(provider=provider, assume="ready")
     out: list[bytes] = []
-    reconcile: Any = cascade.SOURCES[KIND]
+    reconcile: Any = engine.SOURCES[KIND]
     for obj in world.list(KIND):
-        step = cascade.reconcile_one(obj, reconcile, world, settings, now=NOW)
+        step = engine.reconcile_one(obj, reconcile, world, settings, now=NOW)
         out += map(orjson.dumps, step.emission.objects)
     spent = time.process_time() - start
     peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024

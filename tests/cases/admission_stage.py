@@ -1,7 +1,7 @@
-"""Stages about admission: `validate`, `default`, `admit-runtime`, and what `select` stores.
+"""Admission for the `validate`, `default`, `admit-runtime` and `select` stages.
 
-Documents are admitted in the order in which they are written, each against those before
-it, as an API server with the webhooks would do.
+Documents are admitted in order, each against those stored before it, as on an API server with the
+webhooks installed.
 """
 
 from __future__ import annotations
@@ -13,47 +13,49 @@ import yaml
 
 from ingressctl.api import admission
 from ingressctl.api.admission import Differs, Refusal
-from ingressctl.api.inferenceservices import MODE_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.differences import Compat
-from tests.cases import comparing
-from tests.cases.loading import Run
+from tests.cases import comparison
+from tests.cases.case_loader import CaseRun
 
-SHIPPED = {"security": '{"autoMountServiceAccountToken": true}'}
-"""Keys that KServe's ConfigMap has and cases leave out (runtime-selection/README.md)."""
+DEFAULT_CONFIG = {"security": '{"autoMountServiceAccountToken": true}'}
+"""Keys of KServe's default ConfigMap that the cases omit."""
 
 RUNTIMES = frozenset({"ServingRuntime", "ClusterServingRuntime"})
 ADMITTED = RUNTIMES | {"InferenceService"}
 
 
 @dataclass
-class Admission:
-    """What is stored after some documents, and what was refused with which messages."""
+class AdmissionState:
+    """The stored objects, and the errors of the rejected ones."""
 
     stored: dict[Ref, Raw] = field(default_factory=dict)
     refused: dict[Ref, tuple[Refusal, ...]] = field(default_factory=dict)
 
     @property
     def messages(self) -> list[str]:
-        return [refusal.message for faults in self.refused.values() for refusal in faults]
+        return [refusal.message for errors in self.refused.values() for refusal in errors]
 
 
-def differs_of(run: Run) -> Differs:
+def get_switch_predicate(run: CaseRun) -> Differs:
     return Compat.parse(run.compat).differs
 
 
-def admit(documents: Iterable[Raw], *, run: Run, stored: Mapping[Ref, Raw] = {}) -> Admission:
-    """Puts the documents one after the other on top of what is stored already.
+def admit(
+    documents: Iterable[Raw], *, run: CaseRun, stored: Mapping[Ref, Raw] = {}
+) -> AdmissionState:
+    """Admit the documents in order, on top of the stored objects.
 
-    Documents of other kinds are stored as they are. A refused one is not stored.
+    Kinds without a webhook are stored unchanged. Rejected documents are not stored.
     """
-    after = Admission(dict(stored))
+    after = AdmissionState(dict(stored))
     for document in documents:
-        _put(document, after, differs_of(run))
+        _put(document, after, get_switch_predicate(run))
     return after
 
 
-def _put(document: Raw, after: Admission, differs: Differs) -> None:
+def _put(document: Raw, after: AdmissionState, differs: Differs) -> None:
     ref = ref_of(document)
     if document.get("kind") not in ADMITTED:
         after.stored[ref] = document
@@ -63,7 +65,7 @@ def _put(document: Raw, after: Admission, differs: Differs) -> None:
         document,
         old=old,
         operation="create" if old is None else "update",
-        config=SHIPPED | config_of(after.stored.values()),
+        config=DEFAULT_CONFIG | get_config_data(after.stored.values()),
         differs=differs,
         peers=[obj for obj in after.stored.values() if obj.get("kind") in RUNTIMES],
     )
@@ -73,41 +75,41 @@ def _put(document: Raw, after: Admission, differs: Differs) -> None:
         after.stored[ref] = admitted.stored
 
 
-def config_of(objects: Iterable[Raw]) -> dict[str, str]:
-    """`data` of inferenceservice-config, empty if there is none."""
+def get_config_data(objects: Iterable[Raw]) -> dict[str, str]:
+    """Return the data of inferenceservice-config, or {} if it is absent."""
     for obj in objects:
         if (obj.get("kind"), ref_of(obj).name) == ("ConfigMap", "inferenceservice-config"):
             return dict(obj.get("data") or {})
     return {}
 
 
-def validate(run: Run) -> list[str]:
-    """Messages of the validator alone, on the object as it is written (INDEX.md)."""
-    documents = comparing.documents(run.case["input"])
+def validate(run: CaseRun) -> list[str]:
+    """Validate the service without defaulting it and return the error messages."""
+    documents = comparison.parse_documents(run.case["input"])
     services = [obj for obj in documents if obj["kind"] == "InferenceService"]
     operation = run.case["operation"]
     refusals = admission.validate(
         services[-1],
         old=services[0] if operation == "update" else None,
         operation=operation,
-        config=config_of(documents),
-        differs=differs_of(run),
+        config=get_config_data(documents),
+        differs=get_switch_predicate(run),
     )
     return [refusal.message for refusal in refusals]
 
 
-def default(run: Run) -> list[Raw]:
-    """The defaulted services, reduced to name and mode annotation (notes of the cases)."""
-    documents = comparing.documents(run.case["input"])
-    config, differs = SHIPPED | config_of(documents), differs_of(run)
+def default(run: CaseRun) -> list[Raw]:
+    """Default the services, keeping only their name and deployment mode."""
+    documents = comparison.parse_documents(run.case["input"])
+    config, differs = DEFAULT_CONFIG | get_config_data(documents), get_switch_predicate(run)
     return [
-        _name_and_mode(admission.default(obj, config=config, differs=differs))
+        _keep_name_and_mode(admission.default(obj, config=config, differs=differs))
         for obj in documents
         if obj["kind"] == "InferenceService"
     ]
 
 
-def _name_and_mode(obj: Raw) -> Raw:
+def _keep_name_and_mode(obj: Raw) -> Raw:
     meta = obj["metadata"]
     mode = (meta.get("annotations") or {}).get(MODE_ANNOTATION)
     kept = {"name": meta["name"], "namespace": meta["namespace"]}
@@ -119,8 +121,8 @@ def _name_and_mode(obj: Raw) -> Raw:
 
 
 def compare_stored(stored: Raw | None, expected: str) -> list[str]:
-    """Labels, annotations and the whole spec of the stored InferenceService."""
+    """Compare the labels, annotations and spec of the stored InferenceService."""
     if stored is None:
         return ["nothing is stored"]
-    wanted = yaml.load(expected, yaml.CSafeLoader)
-    return [f"stored: {fault}" for fault in comparing.compare_object(stored, wanted)]
+    expected_object = yaml.load(expected, yaml.CSafeLoader)
+    return [f"stored: {failure}" for failure in comparison.compare_object(stored, expected_object)]

@@ -1,6 +1,6 @@
-"""Checks of the field cases: what is selected, what is found there, and whether it holds.
+"""Evaluate the `checks` of a field case: selectors, paths and operators.
 
-The tables of suites/field/README.md. An unknown field, operator or measure is a fault.
+An unknown field, operator or measure fails the case.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ WITHOUT_VALUE = frozenset("unique present absent admitted".split())
 
 
 @dataclass(frozen=True)
-class Seen:
-    """What a check may look at: stored objects, generated ones, and what was measured.
+class CheckContext:
+    """The objects and measurements that a check can inspect.
 
-    `providers` are the outputs that are judged, by the words of the cases; `xds` lists
-    resources as (kind, names, JSON) of the configuration asked for.
+    `providers` holds the providers under test, as the cases name them. `xds` lists the resources of
+    a configuration version as (kind, names, JSON).
     """
 
     objects: tuple[Raw, ...]
@@ -37,94 +37,106 @@ class Seen:
     providers: frozenset[str]
 
 
-def judge(check: Mapping[str, Any], seen: Seen) -> list[str]:
-    """Why the check does not hold; empty if it does."""
+def evaluate(check: Mapping[str, Any], context: CheckContext) -> list[str]:
+    """Evaluate one check and return its failures."""
     unknown = set(check) - FIELDS
     operator = check.get("op")
     if unknown or operator not in OPERATORS or ("select" in check) == ("measure" in check):
         return [f"no such check: {dict(check)}"]
     if "value" not in check and operator not in WITHOUT_VALUE:
         return [f"operator {operator} needs a value: {dict(check)}"]
-    if check.get("provider", "") and check["provider"] not in seen.providers:
+    if check.get("provider", "") and check["provider"] not in context.providers:
         return []
     try:
-        reasons = _by_measure(check, seen) if "measure" in check else _by_select(check, seen)
-    except (paths.PathFault, LookupError, TypeError, ValueError) as error:
+        reasons = (
+            _check_measure(check, context)
+            if "measure" in check
+            else _check_selection(check, context)
+        )
+    except (paths.PathSyntaxError, LookupError, TypeError, ValueError) as error:
         reasons = [str(error)]
-    return [f"{_title(check)}: {reason}" for reason in reasons]
+    return [f"{_format_check(check)}: {reason}" for reason in reasons]
 
 
-def _title(check: Mapping[str, Any]) -> str:
+def _format_check(check: Mapping[str, Any]) -> str:
     what = check.get("select") or check.get("measure")
     return f"{what} {check.get('path', '')} {check['op']} {check.get('value', '')!r}"
 
 
-def _by_measure(check: Mapping[str, Any], seen: Seen) -> list[str]:
-    measured = seen.measure(check["measure"], check.get("of", ""))
+def _check_measure(check: Mapping[str, Any], context: CheckContext) -> list[str]:
+    measured = context.measure(check["measure"], check.get("of", ""))
     found = list(measured) if isinstance(measured, list) else [measured]
     many = isinstance(measured, list)
     return OPERATORS[check["op"]](found, check.get("value"), many)
 
 
-def _by_select(check: Mapping[str, Any], seen: Seen) -> list[str]:
+def _check_selection(check: Mapping[str, Any], context: CheckContext) -> list[str]:
     operator, path = check["op"], check.get("path", "")
-    chosen = [value for value in select(check["select"], seen, check) if _kept(value, check)]
+    selected = [
+        value for value in select(check["select"], context, check) if _matches_where(value, check)
+    ]
     if operator == "admitted":
-        refusals = [seen.admitted(value) for value in chosen]
-        return [text for text in refusals if text] or _none_selected(chosen, operator)
+        refusals = [context.admitted(value) for value in selected]
+        return [text for text in refusals if text] or _check_not_empty(selected, operator)
     if operator == "count" and not path:
-        return OPERATORS["count"](chosen, check["value"], True)
-    found = [paths.find(value, path) for value in chosen]
-    reasons = _none_selected(chosen, operator)
-    if not reasons and operator not in MAY_BE_EMPTY and not _enough(operator, found):
+        return OPERATORS["count"](selected, check["value"], True)
+    found = [paths.find(value, path) for value in selected]
+    reasons = _check_not_empty(selected, operator)
+    if not reasons and operator not in MAY_BE_EMPTY and not _has_enough_values(operator, found):
         reasons = ["the path finds nothing"]
     if reasons or operator == "present":
         return reasons
-    if operator in TOGETHER:
+    if operator in AGGREGATE_OPERATORS:
         together = [value for values in found for value in values]
         return OPERATORS[operator](together, check.get("value"), True)
     many = paths.is_many(path)
-    return [why for values in found for why in OPERATORS[operator](values, check["value"], many)]
+    return [
+        failure for values in found for failure in OPERATORS[operator](values, check["value"], many)
+    ]
 
 
-def _enough(operator: str, found: list[list[Any]]) -> bool:
-    return any(found) if operator in TOGETHER else all(found)
+def _has_enough_values(operator: str, found: list[list[Any]]) -> bool:
+    return any(found) if operator in AGGREGATE_OPERATORS else all(found)
 
 
-def _none_selected(chosen: list[Any], operator: str) -> list[str]:
-    return [] if chosen or operator in MAY_BE_EMPTY else ["no such object"]
+def _check_not_empty(selected: list[Any], operator: str) -> list[str]:
+    return [] if selected or operator in MAY_BE_EMPTY else ["no such object"]
 
 
-def _kept(value: Any, check: Mapping[str, Any]) -> bool:
+def _matches_where(value: Any, check: Mapping[str, Any]) -> bool:
     return all(
-        any(_equal(item, wanted) for item in paths.find(value, path))
-        for path, wanted in (check.get("where") or {}).items()
+        any(_is_equal(item, expected) for item in paths.find(value, path))
+        for path, expected in (check.get("where") or {}).items()
     )
 
 
-def select(text: str, seen: Seen, check: Mapping[str, Any]) -> list[Any]:
-    """The objects, or xDS resources, that a selector names."""
+def select(text: str, context: CheckContext, check: Mapping[str, Any]) -> list[Any]:
+    """Return the objects or xDS resources that match a selector."""
     if text == "*":
-        return list(seen.generated)
+        return list(context.generated)
     kind, _, name = text.rpartition(" ")
     if kind.startswith("xds "):
-        wanted = kind.removeprefix("xds ")
-        resources = seen.xds(check.get("version", "last"))
+        expected = kind.removeprefix("xds ")
+        resources = context.xds(check.get("version", "last"))
         return [
             body
             for found, titles, body in resources
-            if found == wanted and any(fnmatch.fnmatchcase(title, name) for title in titles)
+            if found == expected and any(fnmatch.fnmatchcase(title, name) for title in titles)
         ]
     if kind == "RouterConfig":
-        return [body for ref, body in seen.router_configs() if _named(ref, name)]
-    return [obj for obj in seen.objects if _is(ref_of(obj), kind) and _named(ref_of(obj), name)]
+        return [body for ref, body in context.router_configs() if _matches_name(ref, name)]
+    return [
+        obj
+        for obj in context.objects
+        if _is_kind(ref_of(obj), kind) and _matches_name(ref_of(obj), name)
+    ]
 
 
-def _is(ref: Ref, kind: str) -> bool:
+def _is_kind(ref: Ref, kind: str) -> bool:
     return str(ref).partition(" ")[0] == kind
 
 
-def _named(ref: Ref, pattern: str) -> bool:
+def _matches_name(ref: Ref, pattern: str) -> bool:
     if pattern == "*":
         return True
     namespace, slash, name = pattern.rpartition("/")
@@ -133,103 +145,110 @@ def _named(ref: Ref, pattern: str) -> bool:
     )
 
 
-def _equal(mine: Any, wanted: Any) -> bool:
-    if isinstance(mine, bool) or isinstance(wanted, bool):
-        return mine is wanted
-    if isinstance(mine, Mapping) and isinstance(wanted, Mapping):
-        return set(mine) == set(wanted) and all(_equal(mine[key], wanted[key]) for key in mine)
-    if isinstance(mine, list | tuple) and isinstance(wanted, list | tuple):
-        return len(mine) == len(wanted) and all(map(_equal, mine, wanted))
-    return bool(mine == wanted)
+def _is_equal(actual: Any, expected: Any) -> bool:
+    if isinstance(actual, bool) or isinstance(expected, bool):
+        return actual is expected
+    if isinstance(actual, Mapping) and isinstance(expected, Mapping):
+        return set(actual) == set(expected) and all(
+            _is_equal(actual[key], expected[key]) for key in actual
+        )
+    if isinstance(actual, list | tuple) and isinstance(expected, list | tuple):
+        return len(actual) == len(expected) and all(map(_is_equal, actual, expected))
+    return bool(actual == expected)
 
 
-def _unordered(value: Any) -> str:
-    return json.dumps(_sorted(value), sort_keys=True, default=str)
+def _to_canonical_json(value: Any) -> str:
+    return json.dumps(_sort_recursively(value), sort_keys=True, default=str)
 
 
-def _sorted(value: Any) -> Any:
+def _sort_recursively(value: Any) -> Any:
     if isinstance(value, Mapping):
-        return {key: _sorted(item) for key, item in value.items()}
+        return {key: _sort_recursively(item) for key, item in value.items()}
     if isinstance(value, list | tuple):
-        return sorted((_sorted(item) for item in value), key=_unordered)
+        return sorted((_sort_recursively(item) for item in value), key=_to_canonical_json)
     return float(value) if isinstance(value, int) and not isinstance(value, bool) else value
 
 
 Operator = Callable[[list[Any], Any, bool], list[str]]
 
 
-def _fault(holds: bool, found: Any) -> list[str]:
-    return [] if holds else [f"found {found!r}"]
+def _fail_unless(passed: bool, found: Any) -> list[str]:
+    return [] if passed else [f"found {found!r}"]
 
 
 def _equals(found: list[Any], value: Any, many: bool) -> list[str]:
-    mine = found if many or len(found) != 1 else found[0]
-    return _fault(_equal(mine, value), mine)
+    actual = found if many or len(found) != 1 else found[0]
+    return _fail_unless(_is_equal(actual, value), actual)
 
 
 def _equals_set(found: list[Any], value: Any, many: bool) -> list[str]:
-    mine = found if many or len(found) != 1 else found[0]
-    return _fault(_unordered(mine) == _unordered(value), mine)
+    actual = found if many or len(found) != 1 else found[0]
+    return _fail_unless(_to_canonical_json(actual) == _to_canonical_json(value), actual)
 
 
-def _holds(item: Any, value: Any) -> bool:
-    if _equal(item, value):
+def _contains(item: Any, value: Any) -> bool:
+    if _is_equal(item, value):
         return True
     if isinstance(item, str):
         return str(value) in item
-    return isinstance(item, list | tuple) and any(_equal(part, value) for part in item)
+    return isinstance(item, list | tuple) and any(_is_equal(part, value) for part in item)
 
 
-def _numbers(found: list[Any]) -> list[float]:
+def _to_floats(found: list[Any]) -> list[float]:
     return [float(item) for item in found]
 
 
-def _length(test: Callable[[int, int], bool]) -> Operator:
-    def judged(found: list[Any], value: Any, many: bool) -> list[str]:
+def _build_length_operator(test: Callable[[int, int], bool]) -> Operator:
+    def check_length(found: list[Any], value: Any, many: bool) -> list[str]:
         return [f"length {len(item)}: {item!r}" for item in found if not test(len(item), value)]
 
-    return judged
+    return check_length
 
 
-def _size(value: Any) -> int:
+def _measure_json_bytes(value: Any) -> int:
     return len(json.dumps(value, separators=(",", ":"), ensure_ascii=False).encode())
 
 
-def _distinct(found: list[Any]) -> bool:
-    return len({_unordered([item]) for item in found}) == len(found)
+def _is_unique(found: list[Any]) -> bool:
+    return len({_to_canonical_json([item]) for item in found}) == len(found)
 
 
 OPERATORS: Mapping[str, Operator] = {
     "equals": _equals,
     "equalsSet": _equals_set,
-    "contains": lambda found, value, _: _fault(any(_holds(item, value) for item in found), found),
-    "allEqual": lambda found, value, _: _fault(all(_equal(item, value) for item in found), found),
-    "allIn": lambda found, value, _: _fault(
-        all(any(_equal(item, one) for one in value) for item in found), found
+    "contains": lambda found, value, _: _fail_unless(
+        any(_contains(item, value) for item in found), found
     ),
-    "noneIn": lambda found, value, _: _fault(
-        not any(_equal(item, one) for item in found for one in value), found
+    "allEqual": lambda found, value, _: _fail_unless(
+        all(_is_equal(item, value) for item in found), found
     ),
-    "allMatch": lambda found, value, _: _fault(
+    "allIn": lambda found, value, _: _fail_unless(
+        all(any(_is_equal(item, option) for option in value) for item in found), found
+    ),
+    "noneIn": lambda found, value, _: _fail_unless(
+        not any(_is_equal(item, option) for item in found for option in value), found
+    ),
+    "allMatch": lambda found, value, _: _fail_unless(
         all(re.search(value, str(item)) for item in found), found
     ),
-    "unique": lambda found, _, __: _fault(_distinct(found), found),
-    "present": lambda found, _, __: _fault(bool(found), found),
-    "absent": lambda found, _, __: _fault(not found, found),
-    "count": lambda found, value, _: _fault(len(found) == value, f"{len(found)}"),
-    "sum": lambda found, value, _: _fault(sum(_numbers(found)) == float(value), found),
-    "eachLength": _length(lambda mine, wanted: mine == wanted),
-    "minLength": _length(lambda mine, wanted: mine >= wanted),
-    "maxLength": _length(lambda mine, wanted: mine <= wanted),
-    "maxBytes": lambda found, value, _: _fault(
-        all(_size(item) <= value for item in found), [_size(item) for item in found]
+    "unique": lambda found, _, __: _fail_unless(_is_unique(found), found),
+    "present": lambda found, _, __: _fail_unless(bool(found), found),
+    "absent": lambda found, _, __: _fail_unless(not found, found),
+    "count": lambda found, value, _: _fail_unless(len(found) == value, f"{len(found)}"),
+    "sum": lambda found, value, _: _fail_unless(sum(_to_floats(found)) == float(value), found),
+    "eachLength": _build_length_operator(lambda actual, expected: actual == expected),
+    "minLength": _build_length_operator(lambda actual, expected: actual >= expected),
+    "maxLength": _build_length_operator(lambda actual, expected: actual <= expected),
+    "maxBytes": lambda found, value, _: _fail_unless(
+        all(_measure_json_bytes(item) <= value for item in found),
+        [_measure_json_bytes(item) for item in found],
     ),
-    "atLeast": lambda found, value, _: _fault(
-        all(number >= value for number in _numbers(found)), found
+    "atLeast": lambda found, value, _: _fail_unless(
+        all(number >= value for number in _to_floats(found)), found
     ),
-    "atMost": lambda found, value, _: _fault(
-        all(number <= value for number in _numbers(found)), found
+    "atMost": lambda found, value, _: _fail_unless(
+        all(number <= value for number in _to_floats(found)), found
     ),
-    "admitted": lambda found, _, __: _fault(bool(found), found),
+    "admitted": lambda found, _, __: _fail_unless(bool(found), found),
 }
-TOGETHER = frozenset("allEqual allIn noneIn allMatch unique absent count".split())
+AGGREGATE_OPERATORS = frozenset("allEqual allIn noneIn allMatch unique absent count".split())

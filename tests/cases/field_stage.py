@@ -1,7 +1,7 @@
-"""Judging a field case: its answers, and the closed language of its assert block.
+"""Run a field case, which reproduces a user report, and evaluate its assert block.
 
-suites/field/README.md has the tables. A key, operator, measure or word that is not in them
-is a failure, and so is one that only a case with further needs may use.
+An unknown key, operator or measure fails the case, as does a key that needs infrastructure which
+this runner lacks.
 """
 
 from __future__ import annotations
@@ -25,17 +25,17 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from tests.cases import (
-    admitting,
     checks,
-    comparing,
+    comparison,
     field_state,
     graph_stage,
-    previewing,
+    input_errors,
+    preview_checks,
     stages,
     traffic,
 )
+from tests.cases.case_loader import CaseRun
 from tests.cases.field_state import State
-from tests.cases.loading import Run
 from tests.cases.router import field as router_field
 
 BLOCK = re.compile(r"```yaml\n(?P<body>.*?)```", re.DOTALL)
@@ -43,8 +43,8 @@ KEYS = frozenset(
     "checks preview traffic router queueProxy error variants steps start providers copies runs "
     "probes manual".split()
 )
-NEEDS_MORE = frozenset("queueProxy probes".split())
-"""Keys that only cases with a need beyond `envoy` use."""
+UNSUPPORTED_KEYS = frozenset("queueProxy probes".split())
+"""Keys used only by cases that need more infrastructure than Envoy."""
 PROVIDERS = {
     "istio": "istio",
     "httproute": "gateway_api",
@@ -55,153 +55,166 @@ WORKLOADS = re.compile(r"select: '?\"?(KService|Deployment|HorizontalPodAutoscal
 ROOT = Path(__file__).parents[2]
 
 
-def block_of(text: str | None) -> dict[str, Any]:
-    """The YAML block of an assert text. Raises ValueError for a key that is not known."""
+def parse_assert_block(text: str | None) -> dict[str, Any]:
+    """Parse the YAML block of an assert text. Raise ValueError for an unknown key."""
     found = BLOCK.search(text or "")
     block: dict[str, Any] = yaml.load(found["body"], yaml.CSafeLoader) if found else {}
-    unknown = (set(block) - KEYS) | (set(block) & NEEDS_MORE)
+    unknown = (set(block) - KEYS) | (set(block) & UNSUPPORTED_KEYS)
     if unknown:
         raise ValueError(f"the assert block has keys that are not judged: {sorted(unknown)}")
     return block
 
 
-def judge(run: Run) -> list[str]:
-    """Every reason why the case does not hold."""
+def evaluate(run: CaseRun) -> list[str]:
+    """Run the case with each of its providers and return the failures."""
     text = run.expect.get("assert")
-    block = block_of(text)
+    block = parse_assert_block(text)
     chosen = block.get("providers") or [""]
-    faults: list[str] = []
-    for word in chosen:
-        settings = replace(stages.settings_of(run), provider=PROVIDERS[word] if word else "")
-        faults += [f"{word}: {why}" if word else why for why in _judge(run, block, settings)]
-    return faults
+    failures: list[str] = []
+    for alias in chosen:
+        settings = replace(stages.settings_of(run), provider=PROVIDERS[alias] if alias else "")
+        failures += [
+            f"{alias}: {failure}" if alias else failure
+            for failure in _evaluate_provider(run, block, settings)
+        ]
+    return failures
 
 
-def _judge(run: Run, block: Mapping[str, Any], settings: Settings) -> list[str]:
+def _evaluate_provider(run: CaseRun, block: Mapping[str, Any], settings: Settings) -> list[str]:
     asserts = WORKLOADS.search(run.expect.get("assert") or "") is not None
     named = "workloads" in (run.case.get("needs") or ())
     workloads = asserts or named or "error" in run.expect  # an error may come from any step
-    settle = functools.partial(field_state.settle, workloads=workloads)
-    world = World.of(input_of(run, block))
+    settle = functools.partial(field_state.converge, workloads=workloads)
+    world = World.of(load_input(run, block))
     state = settle("input", world, settings)
-    faults = _answers(run, block, state)
-    faults += _state(block, state)
+    failures = _check_initial_state(run, block, state)
+    failures += _check_state(block, state)
     for entry in block.get("variants") or ():
-        changed = field_state.changed(world, entry, keep_status=False)
-        variant = settle(entry["name"], changed, field_state.adjusted(settings, entry))
-        faults += [f"{entry['name']}: {why}" for why in (*_quiet(variant), *_state(entry, variant))]
-    faults += _steps(block, state, settle)
+        changed = field_state.apply_changes(world, entry, keep_status=False)
+        variant = settle(entry["name"], changed, field_state.override_settings(settings, entry))
+        failures += [
+            f"{entry['name']}: {failure}"
+            for failure in (*_check_converged(variant), *_check_state(entry, variant))
+        ]
+    failures += _run_steps(block, state, settle)
     if "router" in block:
-        faults += router_field.judge(block["router"], state, settings.compat)
+        failures += router_field.evaluate(block["router"], state, settings.compat)
     if "runs" in block:
-        faults += runs(input_of(run, block), run.compat, int(block["runs"]))
-    return faults
+        failures += check_determinism(load_input(run, block), run.compat, int(block["runs"]))
+    return failures
 
 
-def input_of(run: Run, block: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """The objects of a case, copies made, in any order."""
-    objects = comparing.documents(run.case["input"])
+def load_input(run: CaseRun, block: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the objects of a case, with copies expanded, in shuffled order."""
+    objects = comparison.parse_documents(run.case["input"])
     if "copies" in block:
-        objects = list(_copied(objects, block["copies"]))
-    return stages.shuffled(graph_stage.adopt(objects), run)
+        objects = list(_expand_copies(objects, block["copies"]))
+    return stages.shuffle_objects(graph_stage.adopt(objects), run)
 
 
-def _copied(objects: Iterable[Raw], copies: Mapping[str, Any]) -> Iterator[dict[str, Any]]:
-    """Objects whose text holds `of`, written `count` times with a running number."""
-    wanted, count = str(copies["of"]), int(copies["count"])
-    letters = wanted.rstrip("0123456789")
-    digits = len(wanted) - len(letters)
+def _expand_copies(objects: Iterable[Raw], copies: Mapping[str, Any]) -> Iterator[dict[str, Any]]:
+    """Yield `count` numbered copies of each object that contains the text `of`."""
+    pattern, count = str(copies["of"]), int(copies["count"])
+    letters = pattern.rstrip("0123456789")
+    digits = len(pattern) - len(letters)
     for obj in objects:
         text = orjson.dumps(obj).decode()
-        if wanted not in text:
+        if pattern not in text:
             yield copy.deepcopy(dict(obj))
             continue
         for number in range(count):
-            yield orjson.loads(text.replace(wanted, f"{letters}{number:0{digits}d}"))
+            yield orjson.loads(text.replace(pattern, f"{letters}{number:0{digits}d}"))
 
 
-def _steps(block: Mapping[str, Any], state: State, settle: Any) -> list[str]:
-    faults: list[str] = []
+def _run_steps(block: Mapping[str, Any], state: State, settle: Any) -> list[str]:
+    failures: list[str] = []
     if block.get("start", "input") == "empty":
         maps = [obj for obj in state.before if obj.get("kind") == "ConfigMap"]
         state = settle("empty", World.of(maps), state.settings)
     elif block.get("start", "input") != "input":
-        faults.append(f"start: {block['start']!r} is neither input nor empty")
+        failures.append(f"start: {block['start']!r} is neither input nor empty")
     for number, entry in enumerate(block.get("steps") or ()):
         title = entry.get("name") or f"step {number}"
-        world = field_state.changed(state.after, entry, keep_status=True)
-        state = settle(title, world, field_state.adjusted(state.settings, entry))
+        world = field_state.apply_changes(state.after, entry, keep_status=True)
+        state = settle(title, world, field_state.override_settings(state.settings, entry))
         for _ in range(int(entry.get("reconcile") or 0)):
             again = settle(title, state.after, state.settings)
             state.writes += again.writes
             state.after = again.after
-        faults += [f"{title}: {why}" for why in (*_quiet(state), *_state(entry, state))]
-    return faults
+        failures += [
+            f"{title}: {failure}"
+            for failure in (*_check_converged(state), *_check_state(entry, state))
+        ]
+    return failures
 
 
-def _quiet(state: State) -> list[str]:
-    return [f"error: {fault}" for fault in state.faults if fault == field_state.RESTLESS]
+def _check_converged(state: State) -> list[str]:
+    return [f"error: {error}" for error in state.faults if error == field_state.NOT_CONVERGED]
 
 
-def _answers(run: Run, block: Mapping[str, Any], state: State) -> list[str]:
-    """The case's own expected, status and error, which speak of the input alone."""
-    faults = _errors(run, block, state)
+def _check_initial_state(run: CaseRun, block: Mapping[str, Any], state: State) -> list[str]:
+    """Check `expected`, `status` and `error`, which apply to the initial input only."""
+    failures = _check_errors(run, block, state)
     if run.expect.get("expected") is not None:
-        expected = comparing.documents(run.expect["expected"])
+        expected = comparison.parse_documents(run.expect["expected"])
         actual = stages.routing_objects(state.after)
-        faults += comparing.compare_objects(actual, expected)
+        failures += comparison.compare_objects(actual, expected)
     if run.expect.get("status"):
-        wanted = yaml.load(run.expect["status"], yaml.CSafeLoader)
+        expectation = yaml.load(run.expect["status"], yaml.CSafeLoader)
         services = state.after.list(field_state.ISVC) or state.after.list(field_state.GRAPH)
-        faults += comparing.subset(services[0].get("status") or {}, wanted, "status")
-    return faults
+        failures += comparison.check_subset(services[0].get("status") or {}, expectation, "status")
+    return failures
 
 
-def _errors(run: Run, block: Mapping[str, Any], state: State) -> list[str]:
+def _check_errors(run: CaseRun, block: Mapping[str, Any], state: State) -> list[str]:
     error = run.expect.get("error")
     mentions = list((block.get("error") or {}).get("mentions") or ())
     unknown = set(block.get("error") or {}) - {"mentions"}
     if unknown:
         return [f"error: no such field {sorted(unknown)}"]
     if error is None:
-        return [f"unexpected error: {fault}" for fault in state.faults]
-    wanted = (error if isinstance(error, dict) else yaml.safe_load(error))["match"]
-    faults: list[str] = []
-    for title, texts in admitting.errors(state).items():
-        faults += [
+        return [f"unexpected error: {error}" for error in state.faults]
+    expectation = (error if isinstance(error, dict) else yaml.safe_load(error))["match"]
+    failures: list[str] = []
+    for title, texts in input_errors.collect_errors(state).items():
+        failures += [
             f"{title}: no error contains {text!r}; there are {texts}"
-            for text in (wanted, *mentions)
+            for text in (expectation, *mentions)
             if not any(text in found for found in texts)
         ]
-    return faults
+    return failures
 
 
-def _state(entry: Mapping[str, Any], state: State) -> list[str]:
-    """The checks, the preview and the traffic of the block itself or of one state."""
-    seen = checks.Seen(
+def _check_state(entry: Mapping[str, Any], state: State) -> list[str]:
+    """Evaluate the `checks`, `preview` and `traffic` assertions for one state."""
+    context = checks.CheckContext(
         objects=tuple(state.after),
         generated=state.generated,
         measure=state.measure,
-        admitted=lambda obj: "; ".join(admitting.refusals(obj, state)),
-        xds=lambda version: previewing.resources(state, version),
+        admitted=lambda obj: "; ".join(input_errors.list_rejections(obj, state)),
+        xds=lambda version: preview_checks.list_xds_resources(state, version),
         router_configs=lambda: graph_stage.router_configs(state.cascade),
-        providers=frozenset(_judged(state)),
+        providers=frozenset(_iter_used_providers(state)),
     )
-    faults = [why for check in entry.get("checks") or () for why in checks.judge(check, seen)]
+    failures = [
+        failure
+        for check in entry.get("checks") or ()
+        for failure in checks.evaluate(check, context)
+    ]
     if "preview" in entry:
-        faults += previewing.judge(entry["preview"], state)
+        failures += preview_checks.evaluate(entry["preview"], state)
     if "traffic" in entry:
-        faults += traffic.judge(entry["traffic"], state.after, state.settings)
-    return faults
+        failures += traffic.evaluate(entry["traffic"], state.after, state.settings)
+    return failures
 
 
-def _judged(state: State) -> Iterator[str]:
+def _iter_used_providers(state: State) -> Iterator[str]:
     names = {step.outcome.provider for step in state.cascade.steps}
-    return (word for word, name in PROVIDERS.items() if name in names)
+    return (alias for alias, name in PROVIDERS.items() if name in names)
 
 
-def runs(objects: list[dict[str, Any]], compat: str, count: int) -> list[str]:
-    """Render in `count` new processes, each with another hash seed."""
+def check_determinism(objects: list[dict[str, Any]], compat: str, count: int) -> list[str]:
+    """Require identical output from `count` processes with different hash seeds."""
     payload = orjson.dumps({"objects": objects, "compat": compat})
     with ThreadPoolExecutor(2) as pool:
         outputs = set(pool.map(lambda seed: _render(payload, seed), range(count)))
@@ -209,7 +222,7 @@ def runs(objects: list[dict[str, Any]], compat: str, count: int) -> list[str]:
 
 
 def _render(payload: bytes, seed: int) -> bytes:
-    """The generated objects as bytes, from a process of its own."""
+    """Render the objects in a subprocess with the given hash seed."""
     return subprocess.run(
         [sys.executable, "-m", "tests.cases.field_render"],
         input=payload,

@@ -1,9 +1,8 @@
-"""States of a field case: the input, its variants and steps, each run until all is quiet.
+"""Reconcile the input, variants and steps of a field case until they converge.
 
-A state is the world after `apply`, `observe` and `delete`, and the world that the cascade
-makes of it. Routing takes readiness and URLs from the stored status; workloads (Knative
-Services, Deployments) are made beside it with the serving runtimes that KServe ships,
-because every cluster that runs KServe has them.
+A state holds the snapshot after `apply`, `observe` and `delete`, and the result of reconciling it.
+Routing takes readiness and URLs from the stored status. Workloads are rendered with KServe's
+default serving runtimes, which every KServe cluster has.
 """
 
 from __future__ import annotations
@@ -22,16 +21,16 @@ from ingressctl.core import values
 from ingressctl.core.outcome import Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, Reads, World
-from ingressctl.plan import cascade
-from ingressctl.sources.graph import reconcile as graph
-from ingressctl.sources.kserve import reconcile as kserve
-from tests.cases import comparing, selecting
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferencegraph import reconcile as graph
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.cases import comparison, select_stage
 
 ISVC: Kind = ("serving.kserve.io", "InferenceService")
 GRAPH: Kind = ("serving.kserve.io", "InferenceGraph")
 RUNTIMES = Path(__file__).parent / "suites" / "runtime-selection" / "shipped-runtimes.yaml"
 MAX_PASSES = 10
-RESTLESS = "never comes to rest"
+NOT_CONVERGED = "never comes to rest"
 FIELDS = frozenset(
     "name apply observe delete missingGroups clusterDomain probes reconcile restart within "
     "checks preview traffic".split()
@@ -48,13 +47,13 @@ GROUP_KINDS: Mapping[str, tuple[str, ...]] = {
 
 @dataclass
 class State:
-    """One state after it came to rest: what was before, what is after, what happened."""
+    """The snapshots before and after convergence, with writes, Events and errors."""
 
     name: str
     settings: Settings
     before: World
     after: World
-    cascade: cascade.Cascade
+    cascade: engine.Simulation
     faults: list[str] = field(default_factory=list)
     events: list[str] = field(default_factory=list)
     writes: list[Ref] = field(default_factory=list)
@@ -62,8 +61,8 @@ class State:
 
     @property
     def generated(self) -> tuple[Raw, ...]:
-        """Every object that the last reconciles want, as it is stored."""
-        wanted = {
+        """The stored form of every object that the last reconciles produced."""
+        desired = {
             ref_of(obj)
             for step in self.cascade.steps
             for obj in (
@@ -71,10 +70,10 @@ class State:
                 *(child.body for child in step.outcome.children),
             )
         }
-        return tuple(obj for obj in self.after if ref_of(obj) in wanted)
+        return tuple(obj for obj in self.after if ref_of(obj) in desired)
 
     def measure(self, word: str, of: str) -> Any:
-        """A measure of the README's table. Raises LookupError for one that is not taken."""
+        """Return a measurement by name. Raise LookupError if it is unsupported."""
         if of and word != "writes":
             raise LookupError(f"`of` has no meaning with measure {word}")
         measures: dict[str, Any] = {
@@ -88,32 +87,34 @@ class State:
         return measures[word]
 
 
-def settle(name: str, world: World, settings: Settings, *, workloads: bool) -> State:
-    """Reconcile until a pass writes nothing; a world that never rests is a fault."""
+def converge(name: str, world: World, settings: Settings, *, workloads: bool) -> State:
+    """Reconcile until a pass writes nothing. Record an error if none does."""
     sources = {
-        ISVC: with_workloads if workloads else kserve.reconcile_routes,
+        ISVC: reconcile_with_workloads if workloads else kserve.reconcile_routes,
         GRAPH: graph.reconcile,
     }
     if workloads:
         settings = replace(settings, write=frozenset({"routes", "workloads"}))
     start = time.process_time()
     before = world
-    steps: dict[Ref, cascade.Step] = {}
-    state = State(name, settings, before, world, cascade.Cascade(world, (), 0, world))
+    steps: dict[Ref, engine.ReconcileResult] = {}
+    state = State(name, settings, before, world, engine.Simulation(world, (), 0, world))
     for number in range(1, MAX_PASSES + 1):
-        passed: dict[Ref, cascade.Step] = {}
-        after = cascade.one_pass(world, settings, now=_now(number), sources=sources, steps=passed)
+        passed: dict[Ref, engine.ReconcileResult] = {}
+        after = engine.run_one_pass(
+            world, settings, now=_now(number), sources=sources, steps=passed
+        )
         steps.update(passed)
-        state.writes += _written(world, after)
-        state.events += _warnings(passed.values())
+        state.writes += _list_writes(world, after)
+        state.events += _list_warning_events(passed.values())
         if after is world:
             break
         world = after
     else:
-        state.faults.append(RESTLESS)
+        state.faults.append(NOT_CONVERGED)
     state.after = world
-    state.cascade = cascade.Cascade(world, tuple(steps.values()), number, before)
-    state.faults += [fault.message for step in steps.values() for fault in step.faults]
+    state.cascade = engine.Simulation(world, tuple(steps.values()), number, before)
+    state.faults += [error.message for step in steps.values() for error in step.errors]
     state.seconds = time.process_time() - start
     return state
 
@@ -122,18 +123,18 @@ def _now(number: int) -> datetime:
     return datetime.fromisoformat(f"2026-01-01T00:00:{number:02d}+00:00")
 
 
-def _written(before: World, after: World) -> list[Ref]:
-    """Objects that a pass created, changed or deleted; spec and status are two writes."""
+def _list_writes(before: World, after: World) -> list[Ref]:
+    """List the writes of a pass, counting spec and status separately."""
     old = {ref_of(obj): obj for obj in before}
     new = {ref_of(obj): obj for obj in after}
     refs = [ref for ref in old if ref not in new]
     for ref, obj in new.items():
-        mine = old.get(ref)
-        if mine is None:
+        previous = old.get(ref)
+        if previous is None:
             refs.append(ref)
-        elif mine != obj:
-            refs += [ref] * (_without_status(mine) != _without_status(obj))
-            refs += [ref] * (mine.get("status") != obj.get("status"))
+        elif previous != obj:
+            refs += [ref] * (_without_status(previous) != _without_status(obj))
+            refs += [ref] * (previous.get("status") != obj.get("status"))
     return refs
 
 
@@ -141,16 +142,16 @@ def _without_status(obj: Raw) -> dict[str, Any]:
     return {key: value for key, value in obj.items() if key != "status"}
 
 
-def _warnings(steps: Iterable[cascade.Step]) -> list[str]:
+def _list_warning_events(steps: Iterable[engine.ReconcileResult]) -> list[str]:
     return [
         str(step.ref) for step in steps for event in step.outcome.events if event.type == "Warning"
     ]
 
 
-def with_workloads(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
-    """The routing step on the stored status, and beside it the workloads of the service."""
+def reconcile_with_workloads(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Reconcile routes from the stored status and add the service's workloads."""
     routes = kserve.reconcile_routes(obj, reads=reads, now=now)
-    full = kserve.reconcile(obj, reads=reads.over(_runtimes()), now=now)
+    full = kserve.reconcile(obj, reads=reads.over(_load_runtimes()), now=now)
     return values.replace(
         routes,
         children=full.children,
@@ -160,25 +161,27 @@ def with_workloads(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
 
 
 @functools.cache
-def _runtimes() -> tuple[Raw, ...]:
-    return (*comparing.documents(RUNTIMES.read_text()), selecting.KNATIVE_AUTOSCALER)
+def _load_runtimes() -> tuple[Raw, ...]:
+    return (*comparison.parse_documents(RUNTIMES.read_text()), select_stage.KNATIVE_AUTOSCALER)
 
 
-def changed(world: World, entry: Mapping[str, Any], *, keep_status: bool) -> World:
-    """The world after `apply`, `observe` and `delete` of a state, in this order."""
+def apply_changes(world: World, entry: Mapping[str, Any], *, keep_status: bool) -> World:
+    """Return the snapshot after `apply`, `observe` and `delete`, in that order."""
     unknown = set(entry) - FIELDS
     if unknown:
         raise ValueError(f"a state has no field {sorted(unknown)}")
-    world = _applied(world, comparing.documents(entry.get("apply")), keep_status=keep_status)
-    world = world.overlay(
-        {**(world.get(ref_of(seen)) or seen), "status": seen.get("status") or {}}
-        for seen in comparing.documents(entry.get("observe"))
+    world = _apply_objects(
+        world, comparison.parse_documents(entry.get("apply")), keep_status=keep_status
     )
-    gone = [_named(world, text) for text in entry.get("delete") or ()]
-    return world.overlay((), without=gone) if gone else world
+    world = world.overlay(
+        {**(world.get(ref_of(observed)) or observed), "status": observed.get("status") or {}}
+        for observed in comparison.parse_documents(entry.get("observe"))
+    )
+    deleted = [_find_ref(world, text) for text in entry.get("delete") or ()]
+    return world.overlay((), without=deleted) if deleted else world
 
 
-def _applied(world: World, objects: Iterable[Raw], *, keep_status: bool) -> World:
+def _apply_objects(world: World, objects: Iterable[Raw], *, keep_status: bool) -> World:
     new = []
     for obj in objects:
         stored = world.get(ref_of(obj)) or {}
@@ -192,15 +195,15 @@ def _applied(world: World, objects: Iterable[Raw], *, keep_status: bool) -> Worl
     return world.overlay(new)
 
 
-def _named(world: World, text: str) -> Ref:
+def _find_ref(world: World, text: str) -> Ref:
     found = [ref_of(obj) for obj in world if str(ref_of(obj)) == text]
     if not found:
         raise ValueError(f"no object {text} to delete")
     return found[0]
 
 
-def adjusted(settings: Settings, entry: Mapping[str, Any]) -> Settings:
-    """The settings with a state's `missingGroups` and `clusterDomain`."""
+def override_settings(settings: Settings, entry: Mapping[str, Any]) -> Settings:
+    """Return the settings with a state's `missingGroups` and `clusterDomain`."""
     absent = frozenset(
         (group, kind)
         for group in entry.get("missingGroups") or ()

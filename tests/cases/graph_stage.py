@@ -1,4 +1,4 @@
-"""Stages about InferenceGraphs (suites graph-validation and graph-render)."""
+"""Run cases of the graph-validation and graph-render suites."""
 
 from __future__ import annotations
 
@@ -8,18 +8,19 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
-from ingressctl.api import admission, inferencegraphs
+from ingressctl.api import admission
 from ingressctl.api.admission import Operation, schema
-from ingressctl.api.models.inferencegraphs import InferenceGraph
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.sources.graph import reconcile as graph
-from tests.cases import comparing
-from tests.cases.admission_stage import differs_of
-from tests.cases.loading import Run
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferencegraph import reconcile as graph
+from tests.cases import comparison
+from tests.cases.admission_stage import get_switch_predicate
+from tests.cases.case_loader import CaseRun
 from tests.cases.results import Result
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -31,45 +32,47 @@ KINDS = (
     ("autoscaling", "HorizontalPodAutoscaler"),
     ("keda.sh", "ScaledObject"),
 )
-"""What counts of the world afterwards (graph-render/README.md)."""
+"""The kinds that graph-render cases compare."""
 
 
-def validate(run: Run) -> Result:
-    """The webhook alone, or the schema of the CRD alone (graph-validation/README.md)."""
-    (obj,) = comparing.documents(run.case["input"])
+def validate(run: CaseRun) -> Result:
+    """Validate with either the webhook or the CRD schema, as the case selects."""
+    (obj,) = comparison.parse_documents(run.case["input"])
     if run.case["level"] == "schema":
         refused = schema.parse(InferenceGraph, obj)[1]
         return Result(World.of([]), [refusal.message for refusal in refused])
-    differs, operation = differs_of(run), OPERATIONS[run.case["operation"]]
+    differs, operation = get_switch_predicate(run), OPERATIONS[run.case["operation"]]
     refused = admission.validate(obj, operation=operation, config={}, differs=differs)
     admitted = admission.admit(obj, operation=operation, config={}, differs=differs)
     warnings = [warning.message for warning in admitted.warnings]
     return Result(World.of([]), [refusal.message for refusal in refused], warnings=warnings)
 
 
-def render(run: Run) -> Result:
-    """One reconcile of the last document; the same graph again must write nothing."""
-    objects = comparing.documents(run.case["input"])
-    settings = _settings(run)
+def render(run: CaseRun) -> Result:
+    """Reconcile the last document and check that a second pass writes nothing."""
+    objects = comparison.parse_documents(run.case["input"])
+    settings = _build_settings(run)
     world = World.of(objects)
-    steps: dict[Ref, cascade.Step] = {}
+    steps: dict[Ref, engine.ReconcileResult] = {}
     sources = {inferencegraphs.KIND: graph.reconcile}
-    after = cascade.one_pass(world, settings, now=NOW, sources=sources, steps=steps)
-    again: dict[Ref, cascade.Step] = {}
+    after = engine.run_one_pass(world, settings, now=NOW, sources=sources, steps=steps)
+    again: dict[Ref, engine.ReconcileResult] = {}
     as_before = after.overlay([objects[-1]])
-    cascade.one_pass(as_before, settings, now=NOW, sources=sources, steps=again)
-    loud = [str(ref) for ref, step in again.items() if not step.settlement.quiet]
-    assert not loud, f"a second pass writes again for {loud}"
+    engine.run_one_pass(as_before, settings, now=NOW, sources=sources, steps=again)
+    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    assert not rewritten, f"a second pass writes again for {rewritten}"
     return Result(
         after,
-        [fault.message for step in steps.values() for fault in step.faults],
+        [error.message for step in steps.values() for error in step.errors],
         tuple(steps.values()),
-        objects=[_view(obj) for kind in KINDS for obj in after.list(kind) if not _is_route(obj)],
+        objects=[
+            _normalize(obj) for kind in KINDS for obj in after.list(kind) if not _is_route(obj)
+        ],
         stored=after.get(ref_of(objects[-1])),
     )
 
 
-def _settings(run: Run) -> Settings:
+def _build_settings(run: CaseRun) -> Settings:
     installed = (run.case.get("cluster") or {}).get("knativeServing", True)
     absent = frozenset() if installed else frozenset({("serving.knative.dev", "Service")})
     return replace(
@@ -82,23 +85,23 @@ def _is_route(obj: Raw) -> bool:
     return (obj.get("spec") or {}).get("type") == "ExternalName"
 
 
-def _view(obj: Raw) -> Raw:
-    """The object with the graph of its argument as JSON (graph-render/README.md)."""
+def _normalize(obj: Raw) -> Raw:
+    """Parse the --graph-json argument so that it is compared structurally."""
     template = (obj.get("spec") or {}).get("template") or {}
     containers = (template.get("spec") or {}).get("containers")
     if not containers:
         return obj
-    read = [{**item, "args": _args(item.get("args") or [])} for item in containers]
+    read = [{**item, "args": _parse_args(item.get("args") or [])} for item in containers]
     pod = {**template["spec"], "containers": read}
     return {**obj, "spec": {**obj["spec"], "template": {**template, "spec": pod}}}
 
 
-def _args(args: list[str]) -> list[Any]:
+def _parse_args(args: list[str]) -> list[Any]:
     return [args[0], json.loads(args[1])] if args[:1] == ["--graph-json"] else list(args)
 
 
 def adopt(objects: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Workloads without owner that are called like a graph belong to it."""
+    """Make each graph the owner of the unowned workloads with its name."""
     objects = list(objects)
     graphs = {
         ref_of(obj)[2:]: owner_of(obj).reference()
@@ -112,8 +115,8 @@ def adopt(objects: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     return objects
 
 
-def router_configs(ran: cascade.Cascade) -> Iterator[tuple[Ref, Any]]:
-    """What the router of each graph is given."""
+def router_configs(ran: engine.Simulation) -> Iterator[tuple[Ref, Any]]:
+    """Yield the configuration passed to each graph's router."""
     for step in ran.steps:
         for child in step.outcome.children:
             template = (child.body.get("spec") or {}).get("template") or {}
@@ -122,25 +125,25 @@ def router_configs(ran: cascade.Cascade) -> Iterator[tuple[Ref, Any]]:
                     yield step.ref, json.loads(item["args"][1])
 
 
-def judge(run: Run, result: Result) -> list[str]:
-    """Objects, status, event and the wish to be asked again."""
-    faults: list[str] = []
+def evaluate(run: CaseRun, result: Result) -> list[str]:
+    """Check the objects, status, Event and requeue request; return the failures."""
+    failures: list[str] = []
     if "expected" in run.expect:
-        wanted = [_view(obj) for obj in comparing.documents(run.expect["expected"])]
-        faults += comparing.compare_objects(result.objects or (), wanted)
+        expected = [_normalize(obj) for obj in comparison.parse_documents(run.expect["expected"])]
+        failures += comparison.compare_objects(result.objects or (), expected)
     stored = (result.stored or {}).get("status") or {}
     if "status" in run.expect:
-        wanted = comparing.documents(run.expect["status"])[0]
-        faults += comparing.subset(stored, wanted, "status")
+        expected = comparison.parse_documents(run.expect["status"])[0]
+        failures += comparison.check_subset(stored, expected, "status")
     absent = (field for field in run.expect.get("statusAbsent") or () if stored.get(field))
-    faults += [f"status.{field} must not be there: {stored[field]!r}" for field in absent]
+    failures += [f"status.{field} must not be there: {stored[field]!r}" for field in absent]
     if "event" in run.expect:
         events = [event for step in result.steps for event in step.outcome.events]
-        wanted = run.expect["event"]
-        found = [event for event in events if event.reason == wanted["reason"]]
-        if not found or found[0].type != wanted["type"]:
-            faults.append(f"no event {wanted}; there are {events}")
+        expected = run.expect["event"]
+        found = [event for event in events if event.reason == expected["reason"]]
+        if not found or found[0].type != expected["type"]:
+            failures.append(f"no event {expected}; there are {events}")
     if run.expect.get("retry") and "error" not in run.expect:
         waits = any(step.outcome.again is not None for step in result.steps)
-        faults += [] if waits else ["the reconcile is not tried again"]
-    return faults
+        failures += [] if waits else ["the reconcile is not tried again"]
+    return failures

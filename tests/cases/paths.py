@@ -22,32 +22,32 @@ _TOKEN = re.compile(
 )
 
 
-class PathFault(ValueError):
-    """A path that the language does not have."""
+class PathSyntaxError(ValueError):
+    """The path is malformed."""
 
 
-def tokens(path: str) -> list[re.Match[str]]:
-    """The steps of a path. Raises PathFault at the first character that is none."""
+def tokenize(path: str) -> list[re.Match[str]]:
+    """Split a path into steps. Raise PathSyntaxError if it is malformed."""
     found: list[re.Match[str]] = []
-    place = 0
-    while place < len(path):
-        match = _TOKEN.match(path, place)
+    offset = 0
+    while offset < len(path):
+        match = _TOKEN.match(path, offset)
         if match is None:
-            raise PathFault(f"path {path!r} cannot be read from character {place}")
+            raise PathSyntaxError(f"path {path!r} cannot be read from character {offset}")
         found.append(match)
-        place = match.end()
+        offset = match.end()
     return found
 
 
 def is_many(path: str) -> bool:
-    """Whether the path asks for a list of values."""
-    return any(match[0] == "[*]" or match["star"] for match in tokens(path))
+    """Return whether the path contains a wildcard."""
+    return any(match[0] == "[*]" or match["star"] for match in tokenize(path))
 
 
 def find(value: Any, path: str) -> list[Any]:
-    """The values at `path`, in order; without path the value itself."""
+    """Return the values at `path`, in order. An empty path selects `value` itself."""
     found = [value]
-    for match in tokens(path):
+    for match in tokenize(path):
         found = [item for parent in found for item in _step(parent, match)]
     return found
 
@@ -72,6 +72,6 @@ def _has(item: Any, key: str, value: str) -> bool:
     if not isinstance(item, Mapping) or key not in item:
         return False
     bare = value.strip("\"'")
-    mine = item[key]
-    text = str(mine).lower() if isinstance(mine, bool) else str(mine)
+    actual = item[key]
+    text = str(actual).lower() if isinstance(actual, bool) else str(actual)
     return text == bare

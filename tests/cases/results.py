@@ -1,4 +1,4 @@
-"""What a case ended in."""
+"""The result of running a case."""
 
 from __future__ import annotations
 
@@ -6,20 +6,20 @@ from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
+from ingressctl.plan.simulate import engine
 
 
 @dataclass
 class Result:
-    """The world after it, what went wrong, and the steps taken.
+    """The final snapshot, the errors and the reconcile results.
 
-    `objects` is compared with `expected` where that is not the routing objects; `stored` is
-    the InferenceService as admission stores it.
+    If `objects` is set, it is compared instead of the routing objects. `stored` is the
+    InferenceService after admission.
     """
 
     world: World
     faults: list[str] = field(default_factory=list)
-    steps: tuple[cascade.Step, ...] = ()
+    steps: tuple[engine.ReconcileResult, ...] = ()
     objects: list[Raw] | None = None
     stored: Raw | None = None
     warnings: list[str] = field(default_factory=list)

@@ -1,4 +1,4 @@
-"""Driving one case: its world, its settings, and the stage that it names."""
+"""Build the snapshot and settings of a case and run the stage that it names."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.differences import Compat
-from ingressctl.core.kserve import autoscaling
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.world import Kind, World
-from ingressctl.plan import cascade
-from ingressctl.sources.kserve import reconcile as kserve
-from tests.cases import admission_stage, comparing, graph_stage, rendering, selecting
-from tests.cases.loading import Run
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.cases import admission_stage, comparison, graph_stage, hpa_defaults, select_stage
+from tests.cases.case_loader import CaseRun
 from tests.cases.results import Result
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -33,7 +33,7 @@ ROUTING: frozenset[Kind] = frozenset(
 )
 
 
-def settings_of(run: Run) -> Settings:
+def settings_of(run: CaseRun) -> Settings:
     absent = frozenset(_crd_kind(name) for name in run.case.get("absent_crds") or ())
     return Settings(compat=Compat.parse(run.compat), absent=absent)
 
@@ -45,7 +45,7 @@ def _crd_kind(name: str) -> Kind:
 
 
 def adopt(objects: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Routing objects without owner references belong to the InferenceService (INDEX.md)."""
+    """Make the InferenceService the owner of routing objects that have none."""
     objects = list(objects)
     owners = [obj for obj in objects if ref_of(obj)[:2] == ISVC]
     for obj in objects:
@@ -68,92 +68,92 @@ def adopt(objects: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
 
 def _nearest_owner(obj: Raw, owners: list[dict[str, Any]]) -> Raw:
     name = obj["metadata"]["name"]
-    fitting = [owner for owner in owners if name.startswith(owner["metadata"]["name"])]
-    return max(fitting or owners, key=lambda owner: len(owner["metadata"]["name"]))
+    candidates = [owner for owner in owners if name.startswith(owner["metadata"]["name"])]
+    return max(candidates or owners, key=lambda owner: len(owner["metadata"]["name"]))
 
 
-def shuffled(objects: list[dict[str, Any]], run: Run) -> list[dict[str, Any]]:
-    """Creation times by order, then any order: nothing may depend on it."""
-    for place, obj in enumerate(objects):
-        obj["metadata"].setdefault("creationTimestamp", f"2026-01-01T00:00:{place:02d}Z")
+def shuffle_objects(objects: list[dict[str, Any]], run: CaseRun) -> list[dict[str, Any]]:
+    """Assign creation times in order, then shuffle to expose order dependence."""
+    for index, obj in enumerate(objects):
+        obj["metadata"].setdefault("creationTimestamp", f"2026-01-01T00:00:{index:02d}Z")
     random.Random(run.id).shuffle(objects)
     return objects
 
 
-def run_case(run: Run) -> Result:
+def run_case(run: CaseRun) -> Result:
     return STAGES[run.case["stage"]](run)
 
 
-def run_routes(run: Run) -> Result:
-    """Only the routing step, then once more: the second pass must change nothing."""
+def run_routes(run: CaseRun) -> Result:
+    """Reconcile routes only, and check that a second pass changes nothing."""
     settings = settings_of(run)
-    objects = shuffled(adopt(comparing.documents(run.case["input"])), run)
+    objects = shuffle_objects(adopt(comparison.parse_documents(run.case["input"])), run)
     world = World.of(objects)
     sources = {ISVC: kserve.reconcile_routes}
-    steps: dict[Ref, cascade.Step] = {}
-    after = cascade.one_pass(world, settings, now=NOW, sources=sources, steps=steps)
-    result = Result(after, [fault.message for step in steps.values() for fault in step.faults])
+    steps: dict[Ref, engine.ReconcileResult] = {}
+    after = engine.run_one_pass(world, settings, now=NOW, sources=sources, steps=steps)
+    result = Result(after, [error.message for step in steps.values() for error in step.errors])
     result.steps = tuple(steps.values())
-    again: dict[Ref, cascade.Step] = {}
-    cascade.one_pass(after, settings, now=NOW, sources=sources, steps=again)
-    loud = [str(ref) for ref, step in again.items() if not step.settlement.quiet]
-    assert not loud, f"a second pass writes again for {loud}"
+    again: dict[Ref, engine.ReconcileResult] = {}
+    engine.run_one_pass(after, settings, now=NOW, sources=sources, steps=again)
+    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    assert not rewritten, f"a second pass writes again for {rewritten}"
     return result
 
 
-def run_validate(run: Run) -> Result:
+def run_validate(run: CaseRun) -> Result:
     return Result(World.of([]), admission_stage.validate(run))
 
 
-def run_default(run: Run) -> Result:
+def run_default(run: CaseRun) -> Result:
     return Result(World.of([]), objects=admission_stage.default(run))
 
 
-def run_admit_runtime(run: Run) -> Result:
-    after = admission_stage.admit(comparing.documents(run.case["input"]), run=run)
+def run_admit_runtime(run: CaseRun) -> Result:
+    after = admission_stage.admit(comparison.parse_documents(run.case["input"]), run=run)
     return Result(World.of(list(after.stored.values())), after.messages)
 
 
-def run_select(run: Run) -> Result:
-    return selecting.play(run, replace(settings_of(run), write=EVERYTHING))
+def run_select(run: CaseRun) -> Result:
+    return select_stage.run_case(run, replace(settings_of(run), write=EVERYTHING))
 
 
-def run_render(run: Run) -> Result:
-    """As `select`; what counts are autoscalers (suites/workload-render/README.md)."""
+def run_render(run: CaseRun) -> Result:
+    """Run the `select` stage and keep only the autoscalers for comparison."""
     result = run_select(run)
-    made = (obj for kind in autoscaling.KINDS for obj in result.world.list(kind))
-    result.objects = [rendering.as_stored(obj) for obj in made]
+    autoscalers = (obj for kind in autoscaling.KINDS for obj in result.world.list(kind))
+    result.objects = [hpa_defaults.apply_defaults(obj) for obj in autoscalers]
     return result
 
 
-def run_reconcile(run: Run) -> Result:
-    """A whole pass with all workloads ours; the same service again must write nothing."""
-    objects = shuffled(adopt(comparing.documents(run.case["input"])), run)
-    return _one_pass(run, objects, kserve.reconcile)
+def run_reconcile(run: CaseRun) -> Result:
+    """Reconcile routes and workloads, and check that a second pass writes nothing."""
+    objects = shuffle_objects(adopt(comparison.parse_documents(run.case["input"])), run)
+    return _run_pass(run, objects, kserve.reconcile)
 
 
-def run_status(run: Run) -> Result:
-    """Only the status that follows from the workloads in the input."""
-    objects = shuffled(comparing.documents(run.case["input"]), run)
-    return _one_pass(run, objects, kserve.reconcile_status)
+def run_status(run: CaseRun) -> Result:
+    """Compute only the status, from the workloads in the input."""
+    objects = shuffle_objects(comparison.parse_documents(run.case["input"]), run)
+    return _run_pass(run, objects, kserve.reconcile_status)
 
 
-def _one_pass(run: Run, objects: list[dict[str, Any]], source: cascade.Reconcile) -> Result:
+def _run_pass(run: CaseRun, objects: list[dict[str, Any]], source: engine.Reconcile) -> Result:
     settings = replace(settings_of(run), write=EVERYTHING)
     world = World.of(objects)
-    steps: dict[Ref, cascade.Step] = {}
-    after = cascade.one_pass(world, settings, now=NOW, sources={ISVC: source}, steps=steps)
-    result = Result(after, [fault.message for step in steps.values() for fault in step.faults])
+    steps: dict[Ref, engine.ReconcileResult] = {}
+    after = engine.run_one_pass(world, settings, now=NOW, sources={ISVC: source}, steps=steps)
+    result = Result(after, [error.message for step in steps.values() for error in step.errors])
     result.steps = tuple(steps.values())
-    again: dict[Ref, cascade.Step] = {}
+    again: dict[Ref, engine.ReconcileResult] = {}
     as_before = after.overlay(world.list(ISVC))
-    cascade.one_pass(as_before, settings, now=NOW, sources={ISVC: source}, steps=again)
-    loud = [str(ref) for ref, step in again.items() if not step.settlement.quiet]
-    assert not loud, f"a second pass writes again for {loud}"
+    engine.run_one_pass(as_before, settings, now=NOW, sources={ISVC: source}, steps=again)
+    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    assert not rewritten, f"a second pass writes again for {rewritten}"
     return result
 
 
-STAGES: Mapping[str, Callable[[Run], Result]] = {
+STAGES: Mapping[str, Callable[[CaseRun], Result]] = {
     "routes": run_routes,
     "reconcile": run_reconcile,
     "status": run_status,

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from tests.cases import field_stage, judging, stages
-from tests.cases.loading import Run
+from tests.cases import evaluation, field_stage, stages
+from tests.cases.case_loader import CaseRun
 from tests.cases.router import stage as router_stage
 
 
-def test_case(run: Run) -> None:
+def test_case(run: CaseRun) -> None:
     """The outcome of the case is what it expects."""
     if run.suite == "field":
-        faults = field_stage.judge(run)
+        faults = field_stage.evaluate(run)
     elif run.suite == "graph-router":
-        faults = router_stage.judge(run)
+        faults = router_stage.evaluate(run)
     else:
-        faults = judging.judge(run, stages.run_case(run))
+        faults = evaluation.evaluate(run, stages.run_case(run))
     assert not faults, "\n".join(faults)

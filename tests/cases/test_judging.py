@@ -10,20 +10,20 @@ import pytest
 from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from tests.cases import admitting, comparing, field_state
-from tests.cases.loading import Run
-from tests.cases.router import asking, field, stage
-from tests.unit.graph.making import config, graph, service
+from tests.cases import comparison, field_state, input_errors
+from tests.cases.case_loader import CaseRun
+from tests.cases.router import case_client, field, stage
+from tests.unit.sources.kserve.inferencegraph.builders import config, graph, service
 
 
 def test_the_errors_of_a_graph_are_its_own() -> None:
     """The service that it calls has none, and need not have any."""
     broken = graph({"serviceName": "iris"}, {"nodeName": "nowhere"})
     world = World.of([config(), service("iris"), broken])
-    state = field_state.settle(
+    state = field_state.converge(
         "input", world, Settings(compat=Compat.parse("kserve,+F74")), workloads=True
     )
-    ((title, texts),) = admitting.errors(state).items()
+    ((title, texts),) = input_errors.collect_errors(state).items()
     assert title == "InferenceGraph team-a/pipe"
     assert any("nowhere" in text for text in texts)
 
@@ -43,8 +43,8 @@ async def test_an_answer_without_a_body_ends_with_its_head(method: str, status: 
 
     async with await asyncio.start_server(serve, "127.0.0.1", 0) as server, asyncio.timeout(5):
         port = server.sockets[0].getsockname()[1]
-        answered = await asking.ask(port, {"method": method})
-        (seen,) = await field.sent({"send": {"method": method, "path": "/"}}, port)
+        answered = await case_client.send_request(port, {"method": method})
+        (seen,) = await field.send_requests({"send": {"method": method, "path": "/"}}, port)
     assert (answered.body, seen.body) == (b"", b"")
 
 
@@ -55,8 +55,10 @@ def test_a_case_may_have_a_router_type_that_nobody_knows() -> None:
         "request": {"body": {}},
         "expect": {"status": 500},
     }
-    assert stage.judge(Run("graph-router", "", {"router": plan}, "kserve", {})) == []
-    assert stage.judge(Run("graph-router", "", {"router": plan}, "better", {})), "it is refused"
+    assert stage.evaluate(CaseRun("graph-router", "", {"router": plan}, "kserve", {})) == []
+    assert stage.evaluate(CaseRun("graph-router", "", {"router": plan}, "better", {})), (
+        "it is refused"
+    )
 
 
 def test_an_empty_variable_is_one_without_a_value() -> None:
@@ -65,7 +67,7 @@ def test_an_empty_variable_is_one_without_a_value() -> None:
     def pod(**value: str) -> dict[str, Any]:
         return {"containers": [{"env": [{"name": "A", **value}]}]}
 
-    assert comparing.differences(pod(), pod(value=""), "spec") == []
-    assert comparing.differences(pod(value=""), pod(), "spec") == []
-    assert comparing.differences(pod(value="x"), pod(), "spec")
-    assert comparing.differences({"value": ""}, {}, "spec"), "only variables are stored so"
+    assert comparison.diff_values(pod(), pod(value=""), "spec") == []
+    assert comparison.diff_values(pod(value=""), pod(), "spec") == []
+    assert comparison.diff_values(pod(value="x"), pod(), "spec")
+    assert comparison.diff_values({"value": ""}, {}, "spec"), "only variables are stored so"

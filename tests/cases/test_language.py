@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.cases import checks, field_stage, paths
-from tests.cases.checks import Seen
+from tests.cases.checks import CheckContext
 
 OBJECTS = (
     {
@@ -24,7 +24,7 @@ OBJECTS = (
         "spec": {"rules": []},
     },
 )
-SEEN = Seen(
+SEEN = CheckContext(
     objects=OBJECTS,
     generated=OBJECTS[:1],
     measure=lambda word, _: {"writes": 3, "events": ["Ingress x/a"]}[word],
@@ -94,24 +94,24 @@ FAILS: tuple[dict[str, Any], ...] = (
 
 @pytest.mark.parametrize("check", HOLDS, ids=str)
 def test_holds(check: dict[str, Any]) -> None:
-    assert checks.judge(check, SEEN) == []
+    assert checks.evaluate(check, SEEN) == []
 
 
 @pytest.mark.parametrize("check", FAILS, ids=str)
 def test_fails(check: dict[str, Any]) -> None:
-    assert checks.judge(check, SEEN)
+    assert checks.evaluate(check, SEEN)
 
 
 def test_true_is_not_one() -> None:
     """Booleans are no numbers, numbers are numbers."""
-    assert not checks._equal(True, 1)
-    assert checks._equal(1, 1.0)
+    assert not checks._is_equal(True, 1)
+    assert checks._is_equal(1, 1.0)
 
 
 @pytest.mark.parametrize("key", ["queueProxy", "check", "probes"])
 def test_an_unknown_key_of_the_block_is_refused(key: str) -> None:
     with pytest.raises(ValueError, match=key):
-        field_stage.block_of(f"```yaml\n{key}: []\n```")
+        field_stage.parse_assert_block(f"```yaml\n{key}: []\n```")
 
 
 def test_all_values_of_a_map() -> None:

@@ -8,10 +8,10 @@ import pytest
 
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from tests.cases import comparing, traffic
+from tests.cases import comparison, traffic
 
 WORLD = World.of(
-    comparing.documents("""
+    comparison.parse_documents("""
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata: {name: m, namespace: ns}
@@ -38,7 +38,7 @@ GRPC = {"grpc": "pkg.Service/Call", "host": "m.example.com"}
 
 def judge(request: dict[str, Any], expect: dict[str, Any], **more: Any) -> list[str]:
     entry = {"via": "gateway edge/public", "request": request, "expect": expect, **more}
-    return traffic.judge([entry], WORLD, Settings())
+    return traffic.evaluate([entry], WORLD, Settings())
 
 
 @pytest.mark.parametrize(
@@ -100,11 +100,11 @@ def test_unknown_words_raise() -> None:
             judge(request_, expect, **more)
     entry = {"via": "door x", "request": SPLIT, "expect": {}}
     with pytest.raises(ValueError, match="cannot come via"):
-        traffic.judge([entry], WORLD, Settings())
+        traffic.evaluate([entry], WORLD, Settings())
 
 
 def test_a_request_without_scheme_comes_by_the_listener_that_has_its_host() -> None:
-    gateway = comparing.documents("""
+    gateway = comparison.parse_documents("""
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata: {name: public, namespace: edge}
@@ -114,15 +114,15 @@ spec:
 """)
     world = World.of((*WORLD, *gateway))
     entry = {"via": "gateway edge/public", "request": SPLIT, "expect": {"status": 200}}
-    assert traffic.judge([entry], world, Settings()) == []
+    assert traffic.evaluate([entry], world, Settings()) == []
     other = {**entry, "request": {**SPLIT, "host": "x.example.com"}}
-    assert len(traffic.judge([other], world, Settings())) == 1
+    assert len(traffic.evaluate([other], world, Settings())) == 1
 
 
 @pytest.mark.parametrize("port", [80, 443, 8081])
 def test_a_request_comes_by_whatever_port_the_gateway_has(port: int) -> None:
     """A case names the Gateway, not the port; Knative's local one listens on 8081."""
-    gateway = comparing.documents(f"""
+    gateway = comparison.parse_documents(f"""
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata: {{name: public, namespace: edge}}
@@ -130,4 +130,4 @@ spec:
   servers: [{{hosts: ["*"], port: {{number: {port}, name: web, protocol: HTTP}}}}]
 """)
     entry = {"via": "gateway edge/public", "request": SPLIT, "expect": {"status": 200}}
-    assert traffic.judge([entry], WORLD.overlay(gateway), Settings()) == []
+    assert traffic.evaluate([entry], WORLD.overlay(gateway), Settings()) == []

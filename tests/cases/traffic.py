@@ -1,8 +1,8 @@
-"""Requests of a case through the emitted configuration (cases/field/README.md, traffic).
+"""Evaluate a field case's `traffic` assertions against the rendered routes.
 
-The objects are read back and asked, as `explain` does; shares are computed, not drawn, so
-`repeat` and `clients` change nothing. A key of the tables that needs a running backend or
-a client with a memory is a fault with that reason, never a skip; any other key raises.
+Requests are traced as in `explain`. Traffic shares are computed rather than sampled, so `repeat`
+and `clients` have no effect. A key that needs a live backend or a stateful client fails the case
+instead of being skipped. Unknown keys raise ValueError.
 """
 
 from __future__ import annotations
@@ -16,13 +16,14 @@ from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Hop, Request
 from ingressctl.core.world import Reads, World
-from ingressctl.plan import explain, registry
-from ingressctl.plan.explanation import Attempt, Branch, leaves
+from ingressctl.plan import registry
+from ingressctl.plan.explain import tracer
+from ingressctl.plan.explain.model import Attempt, Branch, iter_leaves
 from ingressctl.sources.knative import gateways
 
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
 REQUEST_KEYS = frozenset({"method", "host", "path", "headers", "grpc"})
-RUNNING = {
+UNSUPPORTED_KEYS = {
     "start": "requests while things change need a running controller",
     "stub": "what a backend does needs a running proxy",
     "backendCalls": "counting calls needs a running proxy",
@@ -36,45 +37,55 @@ UNKNOWN = 2
 TOLERANCE = 0.005
 
 
-def judge(
+def evaluate(
     block: Iterable[Mapping[str, Any]],
     world: World,
     settings: Settings,
     *,
     providers: tuple[str, ...] = (),
 ) -> list[str]:
-    """What does not hold of a `traffic` list; `world` is the state after our changes.
+    """Return the failures of a `traffic` list against the reconciled snapshot.
 
-    A case names no scheme: a request comes by the listener that has its host.
-    `providers` limits the outputs that are asked (names of ours, such as gateway_api).
+    Cases give no scheme, so a request uses the listener that serves its host. `providers` restricts
+    the trace to the named providers, such as gateway_api.
     """
-    asked = _limited(providers)
-    faults: list[str] = []
+    selected = _select_providers(providers)
+    failures: list[str] = []
     for entry in block:
-        strange = set(entry) - ENTRY_KEYS
-        if strange:
-            raise ValueError(f"traffic has no field {sorted(strange)}")
-        request = request_of(entry["request"])
-        via = _via(entry["via"], Reads(world, settings, providers=asked))
-        asks = (replace(request, scheme=scheme, port=port) for scheme, port in _doors(via, world))
-        answers = [explain.explain(one, world, settings, via=via, providers=asked) for one in asks]
-        found = next((answer for answer in answers if not answer.missed), answers[0])
+        unknown = set(entry) - ENTRY_KEYS
+        if unknown:
+            raise ValueError(f"traffic has no field {sorted(unknown)}")
+        request = parse_request(entry["request"])
+        via = _resolve_gateway(entry["via"], Reads(world, settings, providers=selected))
+        variants = (
+            replace(request, scheme=scheme, port=port)
+            for scheme, port in _list_listeners(via, world)
+        )
+        traces = [
+            tracer.explain(variant, world, settings, via=via, providers=selected)
+            for variant in variants
+        ]
+        found = next((trace for trace in traces if not trace.missed), traces[0])
         where = f"{entry['via']}: {request.method} {request.host}{request.path}"
-        faults += [f"{where}: {RUNNING[key]}" for key in ("start", "stub") if key in entry]
+        failures += [
+            f"{where}: {UNSUPPORTED_KEYS[key]}" for key in ("start", "stub") if key in entry
+        ]
         if not found.attempts:
-            faults.append(f"{where}: nothing is known of this entry")
+            failures.append(f"{where}: nothing is known of this entry")
             continue
-        faults += [f"{where}: {fault}" for fault in _judge(entry["expect"], found.attempts[0])]
-    return faults
+        failures += [
+            f"{where}: {failure}" for failure in _check_attempt(entry["expect"], found.attempts[0])
+        ]
+    return failures
 
 
-def _doors(via: str, world: World) -> list[tuple[Literal["http", "https"], int]]:
-    """Scheme and port of every listener of the entry; those of the web where none is known."""
+def _list_listeners(via: str, world: World) -> list[tuple[Literal["http", "https"], int]]:
+    """Return the scheme and port of each listener, plus default HTTP and HTTPS."""
     _, _, name = via.partition(" ")
-    space, _, name = name.rpartition("/")
+    namespace, _, name = name.rpartition("/")
     found: dict[tuple[Literal["http", "https"], int], None] = {("http", 0): None}
     for group in ("gateway.networking.k8s.io", "networking.istio.io"):
-        spec = (world.get(Ref(group, "Gateway", space, name)) or {}).get("spec") or {}
+        spec = (world.get(Ref(group, "Gateway", namespace, name)) or {}).get("spec") or {}
         for listener in spec.get("listeners") or ():
             found[_scheme(listener["protocol"]), listener["port"]] = None
         for server in spec.get("servers") or ():
@@ -86,12 +97,12 @@ def _scheme(protocol: str) -> Literal["http", "https"]:
     return "https" if protocol.upper() in ("HTTPS", "TLS") else "http"
 
 
-def _limited(names: tuple[str, ...]) -> Mapping[str, Provider]:
-    every = registry.providers()
+def _select_providers(names: tuple[str, ...]) -> Mapping[str, Provider]:
+    every = registry.load_providers()
     return {name: every[name] for name in names} if names else every
 
 
-def _via(text: str, reads: Reads) -> str:
+def _resolve_gateway(text: str, reads: Reads) -> str:
     if text == "external":
         return f"gateway {gateways.find(reads).public[0][0]}"
     if text.partition(" ")[0] not in ("gateway", "ingress"):
@@ -99,66 +110,66 @@ def _via(text: str, reads: Reads) -> str:
     return text
 
 
-def request_of(given: Mapping[str, Any]) -> Request:
-    """The request of an entry; `grpc` is a unary call of service/method."""
-    strange = set(given) - REQUEST_KEYS
-    if strange:
-        raise ValueError(f"a request has no field {sorted(strange)}")
-    headers = {str(k).lower(): str(v) for k, v in (given.get("headers") or {}).items()}
-    if "grpc" in given:
+def parse_request(spec: Mapping[str, Any]) -> Request:
+    """Build a request. The key `grpc` denotes a unary call to service/method."""
+    unknown = set(spec) - REQUEST_KEYS
+    if unknown:
+        raise ValueError(f"a request has no field {sorted(unknown)}")
+    headers = {str(k).lower(): str(v) for k, v in (spec.get("headers") or {}).items()}
+    if "grpc" in spec:
         headers.setdefault("content-type", "application/grpc")
         headers.setdefault("te", "trailers")
-        return Request("POST", given["host"], f"/{given['grpc']}", headers)
-    return Request(given.get("method") or "GET", given["host"], given.get("path") or "/", headers)
+        return Request("POST", spec["host"], f"/{spec['grpc']}", headers)
+    return Request(spec.get("method") or "GET", spec["host"], spec.get("path") or "/", headers)
 
 
-def _judge(expect: Mapping[str, Any], attempt: Attempt) -> Iterator[str]:
+def _check_attempt(expect: Mapping[str, Any], attempt: Attempt) -> Iterator[str]:
     for key, value in expect.items():
-        if key in RUNNING:
-            yield f"{key}: {RUNNING[key]}"
+        if key in UNSUPPORTED_KEYS:
+            yield f"{key}: {UNSUPPORTED_KEYS[key]}"
         elif key in STATUSES:
-            yield from _status(key, value, attempt)
+            yield from _check_status(key, value, attempt)
         elif key == "share":
-            yield from _share(value, attempt)
-        elif key in SEEN:
-            yield from _seen(key, value, attempt)
+            yield from _check_shares(value, attempt)
+        elif key in BACKEND_KEYS:
+            yield from _check_backend_request(key, value, attempt)
         else:
             raise ValueError(f"expect has no field {key!r}")
 
 
 STATUSES = frozenset({"status", "statusIn", "statusNotIn", "grpcStatus"})
-SEEN = frozenset({"backend", "hostHeader", "path", "headers", "headersIn"})
+BACKEND_KEYS = frozenset({"backend", "hostHeader", "path", "headers", "headersIn"})
 
 
-def _status(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
-    for status in sorted({leaf.status or 200 for leaf in leaves(attempt) if leaf.share}):
-        holds = {
+def _check_status(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
+    for status in sorted({leaf.status or 200 for leaf in iter_leaves(attempt) if leaf.share}):
+        predicate = {
             "status": lambda got: got == value,
             "statusIn": lambda got: got in value,
             "statusNotIn": lambda got: got not in value,
             "grpcStatus": lambda got: GRPC_OF_HTTP.get(got, UNKNOWN) == value,
         }[key]
-        if not holds(status):
+        if not predicate(status):
             yield f"status is {status}, wanted {key} {value}"
 
 
-def _branches(attempt: Attempt) -> list[Branch]:
-    """The backends of the first hop that get requests."""
+def _list_active_branches(attempt: Attempt) -> list[Branch]:
+    """Return the first-hop backends that receive traffic."""
     return [branch for branch in attempt.branches if branch.share and not branch.status]
 
 
-def _share(wanted: Mapping[str, Any], attempt: Attempt) -> Iterator[str]:
+def _check_shares(expected: Mapping[str, Any], attempt: Attempt) -> Iterator[str]:
     found: dict[str, float] = {}
-    for branch in _branches(attempt):
+    for branch in _list_active_branches(attempt):
         found[branch.backend] = found.get(branch.backend, 0.0) + branch.share
-    for backend, share in wanted.items():
+    for backend, share in expected.items():
         low, high = share if isinstance(share, list) else (share - TOLERANCE, share + TOLERANCE)
         if not low <= found.get(backend, 0.0) <= high:
             yield f"{backend} gets {found.get(backend, 0.0):.3f}, wanted {share}"
 
 
-def _seen(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
-    branches = _branches(attempt)
+def _check_backend_request(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
+    branches = _list_active_branches(attempt)
     if not branches or not isinstance(attempt.answer, Hop):
         yield f"{key}: no backend gets it, status {attempt.status}"
         return
@@ -170,11 +181,11 @@ def _seen(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
         if key == "path" and attempt.answer.path != value:
             yield f"path is {attempt.answer.path}, wanted {value}"
         if key in ("headers", "headersIn"):
-            yield from _headers(value, branch.headers)
+            yield from _check_headers(value, branch.headers)
 
 
-def _headers(wanted: Mapping[str, Any], found: Mapping[str, str]) -> Iterator[str]:
-    for name, value in wanted.items():
+def _check_headers(expected: Mapping[str, Any], found: Mapping[str, str]) -> Iterator[str]:
+    for name, value in expected.items():
         allowed = value if isinstance(value, list) else [value]
         got = found.get(name.lower())
         if got not in [str(item) for item in allowed]:

@@ -1,7 +1,7 @@
-"""xDS resources as the cases name them: kinds, names or hosts, lowerCamelCase JSON.
+"""Convert xDS resources to the lowerCamelCase JSON that cases assert on.
 
-``xds Cluster``, ``xds RouteConfiguration``, ``xds VirtualHost``, ``xds Route`` "with the
-name or host"; HTTP/2 to a cluster is always read as `http2ProtocolOptions`.
+Cases select a Cluster, RouteConfiguration, VirtualHost or Route by name or host. Upstream HTTP/2 is
+always exposed as `http2ProtocolOptions`.
 """
 
 from __future__ import annotations
@@ -13,30 +13,32 @@ from google.protobuf import json_format
 
 from ingressctl.core.model import Route
 from ingressctl.core.world import World
-from ingressctl.providers.envoy import dumping, facts, names, snapshot
+from ingressctl.providers.envoy import config_dump, names, service_discovery, snapshot
 
-Named = tuple[str, tuple[str, ...], Any]
+NamedResource = tuple[str, tuple[str, ...], Any]
 """Kind, the names that select it, and the JSON."""
 
 
-def resources(routes: Iterable[Route], world: World) -> Iterator[Named]:
-    """Everything that can be selected of the configuration for these routes."""
-    made = snapshot.resources(routes, facts=facts.WorldFacts.of(world))
-    for (kind, name), raw in sorted(made.items()):
-        body = json_format.MessageToDict(dumping.MESSAGES[kind].FromString(raw))
+def resources(routes: Iterable[Route], world: World) -> Iterator[NamedResource]:
+    """Yield every selectable resource generated for these routes."""
+    encoded = snapshot.build_resources(
+        routes, facts=service_discovery.EndpointSliceResolver.of(world)
+    )
+    for (kind, name), raw in sorted(encoded.items()):
+        body = json_format.MessageToDict(config_dump.MESSAGES[kind].FromString(raw))
         if kind == names.CLUSTER:
-            yield "Cluster", (name, _place(name)), _cluster(body)
+            yield "Cluster", (name, _strip_port(name)), _normalize_cluster(body)
         if kind == names.ROUTES:
             yield "RouteConfiguration", (name, name.partition("/")[0]), body
-            yield from _inside(body)
+            yield from _iter_hosts_and_routes(body)
 
 
-def _place(cluster: str) -> str:
-    """``namespace/name`` of a cluster that is named after a Service and its port."""
+def _strip_port(cluster: str) -> str:
+    """Return ``namespace/name`` from the name of a Service's cluster."""
     return cluster.partition(":")[0]
 
 
-def _cluster(body: dict[str, Any]) -> dict[str, Any]:
+def _normalize_cluster(body: dict[str, Any]) -> dict[str, Any]:
     for options in (body.get("typedExtensionProtocolOptions") or {}).values():
         explicit = options.get("explicitHttpConfig") or {}
         if "http2ProtocolOptions" in explicit:
@@ -44,7 +46,7 @@ def _cluster(body: dict[str, Any]) -> dict[str, Any]:
     return body
 
 
-def _inside(table: dict[str, Any]) -> Iterator[Named]:
+def _iter_hosts_and_routes(table: dict[str, Any]) -> Iterator[NamedResource]:
     for virtual_host in table.get("virtualHosts") or ():
         hosts = tuple(map(str, virtual_host.get("domains") or ()))
         yield "VirtualHost", (str(virtual_host.get("name")), *hosts), virtual_host

@@ -1,4 +1,4 @@
-"""Commands in tests see no kubeconfig and no settings of the person who runs them."""
+"""Isolate CLI tests from the developer's kubeconfig and environment."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A small API server on loopback: lists in pages, refusals, and a record of what was asked."""
+"""A read-only fake API server with pagination, scripted errors and a request log."""
 
 from __future__ import annotations
 
@@ -13,19 +13,21 @@ from urllib.parse import parse_qs, urlsplit
 
 import yaml
 
-from ingressctl.plan import kindnames
+from ingressctl.plan import kind_names
 
 CUT, HOLD = "cut", "hold"
-"""A stream that breaks, and one that stays open without a word."""
+"""Watch script markers: drop the connection, or keep it open and idle."""
 
 
 @dataclass
 class FakeApi:
-    """Serves `objects` by (group, plural, namespace); `status` overrides a plural's answer,
-    `passing` its first answers. `only_in`: lists of this namespace alone are allowed.
+    """Serves `objects` by group, plural and namespace.
 
-    `streams` are the watches of a plural, one after the other: events to send (objects are
-    stored as well), a number to refuse the watch with, or CUT. Later watches stay open.
+    `status` sets a permanent error code for a plural, and `passing` sets codes for its first
+    requests. `only_in` forbids lists outside one namespace.
+
+    `streams` scripts the successive watches of a plural: events to send and store, an error code,
+    or CUT. Unscripted watches stay open.
     """
 
     objects: list[dict[str, Any]] = field(default_factory=list)
@@ -58,7 +60,7 @@ class FakeApi:
                 self.wfile.write(data)
 
             def send_stream(self, events: list[Any]) -> None:
-                """In chunks, as API servers do: one that is cut lacks its last chunk."""
+                """Send chunked events. CUT ends the stream in the middle of a chunk."""
                 self.close_connection = True
                 self.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
                 for event in events:
@@ -102,7 +104,7 @@ class FakeApi:
         return path
 
     def stream(self, path: str) -> list[Any] | tuple[int, dict[str, Any]] | None:
-        """The next stream of a watch, or the answer that refuses it; None for a list."""
+        """Return a watch's next script or error response, or None for a list request."""
         parts = urlsplit(path)
         if "watch" not in parse_qs(parts.query):
             return None
@@ -113,7 +115,7 @@ class FakeApi:
         return events
 
     def store(self, event: Mapping[str, Any]) -> None:
-        """Keeps what an event tells, so that lists tell it too."""
+        """Apply a watch event so that later lists reflect it."""
         obj = event["object"]
         if event["type"] in ("ADDED", "MODIFIED", "DELETED"):
             key = (obj["kind"], obj["metadata"]["name"])
@@ -126,17 +128,19 @@ class FakeApi:
         parts = urlsplit(path)
         if parts.path == "/apis":
             return 200, {"groups": [_group(name) for name in self.groups]}
-        words = parts.path.strip("/").split("/")
-        plural = words[-1]
+        segments = parts.path.strip("/").split("/")
+        plural = segments[-1]
         if self.passing.get(plural):
             return self.passing[plural].pop(0), {"kind": "Status", "message": "try again"}
         if plural in self.status:
             return self.status[plural], {"kind": "Status", "message": f"{plural} is forbidden"}
-        group = "" if words[0] == "api" else words[1]
-        space = words[words.index("namespaces") + 1] if "namespaces" in words[:-1] else None
-        if self.only_in and space != self.only_in:
+        group = "" if segments[0] == "api" else segments[1]
+        namespace = (
+            segments[segments.index("namespaces") + 1] if "namespaces" in segments[:-1] else None
+        )
+        if self.only_in and namespace != self.only_in:
             return 403, {"kind": "Status", "message": f"{plural} is forbidden"}
-        found = [obj for obj in self.objects if _fits(obj, group, plural, space)]
+        found = [obj for obj in self.objects if _matches(obj, group, plural, namespace)]
         start = int(parse_qs(parts.query).get("continue", ["0"])[0])
         end = start + self.page
         meta = {"resourceVersion": "100"}
@@ -152,18 +156,18 @@ class FakeApi:
 def _group(name: str) -> dict[str, Any]:
     versions = {
         version
-        for resource in kindnames.EVERY
+        for resource in kind_names.ALL_RESOURCES
         if resource.group == name
         for version in resource.versions
     }
     return {"name": name, "versions": [{"version": version} for version in sorted(versions)]}
 
 
-def _fits(obj: Mapping[str, Any], group: str, plural: str, space: str | None) -> bool:
-    mine = obj["apiVersion"].rpartition("/")[0]
-    resource = kindnames.BY_IDENTITY[mine, obj["kind"]]
+def _matches(obj: Mapping[str, Any], group: str, plural: str, namespace: str | None) -> bool:
+    object_group = obj["apiVersion"].rpartition("/")[0]
+    resource = kind_names.BY_IDENTITY[object_group, obj["kind"]]
     return (
-        mine == group
+        object_group == group
         and resource.plural == plural
-        and space in (None, obj["metadata"].get("namespace"))
+        and namespace in (None, obj["metadata"].get("namespace"))
     )

@@ -12,8 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.cli import inputs, main
-from tests.cli.running import Done, run
+from ingressctl.cli import main
+from ingressctl.cli.inputs import manifest_files
+from tests.cli.cli_runner import CommandResult, run
 
 INPUTS = Path(__file__).parent / "inputs"
 GOOD = INPUTS / "model.yaml"
@@ -21,7 +22,7 @@ ANIMALS = "http://animals-team-a.example.com/"
 GRAPHS = ("-f", INPUTS / "graph.yaml", "-f", INPUTS / "graph-services.yaml", "--against", "none")
 
 
-def refused(done: Done, *says: str) -> None:
+def refused(done: CommandResult, *says: str) -> None:
     """Exit 2, no data, each text told, each error with a help line."""
     assert done.code == 2, done
     assert done.out == ""
@@ -42,13 +43,13 @@ def write(path: Path, text: str | bytes) -> Path:
     [
         ("a: [\n", "m.yaml:2: is not valid YAML"),
         ("kind: Service\nmetadata: {name: a}\n", "m.yaml:1: has no apiVersion"),
-        ("", "m.yaml: holds no objects"),
+        ("", "m.yaml: contains no objects"),
         (b"\0\0\0", "m.yaml: is a binary file"),
         (b"\xff\xfea\0", "m.yaml: is a binary file"),
         (b"caf\xe9: 1\n", "m.yaml: is not UTF-8 text (line 1)"),
         (
             "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: {x: 1}\n",
-            "m.yaml:5: metadata.labels.x: must be text, not the number 1",
+            "m.yaml:5: metadata.labels.x: must be a string, not the number 1",
         ),
     ],
 )
@@ -89,13 +90,13 @@ def test_a_device_is_refused() -> None:
 
 def test_links_that_lead_back_are_refused(tmp_path: Path) -> None:
     (tmp_path / "self.yaml").symlink_to(tmp_path / "self.yaml")
-    refused(run("preview", "-f", tmp_path / "self.yaml"), "leads back to itself")
+    refused(run("preview", "-f", tmp_path / "self.yaml"), "is a symlink loop")
     folder = tmp_path / "folder"
     folder.mkdir()
     write(folder / "m.yaml", GOOD.read_bytes())
     (folder / "loop").symlink_to(folder)
     done = run("preview", "-R", "-f", folder)
-    refused(done, "is a link back to a folder above it")
+    refused(done, "is a symlink to a parent directory")
     assert done.err.count("error:") == 1
 
 
@@ -113,7 +114,7 @@ def test_a_folder_or_file_without_rights_is_told(
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(Path, "iterdir", denied)
-    refused(run("preview", "-f", tmp_path), f"{tmp_path}: may not be read")
+    refused(run("preview", "-f", tmp_path), f"{tmp_path}: permission denied")
 
 
 def test_a_folder_without_manifests_names_the_flag_for_subfolders(tmp_path: Path) -> None:
@@ -126,13 +127,15 @@ def test_a_folder_without_manifests_names_the_flag_for_subfolders(tmp_path: Path
 def test_a_folder_of_empty_files_is_not_one_without_manifests(tmp_path: Path) -> None:
     """As a dump is whose kubectl failed."""
     write(tmp_path / "cluster.yaml", "")
-    refused(run("preview", "-f", GOOD, "--against", tmp_path), "no file in it holds an object")
+    refused(
+        run("preview", "-f", GOOD, "--against", tmp_path), "none of its files contains an object"
+    )
 
 
 def test_standard_input_is_read(tmp_path: Path) -> None:
     done = run("preview", "-f", "-", "--against", "none", stdin=GOOD.read_bytes())
     assert "InferenceService team-a/churn (standard input:2)" in done.out
-    refused(run("preview", "-f", "-", stdin=b""), "standard input: holds no objects")
+    refused(run("preview", "-f", "-", stdin=b""), "standard input: contains no objects")
 
 
 def test_a_pipe_that_the_shell_opened_is_read() -> None:
@@ -172,7 +175,7 @@ def site(tmp_path: Path) -> Iterator[str]:
 def test_urls_are_read_and_their_faults_told(site: str) -> None:
     done = run("preview", "-f", f"{site}/model.yaml", "--against", "none")
     assert "InferenceService team-a/churn" in done.out
-    refused(run("preview", "-f", f"{site}/gone.yaml"), "answers 404")
+    refused(run("preview", "-f", f"{site}/gone.yaml"), "returned 404")
     refused(run("preview", "-f", "http://127.0.0.1:1/m.yaml"), "cannot be reached")
 
 
@@ -192,48 +195,51 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (["preview"], "no input is given"),
-        (["preview", "-f", GOOD, "-k", "."], "exclude each other"),
+        (["preview"], "no input specified"),
+        (["preview", "-f", GOOD, "-k", "."], "cannot be used together"),
         (["preview", "-f", GOOD, "--compat", "worse"], "compat must start with"),
         (["preview", "-f", GOOD, "--compat", "kserve,+Q999"], "not a known difference"),
-        (["preview", "-f", GOOD, "--assume", "luck"], "--assume cannot be 'luck'"),
-        (["preview", "-f", GOOD, "--write", "all"], "--write has no part 'all'"),
-        (["preview", "-f", GOOD, "--beside", "me"], "--beside cannot be"),
+        (["preview", "-f", GOOD, "--assume", "luck"], "invalid --assume value 'luck'"),
+        (["preview", "-f", GOOD, "--write", "all"], "invalid --write value 'all'"),
+        (["preview", "-f", GOOD, "--beside", "me"], "invalid --beside value"),
         (
             ["preview", "-f", GOOD, "--beside", "kserve", "--write", "routes,workloads"],
-            "--beside kserve leaves the workloads to KServe",
+            "--beside kserve conflicts with --write workloads",
         ),
-        (["preview", "-f", GOOD, "--provider", "nginx"], "no provider 'nginx'"),
-        (["preview", "-f", GOOD, "--templates", "/nowhere"], "no such folder"),
-        (["preview", "-f", GOOD, "--against", "/nowhere"], "is not a folder"),
+        (["preview", "-f", GOOD, "--provider", "nginx"], "unknown provider 'nginx'"),
+        (["preview", "-f", GOOD, "--templates", "/nowhere"], "no such directory"),
+        (["preview", "-f", GOOD, "--against", "/nowhere"], "is not a directory"),
         (["preview", "-f", GOOD, "--set", "x"], "is not CONFIGMAP"),
         (
             ["preview", "-f", GOOD, "--set", "inferenceservice-config.ingres.ingressDomain=x.org"],
-            "there is no key ingres, did you mean ingress?",
+            "unknown key ingres; did you mean ingress?",
         ),
-        (["preview", "-f", GOOD, "--ignore", "IC9"], "is not the code of a finding"),
-        (["preview", "-f", GOOD, "--config-namespace", "other"], "there is no ConfigMap other/"),
+        (["preview", "-f", GOOD, "--ignore", "IC9"], "is not a known finding code"),
+        (
+            ["preview", "-f", GOOD, "--config-namespace", "other"],
+            "ConfigMap other/inferenceservice-config not found",
+        ),
         (
             ["preview", "-f", GOOD, "--against", "cluster", "--request-timeout", "x"],
             "--request-timeout",
         ),
         (["check", "-f", GOOD, "--against", "none", "--request-timeout", "x"], "--request-timeout"),
         (["render", "-f", GOOD, "--compare", "istio"], "needs two providers"),
-        (["render", "-f", GOOD, "--compare", "istio,x"], "no provider 'x'"),
-        (["explain", "ftp://a/"], "is not a URL"),
+        (["render", "-f", GOOD, "--compare", "istio,x"], "unknown provider 'x'"),
+        (["explain", "ftp://a/"], "is not an http or https URL"),
         (["explain", "http://a:b/"], "is not a URL"),
-        (["explain", "http://a/", "-H", "x"], "-H cannot be"),
-        (["explain", "http://a/", "-H", "a b: c"], "-H cannot be"),
-        (["explain", "http://a b/"], "'a b' can be no host"),
-        (["explain", "http://a/", "-H", "Host: a/b"], "'a/b' can be no host"),
-        (["explain", "http://a/", "-X", "G ET"], "-X cannot be 'G ET'"),
+        (["explain", "http://a/", "-H", "x"], "invalid -H value"),
+        (["explain", "http://a/", "-H", "a b: c"], "invalid -H value"),
+        (["explain", "http://a b/"], "'a b' is not a valid host"),
+        (["explain", "http://a/", "-H", "Host: a/b"], "'a/b' is not a valid host"),
+        (["explain", "http://a/", "-X", "G ET"], "invalid -X value 'G ET'"),
         (["explain", "http://a/", "-d", "@/nowhere"], "the file cannot be read"),
-        (["explain", "http://a/", "-d", "{}", "--answer", "x"], "--answer cannot be 'x'"),
+        (["explain", "http://a/", "-d", "{}", "--answer", "x"], "invalid --answer value 'x'"),
         (["explain", "http://a/", "-d", "{}", "--answer", "x=@/nowhere"], "--answer @/nowhere"),
-        (["explain", "http://a/", "--answer", "x=503"], "asked with a body"),
+        (["explain", "http://a/", "--answer", "x=503"], "requires a request body"),
         (
             ["explain", ANIMALS, *GRAPHS, "-d", "{}", "--answer", "bredes=503"],
-            "no step is called so",
+            "unknown step",
         ),
     ],
 )
@@ -252,8 +258,8 @@ def test_usage_mistakes_end_with_two() -> None:
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (["describe", "isvc", "model"], "An object is written KIND/NAME"),
-        (["preview", "model.yaml"], "Files are named with -f"),
+        (["describe", "isvc", "model"], "Specify an object as KIND/NAME"),
+        (["preview", "model.yaml"], "Pass files with -f"),
     ],
 )
 def test_a_word_too_many_is_told_with_what_is_meant(words: list[str], says: str) -> None:
@@ -317,7 +323,7 @@ def test_a_field_that_no_schema_checks_harms_nobody_else(
     done = run("preview", "-f", GOOD, "--against", odd.parent, "-o", "summary")
     assert done.code == 1
     assert says in done.err
-    assert "the object is left out" in done.err
+    assert "the object is ignored" in done.err
 
 
 BROKEN_SHAPES = """\
@@ -355,10 +361,10 @@ def test_objects_that_have_not_the_shape_of_their_kind_are_told(
     path = write(tmp_path / "m.yaml", BROKEN_SHAPES)
     refused(
         run(*command.split(), "-f", path, "--against", "none"),
-        "m.yaml:5: spec.hosts: must be a list, not a whole number",
-        "m.yaml:11: spec.parentRefs[0]: must be a mapping, not text",
-        "m.yaml:17: spec.rules[0]: must be a mapping, not a whole number",
-        "m.yaml:23: data.ingress: must be text, not a mapping",
+        "m.yaml:5: spec.hosts: must be a list, not an integer",
+        "m.yaml:11: spec.parentRefs[0]: must be a mapping, not a string",
+        "m.yaml:17: spec.rules[0]: must be a mapping, not an integer",
+        "m.yaml:23: data.ingress: must be a string, not a mapping",
     )
 
 
@@ -367,7 +373,7 @@ def test_what_a_file_holds_gives_a_terminal_no_orders(tmp_path: Path, command: s
     """A title, a colour or a reversed text in a name is shown by its escape."""
     name = 'apiVersion: v1\nkind: Service\nmetadata: {name: "a\\e]0;b\\a"}\n'
     done = run(command, "-f", write(tmp_path / "m.yaml", name), "--against", "none")
-    refused(done, "m.yaml:3: metadata.name: holds a character that no name may have")
+    refused(done, "m.yaml:3: metadata.name: contains a non-printable character")
     assert done.err.replace("\n", "").isprintable()
     value = GOOD.read_text().replace("deploymentMode: Standard", 'deploymentMode: "\\e[2J\\u202e"')
     done = run(command, "-f", write(tmp_path / "n.yaml", value), "--against", "none")
@@ -383,7 +389,7 @@ def test_names_that_no_server_takes_are_told(tmp_path: Path) -> None:
     refused(
         run("preview", "-f", path, "--against", "none"),
         "m.yaml:4: metadata.name: has 300 characters",
-        "m.yaml:10: metadata.name: 'a/b' can be no name",
+        "m.yaml:10: metadata.name: 'a/b' is not a valid name",
         "m.yaml:11: metadata.namespace: label '../x' must consist of",
     )
 
@@ -428,7 +434,7 @@ data:
         assert [line.count(where) for line in done.err.splitlines() if "error" in line] == [1, 1]
         assert "m.yaml:6) data.ingress: unable to parse ingress config json" in done.err
         assert "m.yaml:7) data.deploy: unable to parse deploy config json" in done.err
-        assert "mend the key ingress of ConfigMap kserve/inferenceservice-config" in done.err
+        assert "fix key ingress of ConfigMap kserve/inferenceservice-config" in done.err
 
 
 @pytest.mark.parametrize(
@@ -457,9 +463,9 @@ def test_a_full_disk_is_no_internal_fault(monkeypatch: pytest.MonkeyPatch) -> No
     def full(*_: object) -> None:
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
-    monkeypatch.setattr("ingressctl.cli.output.Printer.data", full)
+    monkeypatch.setattr("ingressctl.cli.output.console.Printer.print_lines", full)
     done = run("preview", "-f", GOOD, "--against", GOOD.parent / "base", "-q")
-    refused(done, "error: the system refuses: No space left on device")
+    refused(done, "error: system call failed: No space left on device")
 
 
 @pytest.mark.parametrize("closed", ["stdout", "stderr"])
@@ -479,15 +485,15 @@ def test_an_internal_fault_is_a_sentence(monkeypatch: pytest.MonkeyPatch) -> Non
     def broken(*_: object, **__: object) -> None:
         raise RuntimeError("something impossible")
 
-    monkeypatch.setattr(inputs, "read", broken)
+    monkeypatch.setattr(manifest_files, "read", broken)
     done = run("preview", "-f", GOOD)
     assert done.code == 2
-    assert "internal fault RuntimeError: something impossible" in done.err
+    assert "unexpected RuntimeError: something impossible" in done.err
 
 
 def test_an_entry_that_nobody_has_is_a_fault_with_those_that_are_known() -> None:
     words = ("explain", "http://x.example.com/", "-f", GOOD, "--against", INPUTS / "base")
-    refused(run(*words, "--via", "nope"), "no object names the entry 'nope'; known are:", "mesh")
+    refused(run(*words, "--via", "nope"), "unknown gateway 'nope'; known gateways:", "mesh")
 
 
 def test_a_form_that_is_none_is_told_without_the_exception() -> None:
@@ -517,6 +523,6 @@ def test_a_model_without_any_runtime_is_told_what_to_add(tmp_path: Path, command
     done = run(*words, "-f", model, *over)
     assert done.code == 2
     assert "no runtime found" in done.err
-    assert "add the ServingRuntimes of the cluster to the input, or ask with --assume" in done.err
+    assert "add the cluster's ServingRuntimes to the input, or use --assume" in done.err
     assert "correct the component" not in done.err
     assert run(*words, "-f", model, *over, "--assume", "ready").code < 2

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.running import run
+from tests.cli.cli_runner import run
 
 INPUTS = Path(__file__).parent / "inputs"
 MODEL = INPUTS / "model.yaml"

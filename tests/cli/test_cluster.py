@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
-from tests.cli.running import run
 
 TAKEOVER = Path(__file__).parents[1] / "takeover" / "kserve-standard-gateway-api"
 SERVICES = TAKEOVER / "inferenceservices.yaml"
@@ -27,7 +27,7 @@ def test_a_cluster_is_taken_over_without_a_change(api: FakeApi, tmp_path: Path) 
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--compat", "kserve")
     assert done.out == "0 to create, 0 to change, 0 to remove; 0 warnings\n"
     assert done.code == 0
-    assert "cluster of the kubeconfig" in done.err
+    assert "using the kubeconfig's cluster" in done.err
 
 
 def test_only_gets_are_sent_with_the_token_and_in_pages(api: FakeApi, tmp_path: Path) -> None:
@@ -49,8 +49,8 @@ def test_a_kind_that_may_not_be_listed_is_named(api: FakeApi, tmp_path: Path) ->
     api.status["namespaces"] = 403
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--compat", "kserve")
-    assert "namespaces may not be listed in every namespace, left out" in done.err
-    assert "ask for the verb list on namespaces" in done.err
+    assert "no permission to list namespaces in all namespaces (skipped)" in done.err
+    assert "request list permission on namespaces" in done.err
     assert "namespaces is forbidden" in done.err
     assert done.code == 0
 
@@ -76,18 +76,18 @@ def test_every_command_names_the_right_that_it_lacks(
     config = api.kubeconfig(tmp_path / "config", namespace="default")
     done = run(*words, "-q", "--kubeconfig", config)
     assert (
-        "warning: cluster: gateways.gateway.networking.k8s.io may not be listed in every "
-        "namespace, left out: gateways is forbidden (ask for the verb list on "
-        "gateways.gateway.networking.k8s.io in every namespace)" in done.err
+        "warning: cluster: no permission to list gateways.gateway.networking.k8s.io in all "
+        "namespaces (skipped): gateways is forbidden (request list permission on "
+        "gateways.gateway.networking.k8s.io in all namespaces)" in done.err
     )
-    assert "ask for the verb list on configmaps in namespace kserve" in done.err
+    assert "request list permission on configmaps in namespace kserve" in done.err
     assert done.out
     assert done.code in (0, 1)
     loud = run(*words, "--kubeconfig", config)
-    assert "ConfigMap kserve/inferenceservice-config may not be read" in loud.err
+    assert "no permission to read ConfigMap kserve/inferenceservice-config" in loud.err
     named = run(*words, "--kubeconfig", config, "--config-namespace", "kserve")
     assert named.code == 2
-    assert "inferenceservice-config may not be read" in named.err
+    assert "no permission to read ConfigMap kserve/inferenceservice-config" in named.err
 
 
 def test_what_passes_is_asked_for_again(api: FakeApi, tmp_path: Path) -> None:
@@ -109,7 +109,7 @@ def test_objects_without_namespace_get_that_of_the_context(api: FakeApi, tmp_pat
     manifest.write_text("apiVersion: v1\nkind: Service\nmetadata:\n  name: s\n")
     done = run("preview", "-f", manifest, "--kubeconfig", config)
     assert "created Service team/s" in done.out
-    assert "'team' is taken" in done.err
+    assert "using 'team'" in done.err
 
 
 @pytest.mark.parametrize("form", ["diff", "human", "summary", "yaml", "json", "github"])
@@ -128,7 +128,7 @@ def test_a_silent_cluster_ends_with_the_time_limit(tmp_path: Path) -> None:
         config = FakeApi(port=listener.getsockname()[1]).kubeconfig(tmp_path / "config")
         done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--request-timeout", "200ms")
     assert done.code == 2
-    assert "did not answer within 0.2 s" in done.err
+    assert "did not respond within 0.2 s" in done.err
 
 
 def test_refused_credentials_are_a_fault(api: FakeApi, tmp_path: Path) -> None:
@@ -136,7 +136,7 @@ def test_refused_credentials_are_a_fault(api: FakeApi, tmp_path: Path) -> None:
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config)
     assert done.code == 2
-    assert "answers 401" in done.err
+    assert "returned 401" in done.err
 
 
 def test_a_context_that_is_not_there_is_named(api: FakeApi, tmp_path: Path) -> None:
@@ -149,11 +149,11 @@ def test_a_context_that_is_not_there_is_named(api: FakeApi, tmp_path: Path) -> N
 def test_no_kubeconfig_is_said_when_a_cluster_is_asked_for() -> None:
     done = run("preview", "-f", SERVICES, "--against", "cluster")
     assert done.code == 2
-    assert "there is no kubeconfig" in done.err
+    assert "no kubeconfig found" in done.err
 
 
 def test_get_does_not_deny_what_it_may_not_see(api: FakeApi, tmp_path: Path) -> None:
     api.status["inferenceservices"] = 403
     done = run("get", "isvc", "iris", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert done.code == 2
-    assert "isvc iris cannot be looked for" in done.err
+    assert "cannot look up isvc iris" in done.err

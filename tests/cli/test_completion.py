@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.cli import completion, main, names
+from ingressctl.cli import main, name_completion
+from ingressctl.cli.commands import completion
+from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
-from tests.cli.running import run
 
 INPUTS = Path(__file__).parent / "inputs"
 
@@ -60,7 +61,7 @@ def test_an_unknown_shell_is_a_usage_mistake() -> None:
 )
 def test_kubectl_gets_candidates(words: list[str], found: list[str]) -> None:
     """Without help texts these are the words that may follow."""
-    got = completion.candidates(main.tree(), words)
+    got = completion.list_candidates(main.build_tree(), words)
     assert [line.split("\t")[0] for line in got] == found
 
 
@@ -77,7 +78,11 @@ def test_names_come_from_the_cluster(api: FakeApi, tmp_path: Path) -> None:
     config = str(api.kubeconfig(tmp_path / "config", namespace="a"))
 
     def found(*words: str) -> list[str]:
-        return list(completion.candidates(main.tree(), [*words, "--kubeconfig", config, "isvc/i"]))
+        return list(
+            completion.list_candidates(
+                main.build_tree(), [*words, "--kubeconfig", config, "isvc/i"]
+            )
+        )
 
     assert found("describe") == ["isvc/income", "isvc/iris"]
     assert found("wait", "-n", "b") == ["isvc/iron"]
@@ -87,12 +92,12 @@ def test_a_cluster_that_does_not_answer_completes_nothing_and_says_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     """A port that accepts and says nothing, with less patience than a shell gets."""
-    assert names.SECONDS == 2
-    monkeypatch.setattr(names, "SECONDS", 0.2)
+    assert name_completion.TIMEOUT_SECONDS == 2
+    monkeypatch.setattr(name_completion, "TIMEOUT_SECONDS", 0.2)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         config = FakeApi(port=listener.getsockname()[1]).kubeconfig(tmp_path / "config")
         words = ["describe", "--kubeconfig", str(config), "isvc/i"]
-        assert list(completion.candidates(main.tree(), words)) == []
+        assert list(completion.list_candidates(main.build_tree(), words)) == []
     assert capfd.readouterr().err == ""
 
 
@@ -120,7 +125,7 @@ def test_a_typer_that_completes_otherwise_is_told(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setitem(sys.modules, "typer._completion_shared", None)
     done = run("completion", "bash")
     assert (done.code, done.out) == (2, "")
-    assert "error: the installed typer completes in another way" in done.err
+    assert "error: completion does not support the installed typer version" in done.err
     monkeypatch.setattr(sys, "argv", ["kubectl_complete-ingressctl", "pre"])
     completion.kubectl()
     assert run("version").code == 0

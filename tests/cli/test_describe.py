@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
-from tests.cli.running import run
-from tests.unit.plan import chains
+from tests.unit.plan.describe import owner_chains
 
 INPUTS = Path(__file__).parent / "inputs"
 MODEL, BASE = INPUTS / "model.yaml", INPUTS / "base"
 
 
 def test_the_first_line_is_the_first_cause(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += chains.stuck()
+    api.objects += owner_chains.build_stuck_canary()
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert done.out.startswith(
@@ -30,24 +30,24 @@ def test_the_first_line_is_the_first_cause(api: FakeApi, tmp_path: Path) -> None
 def test_a_right_that_is_missing_is_named_and_the_rest_is_told(
     api: FakeApi, tmp_path: Path
 ) -> None:
-    api.objects += chains.stuck()
+    api.objects += owner_chains.build_stuck_canary()
     api.status["pods"] = 403
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
-    assert "pods may not be listed in namespace a, left out: pods is forbidden" in done.err
-    assert "ask for the verb list on pods in namespace a" in done.err
+    assert "no permission to list pods in namespace a (skipped): pods is forbidden" in done.err
+    assert "request list permission on pods in namespace a" in done.err
     assert done.out.startswith("InferenceService a/m is not ready: ")
     assert "Deployment a/m-two-predictor" in done.out.splitlines()[0]
 
 
 def test_what_cannot_be_seen_is_not_blamed(api: FakeApi, tmp_path: Path) -> None:
     """Without the right to see runtimes, that there is none is no cause."""
-    api.objects += chains.stuck()
+    api.objects += owner_chains.build_stuck_canary()
     api.status |= {"pods": 403, "clusterservingruntimes": 403, "servingruntimes": 403}
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert "no runtime" not in done.out.splitlines()[0]
-    assert "clusterservingruntimes.serving.kserve.io may not be listed" in done.err
+    assert "no permission to list clusterservingruntimes.serving.kserve.io" in done.err
 
 
 def test_a_kind_that_may_not_be_listed_is_the_reason_why_it_is_not_found(
@@ -57,7 +57,7 @@ def test_a_kind_that_may_not_be_listed_is_the_reason_why_it_is_not_found(
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert (done.code, done.out) == (2, "")
-    assert "inferenceservices.serving.kserve.io may not be listed" in done.err
+    assert "no permission to list inferenceservices.serving.kserve.io" in done.err
 
 
 def test_a_kind_that_is_not_served_is_told(api: FakeApi, tmp_path: Path) -> None:
@@ -69,7 +69,7 @@ def test_a_kind_that_is_not_served_is_told(api: FakeApi, tmp_path: Path) -> None
 
 @pytest.mark.parametrize("form", ["json", "yaml"])
 def test_forms_for_programs_hold_all(form: str, api: FakeApi, tmp_path: Path) -> None:
-    api.objects += chains.stuck()
+    api.objects += owner_chains.build_stuck_canary()
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config, "-o", form)
     value = json.loads(done.out) if form == "json" else yaml.safe_load(done.out)
@@ -97,12 +97,12 @@ def test_the_code_is_that_of_the_findings(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (("isvc",), "write KIND/NAME"),
-        (("isvc/",), "write KIND/NAME"),
+        (("isvc",), "use KIND/NAME"),
+        (("isvc/",), "use KIND/NAME"),
         (("isv/churn",), "did you mean isvc"),
         (("isvc/chrun", "-f", MODEL), "did you mean churn"),
         (("isvc/churn", "-f", MODEL, "-n", "other"), "choose -n team-a"),
-        (("svc/nothing", "-f", MODEL), "there is no Service default/nothing"),
+        (("svc/nothing", "-f", MODEL), "Service default/nothing not found"),
     ],
 )
 def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
@@ -120,7 +120,7 @@ def test_two_kinds_of_one_word_have_to_be_told_apart(tmp_path: Path) -> None:
     )
     done = run("describe", "services/s", "-f", both)
     assert done.code == 2
-    assert "write service/s or service.serving.knative.dev/s" in done.err
+    assert "use service/s or service.serving.knative.dev/s" in done.err
     assert run("describe", "ksvc/s", "-f", both).code == 0
 
 
@@ -136,14 +136,14 @@ def test_an_object_that_is_refused_is_not_called_missing(tmp_path: Path) -> None
     for command in ("describe", "graph"):
         done = run(command, "ig/g", "-f", str(tmp_path / "g.yaml"), "--against", "none")
         assert done.code == 2
-        assert "InferenceGraph zoo/g is refused" in done.err
+        assert "InferenceGraph zoo/g was rejected" in done.err
 
 
 @pytest.mark.parametrize(("plural", "found"), [("servingruntimes", False), ("pods", True)])
 def test_that_no_runtime_fits_is_found_only_by_who_may_see_them(
     api: FakeApi, tmp_path: Path, plural: str, *, found: bool
 ) -> None:
-    api.objects.append(chains.service(**chains.ready("True")))
+    api.objects.append(owner_chains.service(**owner_chains.ready("True")))
     api.status[plural] = 403
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)

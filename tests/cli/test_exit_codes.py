@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ingressctl.cli import templates
-from tests.cli.running import run
+from tests.cli.cli_runner import run
 
 INPUTS = Path(__file__).parent / "inputs"
 BASE, MODEL = INPUTS / "base", INPUTS / "model.yaml"
@@ -84,7 +84,7 @@ def test_explain_is_zero_whether_or_not_something_answers(form: str) -> None:
 def test_a_host_that_nobody_can_ask_is_two(url: str) -> None:
     done = run("explain", url, "-f", MODEL, "--against", BASE)
     assert done.code == 2
-    assert "can be no host" in done.err
+    assert "is not a valid host" in done.err
 
 
 @pytest.mark.parametrize("url", ["http://10.0.0.1/", "http://[::1]:8080/", "http://churn.team-a./"])
@@ -106,7 +106,7 @@ def test_check_of_nothing_is_two(words: tuple[str, ...]) -> None:
     """A job that lost its kubeconfig must not be green."""
     done = run("check", *words)
     assert (done.code, done.out) == (2, "")
-    assert "no input is given" in done.err
+    assert "no input specified" in done.err
 
 
 def test_check_of_a_folder_alone_is_an_answer(held: Path) -> None:
@@ -161,25 +161,25 @@ def test_a_name_that_is_far_is_not(words: tuple[str, ...]) -> None:
 def test_a_place_that_nobody_can_be_asked_at_is_two(place: str) -> None:
     done = run("run", "--provider", "envoy", "--xds-replicas", place)
     assert done.code == 2
-    assert f"--xds-replicas cannot be '{place}'" in done.err
-    assert "write HOST:PORT" in done.err
+    assert f"invalid --xds-replicas value '{place}'" in done.err
+    assert "use HOST:PORT" in done.err
 
 
 def test_providers_of_templates_are_called_as_their_file_says(tmp_path: Path) -> None:
     folder = tmp_path / "mygw"
-    shutil.copytree(templates.shipped_root() / "providers" / "traefik", folder)
+    shutil.copytree(templates.find_bundled_root() / "providers" / "traefik", folder)
     file = folder / "provider.yaml"
     file.write_text(file.read_text().replace("name: traefik", "name: other"))
     for root in (tmp_path, folder):
         words = ("render", "-f", MODEL, "--against", BASE, "--templates", root)
         done = run(*words, "--provider", "mygw")
         assert done.code == 2
-        assert "there is no provider 'mygw'; --templates" in done.err
-        assert "holds other (folder mygw)" in done.err
+        assert "unknown provider 'mygw'; --templates" in done.err
+        assert "contains other (directory mygw)" in done.err
         chosen = run(*words, "--provider", "other")
         assert chosen.code == 0
         assert "is not used" not in chosen.err
-        assert "nothing chooses other (--provider other" in run(*words).err
+        assert "nothing selects other (pass --provider other" in run(*words).err
 
 
 def test_the_version_is_told_as_other_programs_tell_theirs() -> None:
@@ -285,7 +285,7 @@ def test_quiet_does_not_hide_what_makes_the_command_fail() -> None:
 @pytest.mark.parametrize("command", ["preview", "render", "explain"])
 def test_a_template_that_fails_is_two(tmp_path: Path, command: str) -> None:
     folder = tmp_path / "mygw"
-    shutil.copytree(templates.shipped_root() / "providers" / "traefik", folder)
+    shutil.copytree(templates.find_bundled_root() / "providers" / "traefik", folder)
     for file in folder.glob("*.j2"):
         file.write_text("{{ nothing_of_this_name.at_all }}\n")
     words = [command, *(["http://churn-team-a.example.com/"] if command == "explain" else [])]
@@ -293,7 +293,7 @@ def test_a_template_that_fails_is_two(tmp_path: Path, command: str) -> None:
     done = run(*words, "-f", MODEL, "--against", BASE, *use)
     assert done.code == 2
     assert "error [IC4101]" in done.err
-    assert "hosts that are served" not in done.out
+    assert "similar hosts" not in done.out
 
 
 def test_of_a_repeatable_flag_a_variable_has_one_value_a_line(tmp_path: Path) -> None:
@@ -302,4 +302,4 @@ def test_of_a_repeatable_flag_a_variable_has_one_value_a_line(tmp_path: Path) ->
     spaced.write_bytes(MODEL.read_bytes())
     files = f"{spaced}\n{MODEL}"
     done = run("check", "--against", "none", variables={"INGRESSCTL_FILENAME": files})
-    assert f"it is given here and at {spaced}" in done.out.replace("\n", " ").replace("  ", " ")
+    assert f"is also defined at {spaced}" in done.out.replace("\n", " ").replace("  ", " ")

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.apiserver import made
+from tests.apiserver import builders
+from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
-from tests.cli.running import run
 from tests.cli.test_cluster import TAKEOVER, load
 
 HELD = Path(__file__).parent / "inputs" / "held"
@@ -67,9 +67,9 @@ def test_one_object_is_shown_by_its_name() -> None:
         done = run("get", *asked, *words, "-o", "name")
         assert (done.code, done.out.split()) == (0, [first])
     for asked, says in (
-        (("isvc", "nobody"), "there is no isvc nobody in namespace default"),
-        (("routes", name), "routes have no name"),
-        ((f"httproute/{name}", name), "has a name already"),
+        (("isvc", "nobody"), "isvc nobody not found in namespace default"),
+        (("routes", name), "routes cannot be selected by name"),
+        ((f"httproute/{name}", name), "already includes a name"),
     ):
         done = run("get", *asked, *words)
         assert done.code == 2
@@ -78,11 +78,11 @@ def test_one_object_is_shown_by_its_name() -> None:
 
 def test_objects_of_a_folder_without_a_namespace_are_in_the_chosen_one(tmp_path: Path) -> None:
     """As those of files, and as visibly."""
-    bare = {**made.service("model"), "metadata": {"name": "model"}}
+    bare = {**builders.service("model"), "metadata": {"name": "model"}}
     (tmp_path / "model.yaml").write_text(yaml.safe_dump(bare))
     done = run("get", "isvc", "-A", "--against", tmp_path, "-o", "jsonpath={.items[*].metadata}")
     assert '"namespace":"default"' in done.out.replace(" ", "")
-    assert "without a namespace: 'default' is taken" in done.err
+    assert "no namespace set, using 'default'" in done.err
     done = run("wait", "isvc/model", "-n", "team-a", "--against", tmp_path)
     assert "InferenceService team-a/model" in done.err or done.code == 0
 
@@ -107,8 +107,8 @@ def test_labels_choose() -> None:
     ("words", "says"),
     [
         (("htproutes",), "did you mean httproutes"),
-        (("routes", "-o", "xml"), "-o cannot be 'xml'"),
-        (("routes", "-o", "jsonpath={.items"), "brace is not closed"),
+        (("routes", "-o", "xml"), "invalid -o value 'xml'"),
+        (("routes", "-o", "jsonpath={.items"), "unclosed brace"),
     ],
 )
 def test_mistakes_are_named_before_anything_is_read(words: tuple[str, ...], says: str) -> None:
@@ -143,8 +143,8 @@ def test_who_may_look_only_at_home_is_told_and_answered(api: FakeApi, tmp_path: 
     assert done.code == 0
     assert "rec-canary-v2-predictor:80" in done.out
     assert (
-        "httproutes.gateway.networking.k8s.io may not be listed in every namespace, only those "
-        "of namespace default are known" in done.err
+        "no permission to list httproutes.gateway.networking.k8s.io in all namespaces "
+        "(using only namespace default)" in done.err
     )
-    assert "configmaps may not be listed in namespace kserve, left out" in done.err
-    assert "ask for the verb list on configmaps in namespace kserve" in done.err
+    assert "no permission to list configmaps in namespace kserve (skipped)" in done.err
+    assert "request list permission on configmaps in namespace kserve" in done.err

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from ingressctl.cli import main
-from tests.cli.running import run
+from tests.cli.cli_runner import run
 
 HERE = Path(__file__).parent
 GOLDENS = HERE / "goldens"
@@ -58,7 +58,7 @@ ALL = (
             "--answer", "dog-breeds=503", "--answer", "dog-breeds-next=down",
         ),
         0,
-        ('gave   200 OK  {"predictions":["dog"]}', "503 Service Unavailable", "taken    dogs.0"),
+        ('output 200 OK  {"predictions":["dog"]}', "503 Service Unavailable", "taken    dogs.0"),
     ),
     Golden(
         "explain-graphs",
@@ -133,7 +133,7 @@ ALL = (
         "render-compare",
         ("render", "-f", MODEL, "--against", BASE, "--compare", "gateway_api,ingress"),
         1,
-        ("- gateway_api: 2 objects", "+ ingress: 1 object", "lost by ingress:"),
+        ("- gateway_api: 2 objects", "+ ingress: 1 object", "not supported by ingress:"),
     ),
     Golden(
         "explain",
@@ -176,13 +176,14 @@ ALL = (
         "check-held",
         ("check", "-f", RAISED, "--against", HELD, "--provider", "ingress"),
         0,
-        ("there before and after:", "0 introduced"),
+        ("already present:", "0 introduced"),
     ),
     Golden(
         "fault",
         ("preview", "-f", "inputs/broken.yaml", "--against", BASE),
         2,
-        ("broken.yaml:4: metadata.labels.live: must be text", "broken.yaml:9: is not valid YAML"),
+        ("broken.yaml:4: metadata.labels.live: must be a string",
+         "broken.yaml:9: is not valid YAML"),
     ),
 )  # fmt: skip
 

@@ -13,7 +13,7 @@ def test_the_readme_holds_the_reference_of_the_command_tree() -> None:
     """Written by `python -m ingressctl.cli.reference README.md`."""
     text = README.read_text("utf-8")
     assert reference.BEGIN in text
-    assert reference.rewritten(text) == text
+    assert reference.update_document(text) == text
 
 
 def test_every_command_has_help_and_examples() -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.running import run
+from tests.cli.cli_runner import run
 
 MODEL = Path(__file__).parent / "inputs" / "model.yaml"
 OUTSIDE = "churn-team-a.example.com"
@@ -29,7 +29,7 @@ spec:
 def listed(*words: str | Path) -> str:
     """What preview says about requests, over nothing."""
     done = run("preview", *words, "--against", "none", "-o", "human")
-    return done.out.partition("requests that work:\n")[2]
+    return done.out.partition("sample requests:\n")[2]
 
 
 def stable(folder: Path, *changes: tuple[str, str]) -> Path:

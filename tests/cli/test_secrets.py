@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.cli.running import run
+from tests.cli.cli_runner import run
 
 
 def test_a_changed_secret_is_a_change_that_no_difference_causes(tmp_path: Path) -> None:

@@ -9,28 +9,28 @@ from typing import Any
 
 import pytest
 
+from tests.cli.cli_runner import CommandResult, run
 from tests.cli.fakeapi import CUT, HOLD, FakeApi
-from tests.cli.running import Done, run
-from tests.unit.plan import chains
-from tests.unit.plan.chains import held, ready
+from tests.unit.plan.describe import owner_chains
+from tests.unit.plan.describe.owner_chains import build_object, ready
 
 INPUTS = Path(__file__).parent / "inputs"
 
 
-def wait(api: FakeApi, tmp_path: Path, *words: str, timeout: str = "30s") -> Done:
+def wait(api: FakeApi, tmp_path: Path, *words: str, timeout: str = "30s") -> CommandResult:
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     return run("wait", *words, "--kubeconfig", config, "--timeout", timeout)
 
 
 def starting() -> list[dict[str, Any]]:
     """A service whose stable Deployment is on its way, everything else at hand."""
-    isvc = chains.service(**ready("Unknown", "Starting"))
+    isvc = owner_chains.service(**ready("Unknown", "Starting"))
     deployments = [
-        held("apps/v1", "Deployment", name, owner=isvc,
+        build_object("apps/v1", "Deployment", name, owner=isvc,
              status=ready(state, "Slow", kind="Available"))
         for name, state in (("m-predictor", "Unknown"), ("m-two-predictor", "True"))
     ]  # fmt: skip
-    return [isvc, *deployments, chains.RUNTIME]
+    return [isvc, *deployments, owner_chains.RUNTIME]
 
 
 def event(obj: dict[str, Any], kind: str = "MODIFIED", version: str = "101") -> dict[str, Any]:
@@ -42,7 +42,7 @@ def watches(api: FakeApi, plural: str) -> list[str]:
     return [path for _, path, _ in api.seen if f"/{plural}?" in path and "watch=true" in path]
 
 
-READY = chains.service(**ready("True"))
+READY = owner_chains.service(**ready("True"))
 
 
 def test_a_service_that_becomes_ready_ends_with_0(api: FakeApi, tmp_path: Path) -> None:
@@ -64,7 +64,7 @@ def test_a_service_that_becomes_ready_ends_with_0(api: FakeApi, tmp_path: Path) 
 
 
 def test_one_that_is_ready_is_not_followed(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += [READY, chains.RUNTIME]
+    api.objects += [READY, owner_chains.RUNTIME]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert not [path for _, path, _ in api.seen if "watch" in path]
 
@@ -158,8 +158,8 @@ def test_who_may_not_watch_is_told_and_lists(api: FakeApi, tmp_path: Path) -> No
     done = wait(api, tmp_path, "isvc/m")
     assert done.code == 0
     assert (
-        "inferenceservices.serving.kserve.io may not be watched in namespace a, listed every few "
-        "seconds instead" in done.err
+        "no permission to watch inferenceservices.serving.kserve.io in namespace a "
+        "(polling instead)" in done.err
     )
 
 
@@ -198,10 +198,10 @@ def test_what_never_says_whether_it_is_ready_is_not_waited_for(
 ) -> None:
     isvc = starting()[0]
     api.groups = (*api.groups, "networking.istio.io")
-    api.objects += [isvc, held("networking.istio.io/v1", "VirtualService", "m", owner=isvc)]
+    api.objects += [isvc, build_object("networking.istio.io/v1", "VirtualService", "m", owner=isvc)]
     done = wait(api, tmp_path, "vs/m")
     assert done.code == 2
-    assert "wait for what it belongs to: ingressctl wait inferenceservice/m" in done.err
+    assert "wait for its owner instead: ingressctl wait inferenceservice/m" in done.err
 
 
 def test_another_condition_is_waited_for_by_name(api: FakeApi, tmp_path: Path) -> None:
@@ -244,8 +244,8 @@ def test_files_are_looked_at_once(tmp_path: Path) -> None:
     ("words", "says"),
     [
         (("isvc/m", "--for", "delete"), "--for"),
-        (("isvc/m", "--timeout", "soon"), "--timeout cannot be 'soon'"),
-        (("isvc",), "write KIND/NAME"),
+        (("isvc/m", "--timeout", "soon"), "invalid --timeout value 'soon'"),
+        (("isvc",), "use KIND/NAME"),
     ],
 )
 def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
@@ -265,7 +265,7 @@ def test_a_kind_that_its_group_lacks_is_not_followed(api: FakeApi, tmp_path: Pat
 def with_route_status(state: str, reason: str = "") -> dict[str, Any]:
     """A service that KServe reports as ready, with the route status published beside it."""
     published = {**ready(state, reason, kind="IngressReady"), "url": "http://served.example.com"}
-    return chains.service(
+    return owner_chains.service(
         url="http://kserve.example.com",
         conditions=[{"type": kind, "status": "True"} for kind in ("PredictorReady", "Ready")],
         annotations={"ingressctl.dev/route-status": json.dumps(published)},
@@ -283,15 +283,15 @@ def test_route_status_beside_kserve_decides(api: FakeApi, tmp_path: Path) -> Non
 
 
 def test_beside_kserve_its_ready_alone_is_not_enough(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += [READY, chains.RUNTIME]
+    api.objects += [READY, owner_chains.RUNTIME]
     assert wait(api, tmp_path, "isvc/m", "--beside", "kserve", timeout="0").code == 3
 
 
 def test_missing_knative_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
-    isvc = chains.service(**ready("Unknown"), deploymentMode="Knative")
+    isvc = owner_chains.service(**ready("Unknown"), deploymentMode="Knative")
     isvc["metadata"]["annotations"] = {}
     del isvc["spec"]["canary"]
-    api.objects += [isvc, chains.RUNTIME]
+    api.objects += [isvc, owner_chains.RUNTIME]
     done = wait(api, tmp_path, "isvc/m", timeout="0")
     assert "will not become ready: ServerlessModeRejected" in done.err
 
@@ -299,6 +299,6 @@ def test_missing_knative_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
 def test_services_created_during_the_wait_are_seen(api: FakeApi, tmp_path: Path) -> None:
     """A foreign Service in the predictor's place ends the wait only if Services are watched."""
     api.objects += starting()
-    api.streams["services"] = [[event(held("v1", "Service", "m-predictor"), "ADDED"), HOLD]]
+    api.streams["services"] = [[event(build_object("v1", "Service", "m-predictor"), "ADDED"), HOLD]]
     done = wait(api, tmp_path, "isvc/m", "--write", "routes,workloads")
     assert "will not become ready: Service a/m-predictor" in done.err

@@ -1,1 +1,1 @@
-"""The controller as a whole on the API server of memory."""
+"""Integration tests of the controller against the in-memory API server."""

@@ -1,4 +1,4 @@
-"""A server with what services stand on, and the file that leads to it."""
+"""Fixtures for a seeded API server and its kubeconfig."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from tests.apiserver import made
+from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
 
 
 @pytest_asyncio.fixture
 async def server() -> AsyncIterator[ApiServer]:
     async with ApiServer() as running:
-        made.base(running)
+        builders.seed_cluster(running)
         yield running
 
 

@@ -1,10 +1,10 @@
-"""What tests of a running controller do and ask again and again."""
+"""Actions and queries shared by the controller tests."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from tests.apiserver import made
+from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
 
@@ -14,23 +14,23 @@ PART = {"containers": [{"name": "kserve-container", "image": "part"}]}
 PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 
 
-async def ready(
+async def wait_until_ready(
     server: ApiServer, name: str = "iris", kind: str = SERVICE, namespace: str = "team-a"
 ) -> None:
     await eventually(
         f"{name} is ready",
-        lambda: made.condition(server.get(kind, name, namespace), "Ready") == "True",
+        lambda: builders.get_condition_status(server.get(kind, name, namespace), "Ready") == "True",
     )
 
 
-def all_of(server: ApiServer, kind: str) -> list[dict[str, Any]]:
+def list_kind(server: ApiServer, kind: str) -> list[dict[str, Any]]:
     return [obj for obj in server.objects.everything() if obj["kind"] == kind]
 
 
-def reasons(
+def get_failure_reasons(
     server: ApiServer, name: str = "iris", kind: str = SERVICE, namespace: str = "team-a"
 ) -> set[str]:
-    """Of the conditions that are False."""
+    """Return the reasons of the conditions that are False."""
     found = (server.get(kind, name, namespace).get("status") or {}).get("conditions") or ()
     return {item.get("reason") for item in found if item["status"] == "False"}
 

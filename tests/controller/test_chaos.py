@@ -15,11 +15,18 @@ from typing import Any
 
 import pytest
 
-from ingressctl.cluster.guard import GuardOptions
-from tests.apiserver import made, robots
-from tests.apiserver.replica import FAST, TERMS, eventually, plan, quiet, running_replica
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import (
+    FAST,
+    TERMS,
+    build_config,
+    eventually,
+    running_replica,
+    wait_until_stable,
+)
 from tests.apiserver.server import ApiServer
-from tests.faults.faulty import Faults, Timing
+from tests.faults.fault_schedule import FaultSchedule, Timing
 from tests.faults.proxy import FaultProxy
 
 STEPS = 120
@@ -29,10 +36,10 @@ SETTLED = 4.0
 renamed host waits twice, and a busy machine is late."""
 
 SHORT = Timing(delay=0.3, life=0.5, retry_after=1)
-GIVEN = plan(
-    options=replace(plan().options, guard=GuardOptions(enabled=False)),
-    timing=replace(FAST, silence=0.6),
-    terms=replace(TERMS, duration=4.0, deadline=3.0),
+GIVEN = build_config(
+    options=replace(build_config().options, guard=GuardOptions(enabled=False)),
+    timing=replace(FAST, idle_timeout=0.6),
+    lease_timing=replace(TERMS, duration=4.0, deadline=3.0),
     request_seconds=1.0,
 )
 KINDS = ("InferenceService", "Deployment", "Service", "HTTPRoute")
@@ -50,13 +57,13 @@ async def change(server: ApiServer, seed: int, *, pause: float) -> None:
         if step % 10 == 9:
             server.watches.cut()
         await asyncio.sleep(pause)
-    server.put(made.config(ingressDomain="last.example.com"))
+    server.put(builders.config(ingressDomain="last.example.com"))
 
 
 def _step(server: ApiServer, name: str, what: float, step: int) -> None:
     stored = server.get("InferenceService", name)
     if what < 0.6 or stored is None:
-        server.put(made.service(name, image=f"stub:{step}"))
+        server.put(builders.service(name, image=f"stub:{step}"))
     elif what < 0.7:
         server.delete("InferenceService", name)
     elif what < 0.8 and server.get("HTTPRoute", name):
@@ -64,7 +71,7 @@ def _step(server: ApiServer, name: str, what: float, step: int) -> None:
     elif what < 0.9 and server.get("HTTPRoute", name):
         server.patch("HTTPRoute", name, {"spec": {"hostnames": [f"x{step}.example.com"]}})
     else:
-        server.put(made.config(ingressDomain=f"d{step}.example.com"))
+        server.put(builders.config(ingressDomain=f"d{step}.example.com"))
 
 
 def state(server: ApiServer) -> dict[str, Any]:
@@ -91,12 +98,12 @@ def _timeless(value: Any) -> Any:
 
 
 async def without_faults(seed: int, folder: Path) -> dict[str, Any]:
-    async with ApiServer() as server, robots.at_work(server):
-        made.base(server)
+    async with ApiServer() as server, fake_controllers.run(server):
+        builders.seed_cluster(server)
         async with running_replica(server.kubeconfig(folder / "calm"), GIVEN):
             await change(server, seed, pause=0.0)
             await eventually("begun", lambda: server.written)
-            await quiet(lambda: server.work, for_seconds=SETTLED)
+            await wait_until_stable(lambda: server.work, for_seconds=SETTLED)
             return state(server)
 
 
@@ -105,10 +112,10 @@ async def test_it_ends_as_without_faults(
     seed: int, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     expected = await without_faults(seed, tmp_path)
-    faults = Faults(seed, rate=0.25, timing=SHORT)
+    faults = FaultSchedule(seed, rate=0.25, timing=SHORT)
     caplog.set_level(logging.INFO, logger="ingressctl")
-    async with ApiServer() as server, robots.at_work(server):
-        made.base(server)
+    async with ApiServer() as server, fake_controllers.run(server):
+        builders.seed_cluster(server)
         async with FaultProxy(server.url, faults) as proxy:
             kubeconfig = server.kubeconfig(tmp_path / "faulty", url=proxy.url)
             async with running_replica(kubeconfig, GIVEN):
@@ -118,9 +125,9 @@ async def test_it_ends_as_without_faults(
                     await eventually("as without faults", lambda: state(server) == expected)
                 except AssertionError:
                     assert state(server) == expected
-                await quiet(lambda: server.work, for_seconds=SETTLED)
+                await wait_until_stable(lambda: server.work, for_seconds=SETTLED)
                 assert state(server) == expected
-                told = [it for it in caplog.records if "at fault" in it.msg or it.exc_info]
+                told = [it for it in caplog.records if "internal error" in it.msg or it.exc_info]
                 assert told == [], "a fault of the network is no defect"
                 _check_bounds(server, proxy)
     assert sum(faults.met.values()) > STEPS / 2

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ingressctl.core.settings import Settings
 from ingressctl.providers.envoy import provider
-from tests.apiserver import made
-from tests.apiserver.replica import eventually, plan, running_replica
-from tests.controller.test_carrying import Listener
+from tests.apiserver import builders
+from tests.apiserver.replica import build_config, eventually, running_replica
+from tests.controller.test_initial_xds_sync import Listener
 
 GATEWAY = "ingressctl-gateway-internal.ingressctl.svc.cluster.local"
 KNATIVE_MODE = {"serving.kserve.io/deploymentMode": "Knative"}
@@ -14,14 +14,14 @@ KNATIVE_MODE = {"serving.kserve.io/deploymentMode": "Knative"}
 
 async def test_the_alias_service_is_created_and_pruned(server, kubeconfig):
     settings = Settings(write=frozenset({"routes", "workloads"}), provider="envoy")
-    server.put(made.config(localGatewayService=GATEWAY))
-    server.put(made.service("iris", annotations=KNATIVE_MODE))
-    envoy = plan("envoy", settings=settings, knative=True)
+    server.put(builders.config(localGatewayService=GATEWAY))
+    server.put(builders.service("iris", annotations=KNATIVE_MODE))
+    envoy = build_config("envoy", settings=settings, knative=True)
     async with running_replica(kubeconfig, envoy, Listener()):
         alias = await eventually("created", lambda: server.get("Service", "iris"))
         assert (alias["spec"]["type"], alias["spec"]["externalName"]) == ("ExternalName", GATEWAY)
         stopped = {**KNATIVE_MODE, "serving.kserve.io/stop": "true"}
-        server.put(made.service("iris", annotations=stopped))
+        server.put(builders.service("iris", annotations=stopped))
         await eventually("pruned", lambda: not server.get("Service", "iris"))
 
 

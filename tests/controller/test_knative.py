@@ -6,16 +6,16 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.plan import settle
-from tests.apiserver import made
-from tests.apiserver.replica import eventually, plan, quiet, running_replica
+from ingressctl.plan.simulate import sync_and_prune
+from tests.apiserver import builders
+from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
-from tests.controller.steps import PRIVATE, SERVICE, ready
-from tests.controller.test_staying import HINDRANCES
+from tests.controller.steps import PRIVATE, SERVICE, wait_until_ready
+from tests.controller.test_route_retention import HINDRANCES
 
 KSVC, VISIBILITY = "services.serving.knative.dev", "networking.knative.dev/visibility"
 HOST = "iris.team-a.example.com"
-KNATIVE = plan("istio", knative=True)
+KNATIVE = build_config("istio", knative=True)
 SERVED = {
     "url": "http://iris-predictor.team-a.example.com",
     "address": {"url": "http://iris-predictor.team-a.svc.cluster.local"},
@@ -28,17 +28,19 @@ SERVED = {
 
 
 async def served(server: ApiServer) -> None:
-    server.put(made.service("iris", annotations={"serving.kserve.io/deploymentMode": "Knative"}))
+    server.put(
+        builders.service("iris", annotations={"serving.kserve.io/deploymentMode": "Knative"})
+    )
     await eventually("made", lambda: server.get(KSVC, "iris-predictor"))
     server.patch(
         KSVC, "iris-predictor", {"status": SERVED}, subresource="status", manager="knative"
     )
-    await ready(server)
+    await wait_until_ready(server)
     assert HOST in hosts(server)
 
 
 def hosts(server: ApiServer) -> tuple[str, ...]:
-    return settle.hosts(server.get("VirtualService", "iris") or {})
+    return sync_and_prune.list_hosts(server.get("VirtualService", "iris") or {})
 
 
 @pytest.mark.parametrize("hindrance", HINDRANCES)
@@ -52,7 +54,7 @@ async def test_knative_hears_that_it_is_private_whatever_hinders(
         meta = {"annotations": annotations, "labels": {VISIBILITY: "cluster-local"}}
         server.patch(SERVICE, "iris", {"metadata": meta, "spec": {"predictor": predictor}})
         await eventually("hidden", lambda: HOST not in hosts(server))
-        await quiet(lambda: server.work)
+        await wait_until_stable(lambda: server.work)
     after = server.get(KSVC, "iris-predictor")
     assert after["metadata"]["labels"][VISIBILITY] == "cluster-local"
     assert after["spec"]["template"]["spec"] == before
@@ -77,6 +79,6 @@ async def test_a_renamed_predictor_gets_no_traffic_by_the_word_on_the_old_one(
         before = server.get("VirtualService", "iris")["spec"]
         server.patch(SERVICE, "iris", {"spec": {"predictor": {"name": "v2"}}})
         await eventually("made", lambda: server.get(KSVC, "iris-v2-predictor"))
-        await quiet(lambda: server.work, for_seconds=1.5)
+        await wait_until_stable(lambda: server.work, for_seconds=1.5)
     assert server.get("VirtualService", "iris")["spec"] == before
     assert server.get(KSVC, "iris-predictor")

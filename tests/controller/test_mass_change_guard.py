@@ -11,17 +11,17 @@ import pytest
 import pytest_asyncio
 
 from ingressctl.api.refs import ref_of
-from ingressctl.cluster.guard import GuardOptions
-from ingressctl.cluster.guard_reporter import APPROVAL
-from ingressctl.plan import rights
+from ingressctl.cluster.controller.guard_reporter import APPROVAL
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.plan import rbac
 from ingressctl.plan.guard import baseline
 from ingressctl.plan.guard.hosts import PROVISIONAL
-from tests.apiserver import made, robots
-from tests.apiserver.replica import eventually, plan, running_replica
-from tests.controller.steps import GRAPH, PRIVATE, SERVICE, all_of, annotate, ready
-from tests.controller.test_foreign import ROUTER, graph
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import build_config, eventually, running_replica
+from tests.controller.steps import GRAPH, PRIVATE, SERVICE, annotate, list_kind, wait_until_ready
+from tests.controller.test_foreign_objects import ROUTER, graph
 from tests.controller.test_knative import KSVC, SERVED
-from tests.controller.test_staying import proxies, traefik
+from tests.controller.test_route_retention import proxies, traefik
 
 NAMES = [f"m{number}" for number in range(5)]
 OLD, TYPO = "example.com", "exmaple.com"
@@ -32,7 +32,7 @@ RUNTIME = {
     "metadata": {"name": "stub"},
     "spec": {
         "supportedModelFormats": [{"name": "stub", "autoSelect": True}],
-        **made.service("stub")["spec"]["predictor"],
+        **builders.service("stub")["spec"]["predictor"],
     },
 }
 
@@ -43,7 +43,7 @@ class Cluster:
         self.xds = None
 
     def run(self, provider="gateway_api", *, beside=False, **options):
-        base = traefik() if provider == "traefik" else plan(provider, knative=True)
+        base = traefik() if provider == "traefik" else build_config(provider, knative=True)
         settings = replace(base.settings, provider=provider)
         if beside:
             settings = replace(settings, beside_kserve=True, write=frozenset({"routes"}))
@@ -54,7 +54,7 @@ class Cluster:
         return running_replica(self.kubeconfig, given, self.xds)
 
     def configure(self, **ingress):
-        self.patch_config({"data": made.config(**ingress)["data"]})
+        self.patch_config({"data": builders.config(**ingress)["data"]})
 
     def approve(self, change_id):
         self.patch_config({"metadata": {"annotations": {APPROVAL: change_id}}})
@@ -63,25 +63,27 @@ class Cluster:
         self.server.patch("ConfigMap", "inferenceservice-config", patch, namespace="kserve")
 
     def routes(self):
-        return [obj for kind in ROUTE_KINDS for obj in all_of(self.server, kind)]
+        return [obj for kind in ROUTE_KINDS for obj in list_kind(self.server, kind)]
 
     def served(self, domain):
         routes = [route["spec"] for route in self.routes()]
         if self.xds:
-            routes = [self.xds._book.routes(ref_of(made.service(name))) for name in NAMES]
+            routes = [
+                self.xds._resources.get_routes(ref_of(builders.service(name))) for name in NAMES
+            ]
         return sorted(set(re.findall(rf"(m\d)[-.]team-a\.{domain}", str(routes))))
 
     def baseline(self):
-        stored = self.server.get("ConfigMap", rights.BASELINE, "kserve")
+        stored = self.server.get("ConfigMap", rbac.BASELINE, "kserve")
         return json.loads(stored["data"]["kserve"]) if stored else {}
 
     async def serves(self, domain, names=NAMES):
         await eventually(f"{names} at {domain}", lambda: self.served(domain) == names)
 
-    async def deploy(self, build=made.service, kind=SERVICE):
+    async def deploy(self, build=builders.service, kind=SERVICE):
         self.server.put(*map(build, NAMES))
         for name in NAMES:
-            await ready(self.server, name, kind)
+            await wait_until_ready(self.server, name, kind)
         await eventually("baseline", self.baseline)
 
     async def held(self):
@@ -94,7 +96,7 @@ class Cluster:
 @pytest_asyncio.fixture
 async def cluster(server, kubeconfig, caplog):
     caplog.set_level(logging.INFO, "ingressctl")
-    async with robots.at_work(server):
+    async with fake_controllers.run(server):
         yield Cluster(server, kubeconfig, caplog)
 
 
@@ -106,7 +108,7 @@ async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, prov
         change_id = await cluster.held()
         await cluster.serves(TYPO)
         assert cluster.served(OLD) == NAMES
-        await eventually("Event", lambda: change_id in str(all_of(cluster.server, "Event")))
+        await eventually("Event", lambda: change_id in str(list_kind(cluster.server, "Event")))
     async with cluster.run(provider):
         assert await cluster.held() == change_id
         assert cluster.served(OLD) == NAMES
@@ -159,7 +161,7 @@ async def test_private_stopped_and_deleted_services_are_not_held(cluster, server
         cluster.configure(ingressDomain=TYPO)
         change_id = await cluster.held()
         await eventually("stored", lambda: cluster.baseline()["held"])
-        server.put(made.service("m0", labels=PRIVATE))
+        server.put(builders.service("m0", labels=PRIVATE))
         annotate(server, "serving.kserve.io/stop", "true", "m1")
         server.delete(SERVICE, "m2")
         await cluster.serves(OLD, NAMES[3:])
@@ -194,7 +196,7 @@ async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server
 async def test_hosts_are_kept_without_a_baseline(cluster, server, provider, monkeypatch):
     async with cluster.run(provider):
         await cluster.deploy()
-    server.delete("ConfigMap", rights.BASELINE, "kserve")
+    server.delete("ConfigMap", rbac.BASELINE, "kserve")
     cluster.configure(ingressDomain=TYPO)
     async with cluster.run(provider):
         first = await cluster.held()
@@ -234,7 +236,7 @@ async def test_graphs_are_protected(cluster):
 async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
     async def move_to(domain):
         metadata = {"name": "config-domain", "namespace": "knative-serving"}
-        server.put({**made.config(), "metadata": metadata, "data": {domain: ""}})
+        server.put({**builders.config(), "metadata": metadata, "data": {domain: ""}})
         change_id = await cluster.held() if domain != OLD else ""
         for name in NAMES:
             status = json.loads(json.dumps(SERVED).replace("iris", name).replace(OLD, domain))
@@ -243,8 +245,8 @@ async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
         return change_id
 
     mode = {"serving.kserve.io/deploymentMode": "Knative"}
-    server.put(made.namespace("knative-serving"))
-    server.put(*(made.service(name, annotations=mode) for name in NAMES))
+    server.put(builders.namespace("knative-serving"))
+    server.put(*(builders.service(name, annotations=mode) for name in NAMES))
     async with cluster.run("istio"):
         await eventually("created", lambda: all(server.get(KSVC, f"{n}-predictor") for n in NAMES))
         await move_to(OLD)
@@ -253,7 +255,7 @@ async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
         assert cluster.served(OLD) == NAMES
         cluster.configure(disableIstioVirtualHost=True)
         await cluster.held()
-        server.put(made.service("m0", annotations=mode, labels=PRIVATE))
+        server.put(builders.service("m0", annotations=mode, labels=PRIVATE))
         await cluster.serves(OLD, NAMES[1:])
         await cluster.serves("svc.cluster.local")
     assert not [request for request in server.written if request.verb == "delete"]
@@ -263,8 +265,8 @@ async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
     "guard", [GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=50)]
 )
 async def test_change_within_the_limits_is_applied(cluster, server, guard):
-    server.put(*(made.service(f"private-{name}", labels=PRIVATE) for name in NAMES))
-    server.put(*map(made.service, NAMES))
+    server.put(*(builders.service(f"private-{name}", labels=PRIVATE) for name in NAMES))
+    server.put(*map(builders.service, NAMES))
     async with cluster.run(guard=guard):
         await cluster.serves(OLD)
         cluster.configure(disableIngressCreation=True)

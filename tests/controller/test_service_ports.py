@@ -6,17 +6,17 @@ import pytest
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.differences import BETTER
-from ingressctl.plan import cascade
-from tests.apiserver import made, robots
-from tests.apiserver.replica import eventually, plan, running_replica
-from tests.controller.steps import PAUSED, ready, reasons
-from tests.controller.test_carrying import Listener, envoy
-from tests.unit.graph.making import NOW
-from tests.unit.plan.simulation import Simulation
+from ingressctl.plan.simulate import engine
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import build_config, eventually, running_replica
+from tests.controller.steps import PAUSED, get_failure_reasons, wait_until_ready
+from tests.controller.test_initial_xds_sync import Listener, envoy
+from tests.unit.plan.simulate.simulation import Simulation
+from tests.unit.sources.kserve.inferencegraph.builders import NOW
 
 
 def grpc_first(grpc_port=9000):
-    obj = made.service("iris")
+    obj = builders.service("iris")
     obj["spec"]["predictor"]["containers"][0]["ports"] = [
         {"name": "grpc-port", "containerPort": grpc_port},
         {"name": "rest", "containerPort": 8080},
@@ -38,14 +38,14 @@ async def test_route_stays_while_the_service_update_is_refused(server, kubeconfi
 
     server.put(grpc_first())
     async with (
-        robots.at_work(server),
-        running_replica(kubeconfig, envoy() if xds else plan(), listener),
+        fake_controllers.run(server),
+        running_replica(kubeconfig, envoy() if xds else build_config(), listener),
     ):
-        await ready(server)
+        await wait_until_ready(server)
         before = routes()
         server.forbidden.add(("*", "services"))
         server.put(grpc_first(9001))
-        await eventually("refusal", lambda: "WriteRefused" in reasons(server))
+        await eventually("refusal", lambda: "WriteRefused" in get_failure_reasons(server))
         assert routes() == before
         server.forbidden.clear()
         await eventually("new port", lambda: routes() == before.replace("9000", "9001") != before)
@@ -58,7 +58,7 @@ def test_route_stays_while_the_service_is_paused():
     paused = {**paused, "metadata": {**paused["metadata"], "annotations": {PAUSED: "true"}}}
     world = cluster.world.overlay([paused])
     settings = replace(cluster.settings, compat=BETTER)
-    (step,) = cascade.run(world, settings, now=NOW, passes=1).steps
+    (step,) = engine.run(world, settings, now=NOW, passes=1).steps
     assert ingress_ports(step.emission.objects[0]["spec"]) == {8080}
 
 

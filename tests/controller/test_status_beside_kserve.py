@@ -4,9 +4,10 @@ import pytest
 
 from ingressctl.api.refs import owner_of
 from ingressctl.core.settings import Settings
-from tests.apiserver import made, robots
-from tests.apiserver.replica import eventually, plan, quiet, running_replica
-from tests.unit.graph import making
+from tests.apiserver import builders as apiserver_builders
+from tests.apiserver import fake_controllers
+from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.unit.sources.kserve.inferencegraph import builders
 
 READY, URL, DETAILS = (f"ingressctl.dev/{key}" for key in ("route-ready", "url", "route-status"))
 KSERVE_STATUS = {
@@ -20,11 +21,15 @@ KSERVE_STATUS = {
 
 
 def beside():
-    return plan(settings=Settings(beside_kserve=True))
+    return build_config(settings=Settings(beside_kserve=True))
 
 
 def deploy(server, obj, workload):
-    server.put(making.config(**made.INGRESS), {**obj, "status": KSERVE_STATUS}, manager="manager")
+    server.put(
+        builders.config(**apiserver_builders.INGRESS),
+        {**obj, "status": KSERVE_STATUS},
+        manager="manager",
+    )
     owner = owner_of(server.get(obj["kind"], "iris")).reference()
     metadata = {"name": workload, "namespace": "team-a", "ownerReferences": [owner]}
     server.put({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {}})
@@ -36,20 +41,20 @@ def annotations(server, kind="InferenceService"):
 
 @pytest.mark.parametrize(
     ("obj", "workload"),
-    [(made.service("iris"), "iris-predictor"), (making.graph(name="iris"), "iris")],
+    [(apiserver_builders.service("iris"), "iris-predictor"), (builders.graph(name="iris"), "iris")],
 )
 async def test_kserve_status_is_untouched(server, kubeconfig, obj, workload):
     kind = obj["kind"]
     deploy(server, obj, workload)
     server.forbidden |= {(verb, "httproutes") for verb in ("patch", "apply", "create")}
-    async with robots.at_work(server), running_replica(kubeconfig, beside()):
+    async with fake_controllers.run(server), running_replica(kubeconfig, beside()):
         await eventually(
             "refusal", lambda: "WriteRefused" in annotations(server, kind).get(DETAILS, "")
         )
         assert URL not in annotations(server, kind)
         server.forbidden.clear()
         await eventually("ready", lambda: annotations(server, kind)[READY] == "True")
-        await quiet(lambda: server.work)
+        await wait_until_stable(lambda: server.work)
     stored = server.get(kind, "iris")
     assert annotations(server, kind)[URL] == "http://iris-team-a.example.com"
     assert annotations(server, kind)["example.com/other"] == "kept"
@@ -58,8 +63,8 @@ async def test_kserve_status_is_untouched(server, kubeconfig, obj, workload):
 
 
 async def test_annotations_are_removed_when_running_alone(server, kubeconfig):
-    deploy(server, made.service("iris"), "iris-predictor")
-    async with robots.at_work(server):
+    deploy(server, apiserver_builders.service("iris"), "iris-predictor")
+    async with fake_controllers.run(server):
         async with running_replica(kubeconfig, beside()):
             await eventually("ready", lambda: annotations(server).get(READY) == "True")
         async with running_replica(kubeconfig):

@@ -1,9 +1,8 @@
-"""``make demo``: an InferenceService with canaries, served on this machine.
+"""Serve InferenceServices with canaries on this machine (``make demo``).
 
-Calls the commands as a person would, on the manifests beside this file: `up` in the
-background, a thousand requests through its Envoy, the split that was wanted beside the one
-that was served, one `explain`, and one `preview` of raising a canary. Ends with 0 if every
-share is within five standard deviations.
+Starts `up` on the sample manifests, sends 1,000 requests through Envoy and compares the observed
+traffic split with the configured one. Then runs `explain` and previews a canary increase. Exits
+with 0 if every share is within five standard deviations.
 """
 
 from __future__ import annotations
@@ -36,25 +35,27 @@ REQUESTS = 1000
 START_SECONDS = 30
 
 
-def shown(*words: str) -> list[str]:
-    """Print a command as a person types it; the words that run it."""
-    print(f"\n$ ingressctl {shlex.join(words)}", flush=True)
-    return [*PROGRAM, *words]
+def echo_command(*args: str) -> list[str]:
+    """Print a command line and return its argv."""
+    print(f"\n$ ingressctl {shlex.join(args)}", flush=True)
+    return [*PROGRAM, *args]
 
 
-def run(*words: str, expect: int) -> str:
-    """Run a command to its end and print what it prints; its standard output."""
-    ended = subprocess.run(shown(*words), cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False)
-    if ended.returncode != expect:
-        sys.exit(f"demo: that ended with {ended.returncode}, not {expect}\n{ended.stdout}")
-    return ended.stdout
+def run(*args: str, expect: int) -> str:
+    """Run a command, check its exit code and return its stdout."""
+    process = subprocess.run(
+        echo_command(*args), cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False
+    )
+    if process.returncode != expect:
+        sys.exit(f"demo: command exited with {process.returncode}, not {expect}\n{process.stdout}")
+    return process.stdout
 
 
 @contextlib.contextmanager
-def serving(port: int) -> Iterator[None]:
-    """`ingressctl up` in the background, ended as by Ctrl-C."""
-    words = shown("up", "-f", str(FILES), "--assume", "ready", "--stub", "--port", str(port))
-    process = subprocess.Popen(words, cwd=ROOT)
+def run_gateway(port: int) -> Iterator[None]:
+    """Run `ingressctl up` in the background and stop it with SIGINT."""
+    args = echo_command("up", "-f", str(FILES), "--assume", "ready", "--stub", "--port", str(port))
+    process = subprocess.Popen(args, cwd=ROOT)
     try:
         wait_for(port, process)
         yield
@@ -64,38 +65,38 @@ def serving(port: int) -> Iterator[None]:
 
 
 def wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
-    """Until something listens there."""
+    """Wait until the port accepts connections."""
     end = time.monotonic() + START_SECONDS
     while time.monotonic() < end and process.poll() is None:
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port), 1):
             return
         time.sleep(0.05)
-    sys.exit("demo: nothing is served")
+    sys.exit("demo: `ingressctl up` did not start listening; see its output above")
 
 
 def free_port() -> int:
-    """8080 if nobody listens there, else any."""
+    """Return 8080 if it is free, otherwise any free port."""
     for port in (8080, 0):
         with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)) as probe:
             return int(probe.getsockname()[1])
     raise AssertionError("no free port")
 
 
-def served(port: int, host: str, path: str, count: int) -> Counter[str]:
-    """Which Service answered so many requests."""
+def count_responses(port: int, host: str, path: str, count: int) -> Counter[str]:
+    """Send `count` requests and count the responses by Service."""
     client = http.client.HTTPConnection("127.0.0.1", port, timeout=10)
-    answers: Counter[str] = Counter()
+    counts: Counter[str] = Counter()
     for _ in range(count):
         client.request("POST", path, b'{"instances": []}', {"Host": host})
-        answer = client.getresponse()
-        body = answer.read()
-        answers[json.loads(body)["service"] if answer.status == 200 else str(answer.status)] += 1
+        response = client.getresponse()
+        body = response.read()
+        counts[json.loads(body)["service"] if response.status == 200 else str(response.status)] += 1
     client.close()
-    return answers
+    return counts
 
 
-def wanted(service: Mapping[str, Any]) -> dict[str, int]:
-    """Percent by Service or revision, as the manifest says."""
+def get_expected_split(service: Mapping[str, Any]) -> dict[str, int]:
+    """Return the configured percentage for each Service or revision."""
     name, spec = service["metadata"]["name"], service["spec"]
     percent = spec["predictor"].get("canaryTrafficPercent")
     if percent is None:
@@ -112,9 +113,9 @@ def wanted(service: Mapping[str, Any]) -> dict[str, int]:
 
 
 def compare(port: int) -> bool:
-    """The table of wanted and served splits; whether all shares are as wanted."""
-    table = Table("host", "backend", "wanted", "served", box=None, pad_edge=False)
-    right = True
+    """Print the expected and observed splits, and return whether they agree."""
+    table = Table("host", "backend", "expected", "observed", box=None, pad_edge=False)
+    ok = True
     for file, host in (
         ("standard.yaml", "iris-demo.example.com"),
         ("knative.yaml", "Income.Demo.example.com:80"),
@@ -122,50 +123,50 @@ def compare(port: int) -> bool:
         service = yaml.safe_load((HERE / file).read_text())
         count = REQUESTS // 2
         path = f"/v1/models/{service['metadata']['name']}:predict"
-        answers = served(port, host, path, count)
-        shares = wanted(service)
-        for name in dict.fromkeys((*shares, *answers)):
-            share, seen = shares.get(name, 0) / 100, answers[name] / count
-            right = right and abs(seen - share) <= 5 * math.sqrt(share * (1 - share) / count)
-            table.add_row(host, name, f"{share:.0%}", f"{seen:.1%}")
+        counts = count_responses(port, host, path, count)
+        shares = get_expected_split(service)
+        for name in dict.fromkeys((*shares, *counts)):
+            share, observed = shares.get(name, 0) / 100, counts[name] / count
+            ok = ok and abs(observed - share) <= 5 * math.sqrt(share * (1 - share) / count)
+            table.add_row(host, name, f"{share:.0%}", f"{observed:.1%}")
     print(f"\n{REQUESTS} requests through Envoy:\n", flush=True)
     Console(width=100).print(table)
-    return right
+    return ok
 
 
-def preview_of_raising_a_canary() -> None:
-    """What changes in the cluster when the first canary goes from its share to half."""
+def preview_canary_increase() -> None:
+    """Preview raising the first canary to 50%."""
     with tempfile.TemporaryDirectory(prefix="ingressctl-demo-") as folder:
         cluster = Path(folder, "cluster")
         cluster.mkdir()
-        print("\nThe cluster, as it is after applying these files (into a folder):", flush=True)
-        made = preview(str(FILES), "none", "--show-all", "-o", "yaml")
-        Path(cluster, "made.yaml").write_text(made)
+        print("\nSave the resulting cluster state to a folder:", flush=True)
+        rendered = preview(str(FILES), "none", "--show-all", "-o", "yaml")
+        Path(cluster, "made.yaml").write_text(rendered)
         service = yaml.safe_load((HERE / "standard.yaml").read_text())
         service["spec"]["canary"][0]["trafficPercent"] = 50
         raised = Path(folder, "raised.yaml")
         raised.write_text(yaml.safe_dump(service, sort_keys=False))
-        print("\nRaise the first canary to 50 % and preview it:", flush=True)
+        print("\nRaise the first canary to 50% and preview it:", flush=True)
         print(preview(str(raised), str(cluster)))
 
 
 def preview(files: str, against: str, *more: str) -> str:
-    """What `preview` prints; it ends with 1, for there are changes."""
-    words = ("preview", "-f", files, "--against", against, "--assume", "ready", "-q", *more)
-    return run(*words, expect=1)
+    """Return the output of `preview`, which exits with 1 because there are changes."""
+    args = ("preview", "-f", files, "--against", against, "--assume", "ready", "-q", *more)
+    return run(*args, expect=1)
 
 
 def main() -> None:
-    """The whole demo."""
+    """Run the demo."""
     port = free_port()
-    with serving(port):
-        right = compare(port)
+    with run_gateway(port):
+        ok = compare(port)
         url = "http://iris-demo.example.com/v1/models/iris:predict"
-        words = ("explain", url, "-X", "POST", "-f", str(FILES), "--assume", "ready", "-q")
-        print(run(*words, expect=0))
-        preview_of_raising_a_canary()
-    if not right:
-        sys.exit("demo: a share is not as wanted")
+        args = ("explain", url, "-X", "POST", "-f", str(FILES), "--assume", "ready", "-q")
+        print(run(*args, expect=0))
+        preview_canary_increase()
+    if not ok:
+        sys.exit("demo: the observed traffic split does not match the manifests")
     print("Edit the files in tests/demo and run it again, or keep `up` running while you do.")
 
 

@@ -10,11 +10,11 @@ from collections import Counter
 
 from aiohttp import web
 
-from ingressctl.providers.envoy.facts import Address
-from tests.envoy import makers
+from ingressctl.providers.envoy.service_discovery import Address
+from tests.envoy import route_builders
 
 HOST = "m.ns.example.com"
-ROUTE = makers.route("m", makers.group(HOST, makers.to("m")))
+ROUTE = route_builders.route("m", route_builders.group(HOST, route_builders.to("m")))
 
 
 class Endpoints:

@@ -1,4 +1,4 @@
-"""One Envoy for all tests of a process, and small tools around it."""
+"""A fixture that runs a real Envoy."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Replicas that serve Envoys over mutual TLS, a picture that changes, and an Envoy of theirs."""
+"""Run controller replicas that serve xDS over mutual TLS, and an Envoy client."""
 
 from __future__ import annotations
 
@@ -12,37 +12,37 @@ from pathlib import Path
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cluster import authority
+from ingressctl.cluster.pki import authority
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
-from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
-from ingressctl.providers.envoy.facts import Address
-from ingressctl.proxy import bootstrap, envoy
-from ingressctl.proxy.cluster import Listening, Proxies
+from ingressctl.core.store.object_store import ObjectStore
+from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.proxy.local import bootstrap, envoy
+from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
 
 HOST = "ingressctl-xds.ns.svc"
 SECONDS = 20
 _TLS = "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3."
 
 
-def certificates(
+def issue_certificates(
     now: datetime | None = None, old: dict[str, bytes] | None = None
 ) -> dict[str, bytes]:
-    """What the leader would write."""
-    made = authority.renewed(old or {}, (HOST,), now or datetime.now(UTC))
-    assert made is not None
-    return made
+    """Return the Secret data that the leader would write."""
+    issued = authority.renew_certificates(old or {}, (HOST,), now or datetime.now(UTC))
+    assert issued is not None
+    return issued
 
 
 class Replica:
-    """One controller's part that Envoys see."""
+    """The xDS server and object store of one controller replica."""
 
     def __init__(self, port: int, gateway_port: int, **more: Any) -> None:
-        self.picture = Picture(Settings())
+        self.picture = ObjectStore(Settings())
         self.woken: list[Ref] = []
         more = {"settle": 0.0, "away": 0.0, **more}
-        self.proxies = Proxies(Listening(f"[::]:{port}", gateway_port, "::", **more))
+        self.proxies = EnvoyFleet(FleetOptions(f"[::]:{port}", gateway_port, "::", **more))
         self.proxies.start(self.picture, self.woken.append)
         self._task: asyncio.Task[None] | None = None
         self.data: dict[str, bytes] = {}
@@ -53,7 +53,7 @@ class Replica:
 
     def put(self, *objects: Raw) -> None:
         for obj in objects:
-            self.picture.change([(ref_of(obj), obj)])
+            self.picture.apply_changes([(ref_of(obj), obj)])
             self.proxies.moved(ref_of(obj))
 
     def carry(self, *routes: Route) -> None:
@@ -61,9 +61,9 @@ class Replica:
             self.proxies.carry(route.owner.ref, (route,), Keep(), hosts=())
 
     async def serve(self) -> None:
-        """Begin, and return when it answers."""
+        """Start the server and wait until it is ready."""
         self._task = asyncio.create_task(self.proxies.serve())
-        await until(lambda: not self.proxies.unready)
+        await wait_until(lambda: not self.proxies.unready)
 
     def begin(self) -> None:
         self._task = asyncio.create_task(self.proxies.serve())
@@ -76,9 +76,9 @@ class Replica:
                 await self._task
 
 
-async def until(what: Callable[[], Any]) -> None:
+async def wait_until(predicate: Callable[[], Any]) -> None:
     async with asyncio.timeout(SECONDS):
-        while not what():
+        while not predicate():
             await asyncio.sleep(0.02)
 
 
@@ -104,15 +104,17 @@ def service(name: str, address: Address) -> tuple[Raw, Raw]:
 
 
 @contextlib.asynccontextmanager
-async def running(ports: list[int], data: dict[str, bytes] | None) -> AsyncIterator[Path]:
-    """An Envoy that connects to one of these ports, with a client certificate or without; the
-    folder of its certificates."""
-    folder = envoy.make_directory()
+async def run_envoy(ports: list[int], data: dict[str, bytes] | None) -> AsyncIterator[Path]:
+    """Run an Envoy that connects to one of `ports`; yield its certificate folder.
+
+    If `data` is None, Envoy presents no client certificate.
+    """
+    folder = envoy.create_socket_directory()
     try:
         write(folder, data or {})
-        (folder / "bootstrap.json").write_text(json.dumps(_bootstrap(folder, ports, data)))
+        (folder / "bootstrap.json").write_text(json.dumps(_build_bootstrap(folder, ports, data)))
         process = await asyncio.create_subprocess_exec(
-            *(envoy.binary(), "--config-path", str(folder / "bootstrap.json")),
+            *(envoy.find_binary(), "--config-path", str(folder / "bootstrap.json")),
             *("--disable-hot-restart", "--concurrency", "1", "--log-level", "error"),
         )
         try:
@@ -125,15 +127,17 @@ async def running(ports: list[int], data: dict[str, bytes] | None) -> AsyncItera
 
 
 def write(folder: Path, data: dict[str, bytes]) -> None:
-    """As the kubelet does it: each file is another one at once."""
+    """Replace each file atomically, as the kubelet does."""
     for name, content in data.items():
         fresh = folder / f"{name}.fresh"
         fresh.write_bytes(content)
         fresh.rename(folder / name)
 
 
-def _bootstrap(folder: Path, ports: list[int], data: dict[str, bytes] | None) -> dict[str, Any]:
-    config = bootstrap.bootstrap(folder)
+def _build_bootstrap(
+    folder: Path, ports: list[int], data: dict[str, bytes] | None
+) -> dict[str, Any]:
+    config = bootstrap.build_bootstrap(folder)
     config["node"]["id"] = "gateway-0"
     service = {"envoy_grpc": {"cluster_name": "xds"}}
     retry = {"retry_back_off": {"base_interval": "0.1s", "max_interval": "0.5s"}}
@@ -158,11 +162,11 @@ def _bootstrap(folder: Path, ports: list[int], data: dict[str, bytes] | None) ->
             ]
         }
     ]
-    xds["transport_socket"] = _transport(folder, data)
+    xds["transport_socket"] = _build_transport_socket(folder, data)
     return config
 
 
-def _transport(folder: Path, data: dict[str, bytes] | None) -> dict[str, Any]:
+def _build_transport_socket(folder: Path, data: dict[str, bytes] | None) -> dict[str, Any]:
     watched = {"path": str(folder)}
     authority_secret = {
         "@type": f"{_TLS}Secret",
@@ -186,8 +190,8 @@ def _transport(folder: Path, data: dict[str, bytes] | None) -> dict[str, Any]:
     if data is not None:
         for name, secret in (("authority", authority_secret), ("client", client_secret)):
             (folder / f"{name}.yaml").write_text(json.dumps({"resources": [secret]}))
-        tls["validation_context_sds_secret_config"] = _sds(folder, "authority")
-        tls["tls_certificate_sds_secret_configs"] = [_sds(folder, "client")]
+        tls["validation_context_sds_secret_config"] = _build_sds_config(folder, "authority")
+        tls["tls_certificate_sds_secret_configs"] = [_build_sds_config(folder, "client")]
     return {
         "name": "envoy.transport_sockets.tls",
         "typed_config": {
@@ -198,6 +202,6 @@ def _transport(folder: Path, data: dict[str, bytes] | None) -> dict[str, Any]:
     }
 
 
-def _sds(folder: Path, name: str) -> dict[str, Any]:
+def _build_sds_config(folder: Path, name: str) -> dict[str, Any]:
     source = {"path_config_source": {"path": str(folder / f"{name}.yaml")}}
     return {"name": name, "sds_config": {"resource_api_version": "V3", **source}}

@@ -1,4 +1,4 @@
-"""A running Envoy with stubs behind it, fed with routes by the tests."""
+"""A test rig that serves routes through a real Envoy to stub backends."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from yarl import URL
 
 from ingressctl.core.model import External, Route, Service
 from ingressctl.core.table import Table
-from ingressctl.providers.envoy import reading, routes, snapshot
-from ingressctl.providers.envoy.facts import Address
+from ingressctl.providers.envoy import routes, snapshot, table_reader
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
-from ingressctl.proxy.envoy import claim_port
-from ingressctl.proxy.serving import Gateway
-from ingressctl.proxy.store import Refusal
-from ingressctl.proxy.stubs import Identity, Stubs
+from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
+from ingressctl.proxy.local.envoy import claim_port
+from ingressctl.proxy.local.gateway import LocalGateway
+from ingressctl.proxy.xds.resource_store import Nack
 
 GRPC_STATUS = {"12": 404, "14": 503}
 
@@ -26,7 +26,7 @@ GRPC_STATUS = {"12": 404, "14": 503}
 class StubFacts:
     """Every Service is served by a stub; ports named in `h2_ports` speak HTTP/2."""
 
-    def __init__(self, stubs: Stubs, h2_ports: frozenset[int]) -> None:
+    def __init__(self, stubs: EchoServers, h2_ports: frozenset[int]) -> None:
         self.stubs = stubs
         self.h2_ports = h2_ports
 
@@ -37,24 +37,24 @@ class StubFacts:
         if isinstance(target, External):
             return ()
         found = (
-            self.stubs.address(Identity(target.name, target.namespace, port, h2))
+            self.stubs.get_address(EchoIdentity(target.name, target.namespace, port, h2))
             for h2 in (False, True)
         )
         return tuple(address for address in found if address is not None)[:1]
 
 
 class Rig:
-    """Envoy on a free port. `refusals` collects what it did not accept."""
+    """Envoy on a free port. `refusals` collects its xDS NACKs."""
 
     def __init__(
         self, *, h2_ports: Iterable[int] = (8033,), options: GatewayOptions = DEFAULTS
     ) -> None:
-        self.refusals: list[Refusal] = []
+        self.refusals: list[Nack] = []
         self.port = claim_port(0)
-        self.stubs = Stubs()
-        self.gateway = Gateway(self.refusals.append, concurrency=1)
+        self.stubs = EchoServers()
+        self.gateway = LocalGateway(self.refusals.append, concurrency=1)
         self.facts = StubFacts(self.stubs, frozenset(h2_ports))
-        self.book = snapshot.Book(self.facts, port=self.port, options=options)
+        self.book = snapshot.SnapshotBuilder(self.facts, port=self.port, options=options)
         self.base = f"http://127.0.0.1:{self.port}"
 
     async def __aenter__(self) -> Rig:
@@ -78,27 +78,29 @@ class Rig:
         await self.gateway.stop()
         await self.stubs.stop()
 
-    async def serve(self, *wanted: Route) -> Table:
-        """Serve exactly these routes; the table read back from what Envoy was given."""
-        await self.stubs.serve(self._identities(wanted))
+    async def serve(self, *desired: Route) -> Table:
+        """Replace all routes and return the table decoded from the xDS resources."""
+        await self.stubs.serve(self._identities(desired))
         owned: dict[Any, tuple[Route, ...]] = {}
-        for route in wanted:
+        for route in desired:
             owned[route.owner.ref] = (*owned.get(route.owner.ref, ()), route)
         await self.gateway.publish(self.book.replace(owned, self.facts))
-        return reading.table(self.book.resources)
+        return table_reader.read_resources(self.book.resources)
 
-    def _identities(self, wanted: Iterable[Route]) -> Iterator[Identity]:
-        for route in wanted:
+    def _identities(self, desired: Iterable[Route]) -> Iterator[EchoIdentity]:
+        for route in desired:
             for group in route.groups:
                 for rule in group.rules:
                     for split in rule.splits:
-                        upstream = routes.upstream(split, rule, self.facts)
+                        upstream = routes.resolve_upstream(split, rule, self.facts)
                         if isinstance(upstream.target, Service):
-                            place = upstream.target
-                            yield Identity(place.name, place.namespace, upstream.port, upstream.h2)
+                            service = upstream.target
+                            yield EchoIdentity(
+                                service.name, service.namespace, upstream.port, upstream.h2
+                            )
 
     async def get(self, path: str, host: str, **headers: str) -> tuple[int, dict[str, Any]]:
-        """Status, and what the stub saw (empty if none was reached)."""
+        """Return the status and the request as the stub received it, or {} if none did."""
         return await self.ask("GET", path, host, headers)
 
     async def ask(
@@ -110,9 +112,9 @@ class Rig:
             method, url, headers=sent, allow_redirects=False
         ) as response:
             body = await response.read()
-            if "x-stub" in response.headers:  # a gRPC answer
+            if "x-stub" in response.headers:  # a stub's gRPC response
                 return response.status, json.loads(response.headers["x-stub"])
-            if "grpc-status" in response.headers:  # Envoy's own answer to a gRPC client
+            if "grpc-status" in response.headers:  # Envoy's local reply to a gRPC client
                 return GRPC_STATUS[response.headers["grpc-status"]], {}
             is_json = response.content_type == "application/json"
             return response.status, json.loads(body) if is_json else {}

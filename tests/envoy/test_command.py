@@ -55,7 +55,7 @@ def test_the_dump_is_json_on_stdout(file: str) -> None:
     ("words", "said"),
     [
         (["--backend", "m"], r"--backend 'm' is not SERVICE\[.NAMESPACE\]=HOST:PORT"),
-        (["--address", "here"], "--address cannot be 'here'"),
+        (["--address", "here"], "invalid --address value 'here'"),
         (["--compat", "x"], "compat must start with"),
     ],
 )
@@ -79,7 +79,9 @@ def test_a_taken_port_ends_with_2(file: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         ended = call("-f", file, "--port", str(taken.getsockname()[1]))
     assert ended.returncode == 2
-    assert re.search(r"error: port \d+ of 127.0.0.1 is taken\n  help: .*--port", ended.stderr)
+    assert re.search(
+        r"error: port \d+ on 127.0.0.1 is already in use\n  help: .*--port", ended.stderr
+    )
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])

@@ -8,7 +8,7 @@ import contextlib
 import pytest
 
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.proxy import envoy
+from ingressctl.proxy.local import envoy
 from tests.envoy.backends import Endpoints, TokenStream, serve
 from tests.envoy.rig import Rig
 from tests.envoy.test_streams import HOST, INNER, through_hop
@@ -19,7 +19,7 @@ from tests.unit.chart.files import CHART
 async def run_hook(rig, *, delay=0, limit=300):
     config = (CHART / "files" / "drain.yaml").read_text()
     hook = await asyncio.create_subprocess_exec(
-        envoy.binary(),
+        envoy.find_binary(),
         *("--config-yaml", config.replace("/tmp/", f"{rig.gateway.envoy.directory}/")),
         *("--disable-hot-restart", "--concurrency", "1", "--log-level", "error"),
         env={"DRAIN_DELAY_SECONDS": str(delay), "DRAIN_TIMEOUT_SECONDS": str(limit)},

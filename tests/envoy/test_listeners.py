@@ -8,9 +8,9 @@ import json
 
 import pytest
 
-from ingressctl.cli import gateway
-from ingressctl.proxy.envoy import claim_port
-from tests.envoy import makers
+from ingressctl.cli import xds_options
+from ingressctl.proxy.local.envoy import claim_port
+from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 from tests.envoy.test_serving import SPOOFED
 from tests.envoy.test_streams import HOST, INNER, direct, through_hop
@@ -20,8 +20,8 @@ FORWARDED = {"x-forwarded-proto": "https", "x-forwarded-for": "203.0.113.7"}
 
 def configure(**flags):
     """Return a rig configured by the --gateway-* flags of `run`."""
-    parsed = gateway.Gateway(**{f"gateway_{name}": value for name, value in flags.items()})
-    return Rig(options=gateway.build_options(parsed))
+    parsed = xds_options.XdsFlags(**{f"gateway_{name}": value for name, value in flags.items()})
+    return Rig(options=xds_options.build_options(parsed))
 
 
 async def read_until_closed(rig, request):
@@ -95,8 +95,9 @@ async def test_the_access_log_is_json_without_query_strings():
 async def test_cluster_local_hosts_are_served_only_on_the_internal_port():
     port, advertised = claim_port(0), "m.ns.svc.cluster.local"
     public, inner = through_hop()
-    alias = makers.route(
-        "alias", makers.group(advertised, *public.groups[0].rules, entry=makers.LOCAL)
+    alias = route_builders.route(
+        "alias",
+        route_builders.group(advertised, *public.groups[0].rules, entry=route_builders.LOCAL),
     )
     hosts = (advertised, f"{advertised}:80", f"{advertised}.", advertised.upper(), INNER)
     async with configure(internal_port=port, trusted_hops=1) as rig:

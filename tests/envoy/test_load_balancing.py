@@ -10,7 +10,7 @@ from aiohttp import web
 
 from ingressctl.providers.envoy.options import GatewayOptions
 from tests.envoy.backends import infer, refuse_connections, reply, route_to, send_load, serve
-from tests.envoy.fleet import until
+from tests.envoy.fleet import wait_until
 from tests.envoy.rig import Rig
 
 
@@ -84,5 +84,5 @@ async def test_envoy_closes_idle_connections_before_the_model_server(rig):
     async with serve(record) as address:
         await route_to(rig, address)
         assert await infer(rig) == "ok"
-        await until(transports[0].is_closing)
+        await wait_until(transports[0].is_closing)
         assert await infer(rig) == "ok"

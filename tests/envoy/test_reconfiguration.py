@@ -5,10 +5,10 @@ from __future__ import annotations
 import aiohttp
 
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.proxy.envoy import claim_port
+from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy.backends import TokenStream, serve
-from tests.envoy.fleet import Replica, service, until
-from tests.envoy.test_cluster import Client, succeeding
+from tests.envoy.fleet import Replica, service, wait_until
+from tests.envoy.test_fleet import Client, succeeding
 from tests.envoy.test_streams import HOST, INNER, through_hop
 
 
@@ -42,7 +42,7 @@ async def test_a_controller_with_new_settings_takes_over_a_running_envoy(caplog)
             async with stream, client.steadily("m.ns"):
                 await new.serve()
                 await old.end()
-                await until(lambda: schemes[-1] == "https")
+                await wait_until(lambda: schemes[-1] == "https")
                 await Client(internal, session).answers("m.ns", 404)
                 model.finish.set()
                 assert await stream.read() == b"first\nlast\n"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core import rewriting
+from ingressctl.core import request_filters
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -16,7 +16,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.table import Hop, Request, TableMatch
 from ingressctl.core.values import replace
-from tests.envoy import makers
+from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 
 HOST = "m.example.com"
@@ -41,10 +41,10 @@ HEADERS = ({}, {"x-a": "1"}, {"x-a": "12", "x-b": ""}, {"x-a": "x1"}, {"X-A": "1
 async def test_matches_take_what_the_table_says(rig: Rig) -> None:
     """Every match on a host of its own, asked with every path, method and set of headers."""
     groups = (
-        makers.group(f"m{number}.example.com", makers.to("m", matches=(match,)))
+        route_builders.group(f"m{number}.example.com", route_builders.to("m", matches=(match,)))
         for number, match in enumerate(MATCHES)
     )
-    table = await rig.serve(makers.route("m", *groups))
+    table = await rig.serve(route_builders.route("m", *groups))
     for number, match in enumerate(MATCHES):
         host = f"m{number}.example.com"
         asked = [("GET", path, {}) for path in PATHS] + [
@@ -52,7 +52,7 @@ async def test_matches_take_what_the_table_says(rig: Rig) -> None:
         ]
         for method, path, headers in asked:
             small = {name.lower(): value for name, value in headers.items()}
-            request = Request(method, host, path, small, makers.PUBLIC.name)
+            request = Request(method, host, path, small, route_builders.PUBLIC.name)
             wanted = 200 if isinstance(table.answer(request), Hop) else 404
             said = f"{match} asked with {method} {path} {headers}"
             assert (await rig.ask(method, path, host, headers))[0] == wanted, said
@@ -83,15 +83,15 @@ REWRITES = [
 async def test_rewrites_make_what_the_model_says(rig: Rig, number: int) -> None:
     """The path that arrives is what core.rewriting says of the rule as it was written."""
     match, rewrite = REWRITES[number]
-    rule = makers.to("m", matches=(Match(match),), filters=(rewrite,))
-    table = await rig.serve(makers.route("m", makers.group(HOST, rule)))
+    rule = route_builders.to("m", matches=(Match(match),), filters=(rewrite,))
+    table = await rig.serve(route_builders.route("m", route_builders.group(HOST, rule)))
     for path in PATHS:
-        request = Request("GET", HOST, path, {}, makers.PUBLIC.name)
+        request = Request("GET", HOST, path, {}, route_builders.PUBLIC.name)
         answer = table.answer(request)
         status, seen = await rig.get(path, HOST)
         assert status == (200 if isinstance(answer, Hop) else 404), path
         if isinstance(answer, Hop):
-            written = rewriting.apply(request, (rewrite,), TableMatch(Match(match)))[1]
+            written = request_filters.apply(request, (rewrite,), TableMatch(Match(match)))[1]
             assert (seen["path"], answer.path) == (written, written), (match, rewrite, path)
 
 
@@ -104,9 +104,9 @@ async def test_headers_are_set_and_removed_and_the_host_rewritten(rig: Rig) -> N
             (("x-more", "two"),),
         ),
     )
-    split = replace(makers.split("m", 100), headers=(("X-Split", "m"),))
-    rule = makers.rule("m", split, filters=filters)
-    table = await rig.serve(makers.route("m", makers.group(HOST, rule)))
+    split = replace(route_builders.split("m", 100), headers=(("X-Split", "m"),))
+    rule = route_builders.rule("m", split, filters=filters)
+    table = await rig.serve(route_builders.route("m", route_builders.group(HOST, rule)))
     sent = {"x-secret": "s", "kserve-isvc-name": "forged", "x-split": "forged", "x-more": "one"}
     status, seen = await rig.get("/", HOST, **sent)
     wanted = {

@@ -5,13 +5,15 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.core.model import External, RewriteHost, Split
-from tests.envoy import makers
+from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 
 
 async def test_hosts_in_any_spelling_reach_the_model_unchanged(rig: Rig) -> None:
     """Letter case, port, final dot and .localhost do not matter; the model sees what was sent."""
-    await rig.serve(makers.route("m", makers.group("m.ns.example.com", makers.to("m"))))
+    await rig.serve(
+        route_builders.route("m", route_builders.group("m.ns.example.com", route_builders.to("m")))
+    )
     for host in (
         "m.ns.example.com",
         "m.ns.example.com:8080",
@@ -30,12 +32,17 @@ async def test_hosts_in_any_spelling_reach_the_model_unchanged(rig: Rig) -> None
 async def test_wildcards_take_what_no_exact_host_takes(rig: Rig) -> None:
     """The longest wildcard wins, an exact host before it even where its rules do not match."""
     table = await rig.serve(
-        makers.route(
-            "a", makers.group("a.example.com", makers.to("a", matches=makers.below("/a")))
+        route_builders.route(
+            "a",
+            route_builders.group(
+                "a.example.com", route_builders.to("a", matches=route_builders.prefix_match("/a"))
+            ),
         ),
-        makers.route("w", makers.group("*.example.com", makers.to("w"))),
-        makers.route("d", makers.group("*.deep.example.com", makers.to("d"))),
-        makers.route("all", makers.group("*", makers.to("all"))),
+        route_builders.route("w", route_builders.group("*.example.com", route_builders.to("w"))),
+        route_builders.route(
+            "d", route_builders.group("*.deep.example.com", route_builders.to("d"))
+        ),
+        route_builders.route("all", route_builders.group("*", route_builders.to("all"))),
     )
     for host, service in {
         "b.example.com": "w",
@@ -60,17 +67,22 @@ async def test_a_hop_through_the_local_gateway_is_served(rig: Rig) -> None:
     """Knative mode: the Host is rewritten and the local gateway's own rules decide."""
     inner = "m-predictor.ns.svc.cluster.local"
     hop = Split(
-        External("knative-local-gateway.istio-system.svc.cluster.local", makers.LOCAL.name), 80
+        External("knative-local-gateway.istio-system.svc.cluster.local", route_builders.LOCAL.name),
+        80,
     )
-    first = makers.rule("predict", hop, filters=(RewriteHost(inner),))
+    first = route_builders.rule("predict", hop, filters=(RewriteHost(inner),))
     await rig.serve(
-        makers.route("m", makers.group("m.ns.example.com", first)),
-        makers.route(
+        route_builders.route("m", route_builders.group("m.ns.example.com", first)),
+        route_builders.route(
             "m-predictor",
-            makers.group(
+            route_builders.group(
                 inner,
-                makers.rule("split", makers.split("m-00001", 50), makers.split("m-00002", 50)),
-                entry=makers.LOCAL,
+                route_builders.rule(
+                    "split",
+                    route_builders.split("m-00001", 50),
+                    route_builders.split("m-00002", 50),
+                ),
+                entry=route_builders.LOCAL,
             ),
         ),
     )
@@ -86,12 +98,12 @@ async def test_a_hop_through_the_local_gateway_is_served(rig: Rig) -> None:
 async def test_dots_are_resolved_before_routing(rig: Rig, path: str) -> None:
     """A path is matched and forwarded in one and the same form."""
     await rig.serve(
-        makers.route(
+        route_builders.route(
             "m",
-            makers.group(
+            route_builders.group(
                 "m.example.com",
-                makers.to("a", matches=makers.below("/a")),
-                makers.to("b", matches=makers.below("/b")),
+                route_builders.to("a", matches=route_builders.prefix_match("/a")),
+                route_builders.to("b", matches=route_builders.prefix_match("/b")),
             ),
         )
     )
@@ -102,12 +114,12 @@ async def test_dots_are_resolved_before_routing(rig: Rig, path: str) -> None:
 async def test_encoded_slashes_stay_part_of_their_element(rig: Rig) -> None:
     """Names of models may hold %2F: it neither ends an element nor climbs out of one."""
     await rig.serve(
-        makers.route(
+        route_builders.route(
             "m",
-            makers.group(
+            route_builders.group(
                 "m.example.com",
-                makers.to("a", matches=makers.below("/a")),
-                makers.to("b", matches=makers.below("/b")),
+                route_builders.to("a", matches=route_builders.prefix_match("/a")),
+                route_builders.to("b", matches=route_builders.prefix_match("/b")),
             ),
         )
     )
@@ -130,7 +142,9 @@ SPOOFED = {
 
 async def test_orders_to_envoy_are_not_taken_from_clients(rig: Rig) -> None:
     """Spoofed x-envoy headers change neither target nor time limit."""
-    await rig.serve(makers.route("m", makers.group("m.example.com", makers.to("m"))))
+    await rig.serve(
+        route_builders.route("m", route_builders.group("m.example.com", route_builders.to("m")))
+    )
     assert (await rig.get("/events?count=2&every=0.2", "m.example.com", **SPOOFED))[0] == 200
     _, seen = await rig.get("/", "m.example.com", **SPOOFED)
     left = {name: value for name, value in seen["headers"].items() if name.startswith("x-envoy")}

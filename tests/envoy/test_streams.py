@@ -11,7 +11,7 @@ import grpc
 import pytest
 
 from ingressctl.core.model import External, HeaderMatch, Match, Redirect, RewriteHost, Route, Split
-from tests.envoy import makers
+from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 
 HOST = "m.ns.example.com"
@@ -20,18 +20,22 @@ GRPC_PORT = 8033
 
 
 def direct(port: int = 80) -> tuple[Route, ...]:
-    rule = makers.rule("to-m", makers.split("m", port=port))
-    return (makers.route("m", makers.group(HOST, rule)),)
+    rule = route_builders.rule("to-m", route_builders.split("m", port=port))
+    return (route_builders.route("m", route_builders.group(HOST, rule)),)
 
 
 def through_hop(port: int = 80) -> tuple[Route, ...]:
     """As in Knative mode: the public rule leads to the local gateway."""
-    gateway = External("knative-local-gateway.istio-system.svc.cluster.local", makers.LOCAL.name)
-    first = makers.rule("hop", Split(gateway, 80), filters=(RewriteHost(INNER),))
-    second = makers.rule("to-m", makers.split("m", port=port))
+    gateway = External(
+        "knative-local-gateway.istio-system.svc.cluster.local", route_builders.LOCAL.name
+    )
+    first = route_builders.rule("hop", Split(gateway, 80), filters=(RewriteHost(INNER),))
+    second = route_builders.rule("to-m", route_builders.split("m", port=port))
     return (
-        makers.route("m", makers.group(HOST, first)),
-        makers.route("inner", makers.group(INNER, second, entry=makers.LOCAL)),
+        route_builders.route("m", route_builders.group(HOST, first)),
+        route_builders.route(
+            "inner", route_builders.group(INNER, second, entry=route_builders.LOCAL)
+        ),
     )
 
 
@@ -59,7 +63,9 @@ async def test_events_outlive_the_removal_of_their_route(rig: Rig) -> None:
     async with rig.client.get(f"{rig.base}/events?count=6", headers={"Host": HOST}) as response:
         stream = events(response)
         assert await anext(stream) == "data: 0"
-        await rig.serve(makers.route("n", makers.group("n.example.com", makers.to("n"))))
+        await rig.serve(
+            route_builders.route("n", route_builders.group("n.example.com", route_builders.to("n")))
+        )
         assert [item async for item in stream] == [f"data: {number}" for number in range(1, 6)]
     assert (await rig.get("/", HOST))[0] == 404
 
@@ -132,11 +138,11 @@ async def test_many_requests_at_once_are_not_refused(rig: Rig) -> None:
 async def test_only_a_wanted_time_limit_holds(rig: Rig) -> None:
     """A rule's timeout ends a request with 504; "0s" and none at all are no limit."""
     table = await rig.serve(
-        makers.route(
+        route_builders.route(
             "m",
-            makers.group("short.example.com", makers.to("m", timeout="0.2s")),
-            makers.group("none.example.com", makers.to("m", timeout="0s")),
-            makers.group("unsaid.example.com", makers.to("m")),
+            route_builders.group("short.example.com", route_builders.to("m", timeout="0.2s")),
+            route_builders.group("none.example.com", route_builders.to("m", timeout="0s")),
+            route_builders.group("unsaid.example.com", route_builders.to("m")),
         )
     )
     slow = "/slow?seconds=1"
@@ -153,12 +159,14 @@ async def test_only_a_wanted_time_limit_holds(rig: Rig) -> None:
 async def test_redirects_and_rules_without_backend_answer_themselves(rig: Rig) -> None:
     canary = (Match(headers=(HeaderMatch("x-canary", "exact", "yes"),)),)
     await rig.serve(
-        makers.route(
+        route_builders.route(
             "m",
-            makers.group(
+            route_builders.group(
                 HOST,
-                makers.rule("nobody", makers.split("m", 0), matches=canary),
-                makers.rule("move", filters=(Redirect("https", "new.example.com", 0, 308),)),
+                route_builders.rule("nobody", route_builders.split("m", 0), matches=canary),
+                route_builders.rule(
+                    "move", filters=(Redirect("https", "new.example.com", 0, 308),)
+                ),
             ),
         )
     )

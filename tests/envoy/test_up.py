@@ -18,12 +18,13 @@ import yaml
 
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import manifests, overlay, registry
-from ingressctl.providers.envoy import dumping, reading
-from ingressctl.proxy import backends
-from ingressctl.proxy.envoy import EnvoyFault, claim_port
-from ingressctl.proxy.local import Input
-from ingressctl.proxy.up import Options, Reason, Refused, Up
+from ingressctl.plan import registry
+from ingressctl.plan.manifests import loader, overlay
+from ingressctl.providers.envoy import config_dump, table_reader
+from ingressctl.proxy.local import backends
+from ingressctl.proxy.local.backend_manager import LoadedInput
+from ingressctl.proxy.local.envoy import EnvoyError, claim_port
+from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
 from tests import worlds
 
 SEED = 3
@@ -71,8 +72,8 @@ class Running:
         self.lines: list[str] = []
         self.port = claim_port(0)
         chosen = {"stub": True, "port": self.port, **options}
-        self.up = Up(
-            Options(
+        self.up = UpRunner(
+            UpOptions(
                 load=self.load,
                 paths=(str(path),),
                 **chosen,
@@ -82,12 +83,12 @@ class Running:
             lambda finding: [str(finding)],
         )
 
-    def load(self) -> Input:
-        parsed = manifests.parse(self.path.read_bytes(), str(self.path))
-        if parsed.faults:
-            raise Refused(tuple(Reason(str(fault)) for fault in parsed.faults))
-        laid = overlay.lay(World.of(()), parsed.documents, namespace="default", named=True)
-        return Input(laid, self.settings, registry.providers())
+    def load(self) -> LoadedInput:
+        parsed = loader.parse(self.path.read_bytes(), str(self.path))
+        if parsed.errors:
+            raise InvalidInputError(tuple(InputProblem(str(fault)) for fault in parsed.errors))
+        laid = overlay.build(World.of(()), parsed.documents, namespace="default", is_explicit=True)
+        return LoadedInput(laid, self.settings, registry.load_providers())
 
     async def get(self, host: str) -> tuple[int, dict[str, object]]:
         url = f"http://127.0.0.1:{self.port}/v1"
@@ -125,7 +126,7 @@ async def running(path: Path, **options: object) -> AsyncIterator[Running]:
         yield run
     finally:
         stop.set()
-        with contextlib.suppress(EnvoyFault):
+        with contextlib.suppress(EnvoyError):
             await task
 
 
@@ -148,8 +149,8 @@ async def test_a_changed_file_is_served(file: Path) -> None:
         file.write_text(manifest(domain="example.org"))
         await run.status_becomes("m-ns.example.org", 200)
         await run.status_becomes("m-ns.example.com", 404)
-        await run.says("serving 2 hosts; now new: m-ns.example.org, m-predictor-ns.example.org; ")
-        assert "gone: m-ns.example.com, m-predictor-ns.example.com" in run.lines[-1]
+        await run.says("serving 2 hosts; added: m-ns.example.org, m-predictor-ns.example.org; ")
+        assert "removed: m-ns.example.com, m-predictor-ns.example.com" in run.lines[-1]
 
 
 @pytest.mark.parametrize(
@@ -166,8 +167,8 @@ async def test_a_broken_file_is_refused_while_the_last_good_one_is_served(
 ) -> None:
     async with running(file) as run:
         file.write_text(text)
-        await run.until(lambda: any(line.startswith("refused") for line in run.lines))
-        refusal = next(line for line in run.lines if line.startswith("refused"))
+        await run.until(lambda: any(line.startswith("rejected") for line in run.lines))
+        refusal = next(line for line in run.lines if line.startswith("rejected"))
         assert said in refusal
         assert (await run.get("m-ns.example.com"))[0] == 200
         file.write_text(manifest(domain="example.org"))
@@ -181,9 +182,9 @@ async def test_files_that_are_good_again_are_told(file: Path) -> None:
     """Also where what they say is what was served all the time."""
     async with running(file) as run:
         file.write_text("a: [")
-        await run.says("refused: ")
+        await run.says("rejected: ")
         file.write_text(manifest())
-        await run.says("the files are good again")
+        await run.says("the files are valid again")
 
 
 WAITING = """
@@ -200,14 +201,14 @@ spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: absent}]}}}
         (
             "  namespace: ns\nspec:\n  predictor",
             f"  labels: {{{LOCAL}}}\n  namespace: ns\nspec:\n  predictor",
-            "is only for clients inside the cluster",
+            "is reachable only inside the cluster",
         ),
-        ("status: 'True'", "status: 'False'\n    message: no room", "makes no route: "),
-        ("kind: InferenceService", "kind: Other", "there is no InferenceService or InferenceGraph"),
+        ("status: 'True'", "status: 'False'\n    message: no room", "has no route: "),
+        ("kind: InferenceService", "kind: Other", "contain no InferenceService or InferenceGraph"),
         (
             manifest(),
             WAITING,
-            "InferenceGraph ns/g makes no route: Ready is False",
+            "InferenceGraph ns/g has no route: Ready is False",
         ),
     ],
 )
@@ -224,8 +225,8 @@ async def test_why_no_host_is_served_is_told(file: Path, old: str, new: str, sai
 async def test_a_backend_that_no_route_leads_to_is_told(file: Path) -> None:
     told = tuple(map(backends.parse, ("nope=127.0.0.1:9", "m-predictor=127.0.0.1:9")))
     async with running(file, stub=False, backends=told) as run:
-        assert [line for line in run.lines if "no route leads" in line] == [
-            "warning: --backend nope: no route leads to such a Service"
+        assert [line for line in run.lines if "no route targets" in line] == [
+            "warning: --backend nope: no route targets this Service"
         ]
 
 
@@ -238,7 +239,7 @@ async def test_one_service_that_fails_does_not_keep_others_from_being_served(fil
         assert any("not served" in line and "ns/bad" in line for line in run.lines)
         bad["metadata"]["name"] = "m"
         file.write_text(manifest() + "---\n" + yaml.safe_dump(bad))
-        await run.until(lambda: any(line.startswith("refused") for line in run.lines))
+        await run.until(lambda: any(line.startswith("rejected") for line in run.lines))
         assert (await run.get("m-ns.example.com"))[0] == 200
 
 
@@ -292,9 +293,9 @@ async def test_a_target_that_nothing_serves_is_named(file: Path) -> None:
 async def test_endpoint_slices_of_the_files_are_used(file: Path, tmp_path: Path) -> None:
     """Addresses of a slice are reached at the port its Service port names."""
     async with running(file) as other:
-        stubs = other.up.local.stubs
+        stubs = other.up.backend_manager.stubs
         assert stubs is not None
-        address = stubs.address(next(iter(stubs._addresses)))
+        address = stubs.get_address(next(iter(stubs._addresses)))
         assert address is not None
         slices = {
             "apiVersion": "discovery.k8s.io/v1",
@@ -322,7 +323,7 @@ async def test_a_taken_port_is_named_with_a_remedy(file: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
         run = Running(file, port=port)
-        with pytest.raises(EnvoyFault, match=rf"port {port} .*taken.*--port"):
+        with pytest.raises(EnvoyError, match=rf"port {port} .*already in use.*--port"):
             await run.up.run(asyncio.Event())
 
 
@@ -347,7 +348,7 @@ async def test_an_envoy_that_dies_is_an_error(file: Path) -> None:
         lambda: any(line.startswith("serving ") and " at http" in line for line in run.lines)
     )
     await kill(run)
-    with pytest.raises(EnvoyFault, match="Envoy ended"):
+    with pytest.raises(EnvoyError, match="Envoy exited"):
         await task
 
 
@@ -392,12 +393,14 @@ def _lives(pid: int) -> bool:
 
 def test_a_random_world_can_be_dumped() -> None:
     """The dump holds every table, and reading it back gives the same routes."""
-    made = worlds.make(SEED)
-    documents = [manifests.Document(obj, overlay.Origin("w")) for obj in made.objects]
-    laid = overlay.lay(World.of(()), documents, namespace="default", named=True)
-    given = Input(laid, Settings(provider="envoy"), registry.providers())
-    up = Up(Options(lambda: given, port=1), lambda _: None, lambda _: None, lambda _: [])
-    resources = up.resources(up.derive())
-    again = reading.of_tables(dumping.tables(dumping.objects(resources)))
-    assert again == reading.table(resources)
+    made = worlds.generate(SEED)
+    documents = [loader.Document(obj, overlay.Origin("w")) for obj in made.objects]
+    laid = overlay.build(World.of(()), documents, namespace="default", is_explicit=True)
+    given = LoadedInput(laid, Settings(provider="envoy"), registry.load_providers())
+    up = UpRunner(UpOptions(lambda: given, port=1), lambda _: None, lambda _: None, lambda _: [])
+    resources = up.build_resources(up.load_routes())
+    again = table_reader.read_route_configurations(
+        config_dump.parse_route_configurations(config_dump.dump_resources(resources))
+    )
+    assert again == table_reader.read_resources(resources)
     assert again.hosts

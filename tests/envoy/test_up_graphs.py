@@ -15,7 +15,7 @@ import yaml
 
 from ingressctl.core.model import Service
 from ingressctl.core.settings import Settings
-from ingressctl.proxy import backends
+from ingressctl.proxy.local import backends
 from tests.envoy.test_up import PATIENCE, Running, manifest, running
 
 READY = Settings(provider="envoy", assume="ready")
@@ -141,7 +141,7 @@ async def test_a_change_of_the_graph_is_live_without_a_new_process(file: Path) -
 async def test_a_graph_that_loops_is_refused_and_the_last_one_goes_on(file: Path) -> None:
     async with running(file, settings=READY) as run:
         file.write_text(world(graph({"nodeName": "root"})))
-        await run.says("refused: ")
+        await run.says("rejected: ")
         assert (await post(run))[0] == 200
 
 
@@ -159,7 +159,7 @@ async def test_a_router_that_dies_is_started_again(file: Path) -> None:
     async with running(file, settings=READY) as run:
         mine = _router_of(run)
         mine.send_signal()
-        await run.says("the router of g ended with")
+        await run.says("router g exited with code")
         async with asyncio.timeout(PATIENCE):
             while (await post(run))[0] != 200:
                 await asyncio.sleep(0.05)
@@ -194,7 +194,7 @@ class _Found:
 
 
 def _router_of(run: Running) -> _Found:
-    address = run.up.local.routers.address(Service("ns", "g"))
+    address = run.up.backend_manager.routers.get_address(Service("ns", "g"))
     assert address is not None
     found = subprocess.run(
         ["pgrep", "-f", f"router --graph-file .* --port {address.port} "],
@@ -241,6 +241,6 @@ async def test_a_router_is_reached_from_this_machine_alone(file: Path) -> None:
     """Another address of the loopback stands for those of the network."""
     async with running(file, settings=READY) as run:
         assert (await post(run))[0] == 200
-        address = run.up.local.routers.address(Service("ns", "g"))
+        address = run.up.backend_manager.routers.get_address(Service("ns", "g"))
         with pytest.raises(OSError):
             await asyncio.wait_for(asyncio.open_connection("127.0.0.2", address.port), 2)

@@ -1,1 +1,1 @@
-"""A proxy before an API server that does what networks and servers do on bad days."""
+"""Fault injection between the controller and an API server."""

@@ -1,4 +1,4 @@
-"""The proxy itself: every request goes on to the server behind it, or meets its fault."""
+"""A reverse proxy that injects faults into API requests."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from types import TracebackType
 import aiohttp
 from aiohttp import web
 
-from tests.apiserver.statuses import status
-from tests.faults.faulty import Fault, Faults
+from tests.apiserver.statuses import build_status
+from tests.faults.fault_schedule import Fault, FaultSchedule
 
 _CODES: dict[Fault, tuple[int, str]] = {
     "conflict": (409, "the object has been modified; please apply your changes to it"),
@@ -22,14 +22,16 @@ _CODES: dict[Fault, tuple[int, str]] = {
 _HOP = frozenset({"connection", "transfer-encoding", "content-length", "host", "content-encoding"})
 
 
-class Cut(Exception):
-    """The connection is closed without another byte."""
+class DisconnectError(Exception):
+    """Aborts the client connection immediately."""
 
 
 class FaultProxy:
-    """Before `upstream`; use as an async context manager. `trust` is for https."""
+    """An async context manager that proxies `upstream`. `trust` verifies its TLS."""
 
-    def __init__(self, upstream: str, faults: Faults, *, trust: ssl.SSLContext | None = None):
+    def __init__(
+        self, upstream: str, faults: FaultSchedule, *, trust: ssl.SSLContext | None = None
+    ):
         self._upstream = upstream.rstrip("/")
         self._trust = trust
         self.faults = faults
@@ -42,7 +44,7 @@ class FaultProxy:
             connector=connector, timeout=aiohttp.ClientTimeout(total=None), auto_decompress=False
         )
         app = web.Application(client_max_size=1 << 26)
-        app.router.add_route("*", "/{path:.*}", self._answer)
+        app.router.add_route("*", "/{path:.*}", self._handle)
         self._runner = web.AppRunner(
             app, access_log=None, shutdown_timeout=0.1, handler_cancellation=True
         )
@@ -59,86 +61,94 @@ class FaultProxy:
     ) -> None:
         for connection in self._runner.server.connections if self._runner.server else ():
             if connection.transport is not None:
-                connection.transport.abort()  # one that a stalled client never empties stays open
+                connection.transport.abort()  # a stalled client would keep it open
         await self._runner.cleanup()
         await self._session.close()
-        await asyncio.sleep(0.25)  # transports close their sockets in the turns after
+        await asyncio.sleep(0.25)  # transports close their sockets in later loop iterations
 
-    async def _answer(self, request: web.Request) -> web.StreamResponse:
+    async def _handle(self, request: web.Request) -> web.StreamResponse:
         self.requests += 1
         is_watch = request.query.get("watch") == "true"
         is_list = "limit" in request.query
         fault = self.faults.choose(request.method, is_watch=is_watch, is_list=is_list)
         try:
-            return await self._met(request, fault, is_watch=is_watch)
-        except (Cut, aiohttp.ClientError, ConnectionError):
+            return await self._forward(request, fault, is_watch=is_watch)
+        except (DisconnectError, aiohttp.ClientError, ConnectionError):
             if request.transport is not None:
                 request.transport.abort()
             return web.Response(status=502)
 
-    async def _met(
+    async def _forward(
         self, request: web.Request, fault: Fault | None, *, is_watch: bool
     ) -> web.StreamResponse:
         if fault in _CODES:
-            return self._refusal(fault)
+            return self._build_error_response(fault)
         if fault == "refused":
-            raise Cut
+            raise DisconnectError
         if fault == "slow":
             await self._pause()
         body = await request.read()
         headers = {key: value for key, value in request.headers.items() if key.lower() not in _HOP}
         async with self._session.request(
             request.method, f"{self._upstream}{request.raw_path}", headers=headers, data=body
-        ) as answer:
-            if is_watch and answer.status == 200:
-                return await self._stream(request, answer, fault)
-            return await self._whole(request, answer, fault)
+        ) as upstream_response:
+            if is_watch and upstream_response.status == 200:
+                return await self._relay_watch(request, upstream_response, fault)
+            return await self._relay_response(request, upstream_response, fault)
 
-    def _refusal(self, fault: Fault) -> web.Response:
+    def _build_error_response(self, fault: Fault) -> web.Response:
         code, text = _CODES[fault]
-        told = {"Retry-After": str(self.faults.timing.retry_after)} if code == 429 else None
-        return web.json_response(status(code, text), status=code, headers=told)
+        headers = {"Retry-After": str(self.faults.timing.retry_after)} if code == 429 else None
+        return web.json_response(build_status(code, text), status=code, headers=headers)
 
-    async def _whole(
-        self, request: web.Request, answer: aiohttp.ClientResponse, fault: Fault | None
+    async def _relay_response(
+        self, request: web.Request, upstream_response: aiohttp.ClientResponse, fault: Fault | None
     ) -> web.StreamResponse:
-        data = await answer.read()
+        data = await upstream_response.read()
         if fault == "lost":
-            raise Cut
+            raise DisconnectError
         if fault == "late":
             await self._pause()
-        made = web.StreamResponse(status=answer.status, headers=_kept(answer))
-        made.content_length = len(data)
-        await made.prepare(request)
+        response = web.StreamResponse(
+            status=upstream_response.status, headers=_filter_headers(upstream_response)
+        )
+        response.content_length = len(data)
+        await response.prepare(request)
         if fault == "half":
-            await made.write(data[: len(data) // 2])
-            raise Cut
-        await made.write(data)
-        await made.write_eof()
-        return made
+            await response.write(data[: len(data) // 2])
+            raise DisconnectError
+        await response.write(data)
+        await response.write_eof()
+        return response
 
-    async def _stream(
-        self, request: web.Request, answer: aiohttp.ClientResponse, fault: Fault | None
+    async def _relay_watch(
+        self, request: web.Request, upstream_response: aiohttp.ClientResponse, fault: Fault | None
     ) -> web.StreamResponse:
-        made = web.StreamResponse(status=answer.status, headers=_kept(answer))
-        made.enable_chunked_encoding()
-        await made.prepare(request)
-        life = self.faults.seconds(self.faults.timing.life) if fault in ("cut", "stall") else None
+        response = web.StreamResponse(
+            status=upstream_response.status, headers=_filter_headers(upstream_response)
+        )
+        response.enable_chunked_encoding()
+        await response.prepare(request)
+        lifetime = (
+            self.faults.seconds(self.faults.timing.life) if fault in ("cut", "stall") else None
+        )
         with contextlib.suppress(TimeoutError):
-            async with asyncio.timeout(life):
-                async for chunk in answer.content.iter_any():
-                    await made.write(chunk)
+            async with asyncio.timeout(lifetime):
+                async for chunk in upstream_response.content.iter_any():
+                    await response.write(chunk)
         if fault == "cut":
-            await made.write(b'{"type":"MODIFIED","object":{"kind":')
-            raise Cut
+            await response.write(b'{"type":"MODIFIED","object":{"kind":')
+            raise DisconnectError
         if fault == "stall":
-            await asyncio.sleep(3600)  # until the client goes
-        await made.write_eof()
-        return made
+            await asyncio.sleep(3600)  # until the client disconnects
+        await response.write_eof()
+        return response
 
     async def _pause(self) -> None:
         await asyncio.sleep(self.faults.seconds(self.faults.timing.delay))
 
 
-def _kept(answer: aiohttp.ClientResponse) -> dict[str, str]:
-    return {key: value for key, value in answer.headers.items() if key.lower() not in _HOP}
+def _filter_headers(upstream_response: aiohttp.ClientResponse) -> dict[str, str]:
+    return {
+        key: value for key, value in upstream_response.headers.items() if key.lower() not in _HOP
+    }

@@ -14,14 +14,16 @@ from typing import Any
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ingressctl.api import admission, inferencegraphs, unknown_fields
+from ingressctl.api import admission
 from ingressctl.api.admission import graphs
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.differences import BETTER, KSERVE, Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
-from ingressctl.sources.graph import argument, targets
+from ingressctl.sources.kserve.inferencegraph import graph_json, targets
 from tests.fuzz.test_broken_objects import JSON, broken, paths
-from tests.unit.graph import making
+from tests.unit.sources.kserve.inferencegraph import builders
 
 EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "400"))
 
@@ -80,9 +82,9 @@ WHOLE: dict[str, Any] = {
 }
 WORLD = World.of(
     [
-        making.config(),
-        making.service("iris"),
-        making.graph(name="other", status={"address": {"url": "http://other"}}),
+        builders.config(),
+        builders.service("iris"),
+        builders.graph(name="other", status={"address": {"url": "http://other"}}),
     ]
 )
 MANY = settings(
@@ -94,7 +96,7 @@ MANY = settings(
 
 @st.composite
 def broken_graphs(draw: st.DrawFn) -> dict[str, Any]:
-    obj = making.graph()
+    obj = builders.graph()
     obj["spec"] = copy.deepcopy(WHOLE)
     for _ in range(draw(st.integers(0, 3))):
         keys = [path for path in paths(obj) if path[0] in ("spec", "metadata")]
@@ -104,7 +106,7 @@ def broken_graphs(draw: st.DrawFn) -> dict[str, Any]:
 
 def test_the_whole_graph_is_admitted() -> None:
     """So what is broken are graphs that would run."""
-    obj = making.graph()
+    obj = builders.graph()
     obj["spec"] = copy.deepcopy(WHOLE)
     admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.differs)
     assert admitted.refusals == ()
@@ -136,10 +138,10 @@ def test_a_router_starts_with_what_admission_accepts(obj: dict[str, Any]) -> Non
     admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.differs)
     if admitted.refusals or "Infinity" in json.dumps(obj):  # which no API server can say
         return
-    spec = inferencegraphs.of_raw(obj["spec"])
+    spec = inferencegraphs.parse_spec(obj["spec"])
     reads = Reads(WORLD, Settings(), providers={})
     resolved = targets.resolve("team-a", spec, reads).spec
-    text = argument.text(resolved, None)
-    again = inferencegraphs.of_raw(json.loads(text))
-    assert graphs.refusals(again, differs=BETTER.differs) == ()
-    assert json.loads(argument.text(again, None)) == json.loads(text)
+    text = graph_json.serialize(resolved, None)
+    again = inferencegraphs.parse_spec(json.loads(text))
+    assert graphs.validate_for_router(again, differs=BETTER.differs) == ()
+    assert json.loads(graph_json.serialize(again, None)) == json.loads(text)

@@ -18,12 +18,12 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ingressctl.api import shapes
+from ingressctl.api.schemas import shapes
 from ingressctl.core.differences import KSERVE
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from tests.cases import comparing, loading
+from ingressctl.plan.simulate import engine
+from tests.cases import case_loader, comparison
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "400"))
@@ -51,10 +51,10 @@ def worlds() -> list[list[dict[str, Any]]]:
     """Inputs of the recorded cases: every written form that users have."""
     found = [
         run.case["input"]
-        for run in loading.runs(loading.SUITES_FOLDER)
+        for run in case_loader.load_runs(case_loader.SUITES_FOLDER)
         if run.compat == "kserve" and "input" in run.case
     ]
-    return [comparing.documents(text) for text in dict.fromkeys(found)]
+    return [comparison.parse_documents(text) for text in dict.fromkeys(found)]
 
 
 WORLDS = worlds()
@@ -97,7 +97,7 @@ def broken_worlds(draw: st.DrawFn) -> list[dict[str, Any]]:
         obj = draw(st.sampled_from(objects))
         keys = [path for path in paths(obj) if path[0] not in ("apiVersion", "kind")]
         broken(obj, draw(st.sampled_from(keys)), draw(JSON))
-    return [obj for obj in objects if shapes.fault(obj) is None]
+    return [obj for obj in objects if shapes.find_type_error(obj) is None]
 
 
 @pytest.mark.parametrize("provider", ["", "istio", "gateway_api", "ingress", "envoy"])
@@ -109,10 +109,15 @@ def broken_worlds(draw: st.DrawFn) -> list[dict[str, Any]]:
 def test_a_cascade_never_raises(
     provider: str, objects: list[dict[str, Any]], chosen: Settings
 ) -> None:
-    cascade.run(World.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
+    engine.run(World.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
 
 
 def test_every_recorded_object_has_the_shape_of_its_kind() -> None:
     """The shapes are no stricter than what API servers really held."""
-    faults = [str(fault) for objects in WORLDS for obj in objects if (fault := shapes.fault(obj))]
+    faults = [
+        str(fault)
+        for objects in WORLDS
+        for obj in objects
+        if (fault := shapes.find_type_error(obj))
+    ]
     assert faults == []

@@ -12,15 +12,15 @@ from typing import Any
 
 import pytest
 
-from ingressctl.api import shapes
+from ingressctl.api.schemas import shapes
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
 from ingressctl.core.world import World
-from ingressctl.plan import explain
-from tests.cases import comparing
+from ingressctl.plan.explain import tracer
+from tests.cases import comparison
 from tests.fuzz.test_broken_objects import paths
 
-OBJECTS = comparing.documents("""
+OBJECTS = comparison.parse_documents("""
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata: {name: public, namespace: edge}
@@ -205,7 +205,7 @@ def variants(obj: dict[str, Any]) -> Iterator[dict[str, Any]]:
             for key in path[:-1]:
                 place = place[key]
             place[path[-1]] = junk
-            if shapes.fault(made) is None:
+            if shapes.find_type_error(made) is None:
                 yield made
 
 
@@ -214,6 +214,6 @@ def test_a_broken_object_is_refused_or_explained(position: int) -> None:
     for number, made in enumerate(variants(OBJECTS[position])):
         world = World.of([*OBJECTS[:position], made, *OBJECTS[position + 1 :]])
         host = HOSTS[number % len(HOSTS)]
-        found = explain.explain(Request("GET", host, "/x", {"a": "b"}), world, Settings())
-        assert explain.render_text(found, trace=True).startswith("GET http://")
-        assert explain.as_json(found)["request"]["host"] == host
+        found = tracer.explain(Request("GET", host, "/x", {"a": "b"}), world, Settings())
+        assert tracer.render_text(found, trace=True).startswith("GET http://")
+        assert tracer.as_json(found)["request"]["host"] == host

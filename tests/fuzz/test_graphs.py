@@ -14,11 +14,17 @@ import os
 import random
 from typing import Any
 
-from ingressctl.api import gjson, inferencegraphs
+from ingressctl.api.formats import gjson
+from ingressctl.api.kserve import inferencegraphs
 from ingressctl.core.differences import Compat
-from ingressctl.dataplane.router import engine
-from ingressctl.dataplane.router.ports import Answer, NoAnswer, Request, StepFailed
-from tests.unit.dataplane.stand_in import Pieces, StandIn
+from ingressctl.dataplane.http.interfaces import (
+    DropConnectionError,
+    Request,
+    Response,
+    UpstreamError,
+)
+from ingressctl.dataplane.router.execution import engine
+from tests.unit.dataplane.router.fake_upstream import FakeStream, FakeUpstream
 
 RUNS = int(os.environ.get("INGRESSCTL_FUZZ", "40000"))
 COMPATS = tuple(
@@ -88,33 +94,33 @@ def a_graph(rnd: random.Random) -> dict[str, Any]:
 def an_answer(rnd: random.Random) -> Any:
     failures = ("unreachable", "lost", "late", "unusable")
     if rnd.random() < 0.2:
-        return StepFailed(rnd.choice(failures), "it failed", sent=rnd.random() < 0.5)
+        return UpstreamError(rnd.choice(failures), "it failed", sent=rnd.random() < 0.5)
     status = one_of(rnd, 200, 200, 200, 204, 302, 307, 404, 500, 503)
     headers = rnd.sample(FIELDS, rnd.randint(0, 3))
-    return Answer(status, headers, rnd.choice(BODIES))
+    return Response(status, headers, rnd.choice(BODIES))
 
 
-class Odd(StandIn):
+class Odd(FakeUpstream):
     """Answers anything, as a stream where that is allowed."""
 
     def __init__(self, rnd: random.Random) -> None:
         super().__init__(**{host: [an_answer(rnd) for _ in range(2)] for host in HOSTS})
         self.rnd = rnd
-        self.streams: list[Pieces] = []
+        self.streams: list[FakeStream] = []
 
-    async def call(self, *args: Any, **options: Any) -> Answer:
+    async def call(self, *args: Any, **options: Any) -> Response:
         if len(self.calls) > 2000:
             raise AssertionError("a graph calls without end")
         answer = await super().call(*args, **options)
         if options["stream"] and self.rnd.random() < 0.5:
-            answer.stream, answer.body = Pieces(answer.body, b"x"), b""
+            answer.stream, answer.body = FakeStream(answer.body, b"x"), b""
             self.streams.append(answer.stream)
         return answer
 
 
 async def run_one(rnd: random.Random) -> None:
     graph, upstream = a_graph(rnd), Odd(rnd)
-    spec = inferencegraphs.of_raw(graph)
+    spec = inferencegraphs.parse_spec(graph)
     compat = rnd.choice(COMPATS)
     made = engine.build(
         spec, propagate=one_of(rnd, None, [""], ["x-.*", "["]), upstream=upstream, compat=compat
@@ -124,7 +130,7 @@ async def run_one(rnd: random.Random) -> None:
     request = Request(b"POST", b"/", headers, rnd.choice(BODIES), until)
     try:
         answer = await made.run(request)
-    except NoAnswer:
+    except DropConnectionError:
         assert compat.text != "better" or not graph_is_admitted(graph), graph
         return
     finally:
@@ -132,7 +138,9 @@ async def run_one(rnd: random.Random) -> None:
     assert 200 <= answer.status < 600
     assert b"host" not in {name for name, _ in answer.headers}
     if answer.stream is not None:
-        with contextlib.suppress(StepFailed):  # what is packed badly breaks off, as is documented
+        with contextlib.suppress(
+            UpstreamError
+        ):  # what is packed badly breaks off, as is documented
             async for _ in answer.stream:
                 pass
     assert all(not stream.pieces or stream.closed for stream in upstream.streams)
@@ -141,8 +149,8 @@ async def run_one(rnd: random.Random) -> None:
 def graph_is_admitted(graph: dict[str, Any]) -> bool:
     from ingressctl.api.admission import graphs  # noqa: PLC0415 - only a failure asks
 
-    spec = inferencegraphs.of_raw(graph)
-    return not graphs.refusals(spec, differs=Compat.parse("better").differs)
+    spec = inferencegraphs.parse_spec(graph)
+    return not graphs.validate_for_router(spec, differs=Compat.parse("better").differs)
 
 
 async def test_every_request_through_every_graph_is_answered() -> None:
@@ -162,14 +170,14 @@ async def test_an_ensemble_answers_json_whatever_its_members_say() -> None:
     for seed in range(RUNS // 10):
         rnd = random.Random(seed)
         answers = {
-            f"h{number}": Answer(200, rnd.sample(FIELDS[:3], 1), rnd.choice(BODIES))
+            f"h{number}": Response(200, rnd.sample(FIELDS[:3], 1), rnd.choice(BODIES))
             for number in range(3)
         }
         steps = [{"serviceUrl": f"http://{host}/", "name": host} for host in answers]
-        spec = inferencegraphs.of_raw(
+        spec = inferencegraphs.parse_spec(
             {"nodes": {"root": {"routerType": "Ensemble", "steps": steps}}}
         )
-        upstream = StandIn(**answers)
+        upstream = FakeUpstream(**answers)
         made = engine.build(spec, propagate=None, upstream=upstream, compat=Compat.parse("better"))
         answer = await made.run(Request(b"POST", b"/", [], b"{}"))
         if answer.status == 200:
@@ -201,7 +209,7 @@ def test_any_text_is_a_condition_of_any_document() -> None:
         condition = gjson.parse(text, typed=rnd.random() < 0.5, lenient=True)
         raw = json.dumps(a_value(rnd), ensure_ascii=rnd.random() < 0.5)
         document = gjson.Document(raw.encode())
-        assert condition.holds(document) == condition.looks(document), (seed, text)
+        assert condition.matches(document) == condition.matches_decoded(document), (seed, text)
 
 
 def test_documents_of_any_bytes_are_json_or_told_apart() -> None:
@@ -219,6 +227,6 @@ def test_documents_of_any_bytes_are_json_or_told_apart() -> None:
 def holds_json(condition: gjson.Condition, document: bytes) -> bool:
     try:
         condition.exists(document)
-    except gjson.NotJson:
+    except gjson.InvalidJsonError:
         return False
     return True

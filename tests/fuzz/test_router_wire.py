@@ -22,15 +22,24 @@ import pytest
 from aiohttp import http_exceptions, http_parser
 from aiohttp.base_protocol import BaseProtocol
 
-from ingressctl.dataplane.router.heads import Heads
-from ingressctl.dataplane.router.intake import Intake, Known, Limits, Refusal, Taken
-from ingressctl.dataplane.router.replies import Known as KnownReply
-from ingressctl.dataplane.router.replies import Reply, Unusable
-from tests.fuzz.mangling import ANSWERS, REQUESTS, cut, mangled
+from ingressctl.dataplane.http.client.response_parser import (
+    InvalidResponseError,
+    ResponseHead,
+    ResponseParser,
+)
+from ingressctl.dataplane.http.head_cache import HeadCache
+from ingressctl.dataplane.http.server.request_parser import (
+    ParsedRequest,
+    RejectedRequest,
+    RequestHead,
+    RequestLimits,
+    RequestParser,
+)
+from tests.fuzz.http_mutations import REQUESTS, RESPONSES, mutate, split_randomly
 
 EXAMPLES = 10 * int(os.environ.get("INGRESSCTL_FUZZ", "10000"))
 PARTS = 8
-LIMITS = Limits(head_bytes=4096, body_bytes=10_000)
+LIMITS = RequestLimits(head_bytes=4096, body_bytes=10_000)
 One = tuple[bytes, bytes]
 """Target and body."""
 
@@ -39,16 +48,16 @@ def examples(part: int, messages: tuple[bytes, ...]) -> Iterator[tuple[random.Ra
     seed = part if "INGRESSCTL_FUZZ" not in os.environ else random.randrange(1 << 32)
     choose = random.Random(seed)
     for _ in range(EXAMPLES // PARTS):
-        yield choose, mangled(choose, messages)
+        yield choose, mutate(choose, messages)
 
 
-def ours(pieces: list[bytes], heads: Heads[Known]) -> tuple[list[One], int]:
+def ours(pieces: list[bytes], heads: HeadCache[RequestHead]) -> tuple[list[One], int]:
     """The requests that the router takes, and the status of a refusal."""
-    intake = Intake(LIMITS, heads=heads)
+    intake = RequestParser(LIMITS, heads=heads)
     for piece in pieces:
         intake.feed(piece)
-    taken = [item for item in intake.arrived if isinstance(item, Taken)]
-    refused = [item for item in intake.arrived if isinstance(item, Refusal)]
+    taken = [item for item in intake.arrived if isinstance(item, ParsedRequest)]
+    refused = [item for item in intake.arrived if isinstance(item, RejectedRequest)]
     intake.close()
     assert len(refused) <= 1
     found = [(item.request.target, item.request.body) for item in taken]
@@ -62,11 +71,11 @@ class _Transport(mock.Mock):
 
 @pytest.mark.parametrize("part", range(PARTS))
 async def test_no_reader_finds_another_end(part: int) -> None:
-    heads = Heads[Known]()
+    heads = HeadCache[RequestHead]()
     compared = refused = 0
     for choose, data in examples(part, REQUESTS):
         seen, status = ours([data], heads)
-        assert ours(cut(choose, data), Heads[Known]()) == (seen, status), data
+        assert ours(split_randomly(choose, data), HeadCache[RequestHead]()) == (seen, status), data
         refused += bool(status)
         for other in (by_aiohttp(data), by_library(data)):
             for (target, body), (its_target, its_body) in zip(seen, other, strict=False):
@@ -127,31 +136,31 @@ def by_library(data: bytes) -> list[One]:
         found.append((handler.path.encode("latin-1"), body))
 
 
-def answered(pieces: list[bytes], heads: Heads[KnownReply]) -> tuple[int, bytes] | None:
+def answered(pieces: list[bytes], heads: HeadCache[ResponseHead]) -> tuple[int, bytes] | None:
     """The first answer that the router takes, at the end of the connection at the latest."""
-    reply = Reply(10_000, heads)
+    reply = ResponseParser(10_000, heads)
     reply.expect()
     try:
         for piece in pieces:
             reply.feed(piece)
-            if reply.whole:
+            if reply.complete:
                 break
-        reply.end()
-    except Unusable:
+        reply.feed_eof()
+    except InvalidResponseError:
         return None
     finally:
         reply.close()
-    return (reply.status, reply.take()) if reply.whole else None
+    return (reply.status, reply.take_body()) if reply.complete else None
 
 
 @pytest.mark.parametrize("part", range(PARTS))
 async def test_an_answer_is_understood_or_refused(part: int) -> None:
-    heads = Heads[KnownReply]()
+    heads = HeadCache[ResponseHead]()
     compared = refused = 0
-    for choose, data in examples(part, ANSWERS):
+    for choose, data in examples(part, RESPONSES):
         seen = answered([data], heads)
-        pieces = cut(choose, data)
-        assert answered(pieces, Heads[KnownReply]()) == seen, data
+        pieces = split_randomly(choose, data)
+        assert answered(pieces, HeadCache[ResponseHead]()) == seen, data
         assert answered(pieces, heads) == seen, data
         refused += seen is None
         other = answer_by_aiohttp(data)

@@ -9,11 +9,11 @@ import sys
 
 import pytest
 
-from ingressctl.cluster.answers import Answered
-from ingressctl.cluster.client import Client, Lost
-from ingressctl.cluster.connection import Choice, Unusable, connect
-from ingressctl.cluster.kubeconfig import configuration, credentials
-from tests.cli.running import run
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions, connect
+from ingressctl.cluster.client.kubeconfig import configuration, credentials
+from ingressctl.cluster.client.rest import RestClient, TransportError
+from tests.cli.cli_runner import run
 from tests.kubeconfig import scenarios
 from tests.kubeconfig.sandbox import build_config, build_exec, format_credential
 from tests.kubeconfig.scenarios import AS_DEV, DEV, PROD, expect_token
@@ -28,7 +28,7 @@ def build_shell_plugin(script, **fields):
 @pytest.mark.parametrize("visible", [True, False])
 async def test_plugin_stderr(sandbox, capfd, visible):
     sandbox.configure(build_shell_plugin("echo please log in >&2; $directory/plugin"))
-    await connect(Choice(use_terminal=visible))
+    await connect(KubeOptions(use_terminal=visible))
     assert ("please log in" in capfd.readouterr().err) == visible
 
 
@@ -41,8 +41,8 @@ def test_a_hanging_plugin_times_out(sandbox):
 
 async def test_plugin_output_is_limited(sandbox):
     sandbox.configure(build_shell_plugin("head -c 2000000 /dev/zero"))
-    with pytest.raises(Unusable, match="output exceeds"):
-        await connect(Choice())
+    with pytest.raises(ClusterAccessError, match="output exceeds"):
+        await connect(KubeOptions())
 
 
 def test_an_interactive_plugin_reads_the_terminal(sandbox, tmp_path):
@@ -59,7 +59,7 @@ def test_an_interactive_plugin_reads_the_terminal(sandbox, tmp_path):
 async def test_a_plugin_gets_cluster_info_and_runs_once(sandbox, tmp_path):
     sandbox.configure(scenarios.WITH_CLUSTER_INFO)
     for _ in range(2):
-        await connect(Choice())
+        await connect(KubeOptions())
     assert (tmp_path / "runs").read_text() == "run\n"
     assert json.loads((tmp_path / "exec-info").read_text())["spec"]["cluster"] == {
         "server": sandbox.values["server"],
@@ -74,12 +74,12 @@ async def test_concurrent_requests_share_one_renewal(sandbox, tmp_path, monkeypa
     output = tmp_path / "token.json"
     output.write_text(format_credential(token="old", expirationTimestamp=PAST))
     sandbox.configure(build_config(build_exec()))
-    async with Client(Choice()) as client:
+    async with RestClient(KubeOptions()) as client:
         output.unlink()
         failed = await asyncio.gather(
             *(client.get("/apis") for _ in range(4)), return_exceptions=True
         )
-        assert [type(error) for error in failed] == [Lost] * 4
+        assert [type(error) for error in failed] == [TransportError] * 4
         (tmp_path / "cert.json").rename(output)
         await asyncio.gather(*(client.get("/apis") for _ in range(4)))
     assert sandbox.api.requests == [scenarios.AS_CLIENT] * 4
@@ -89,7 +89,7 @@ async def test_concurrent_requests_share_one_renewal(sandbox, tmp_path, monkeypa
 async def test_a_token_file_is_reread_and_may_be_briefly_missing(sandbox, tmp_path, monkeypatch):
     monkeypatch.setattr(credentials, "FILE_REFRESH_SECONDS", -1)
     sandbox.configure(build_config({"tokenFile": "token"}))
-    async with Client(Choice()) as client:
+    async with RestClient(KubeOptions()) as client:
         (tmp_path / "token").write_text("new\n")
         await client.get("/apis")
         (tmp_path / "token").unlink()
@@ -103,9 +103,9 @@ async def test_a_token_file_is_reread_and_may_be_briefly_missing(sandbox, tmp_pa
 async def test_a_reload_never_sends_the_token_of_another_cluster(sandbox, files):
     sandbox.configure(DEV)
     sandbox.api.rejected.append(AS_DEV)
-    async with Client(Choice()) as client:
+    async with RestClient(KubeOptions()) as client:
         sandbox.configure(*files)
-        with pytest.raises(Answered, match="401"):
+        with pytest.raises(ApiStatusError, match="401"):
             await client.get("/apis")
     assert all(identity == AS_DEV for identity in sandbox.api.requests)
 
@@ -113,10 +113,10 @@ async def test_a_reload_never_sends_the_token_of_another_cluster(sandbox, files)
 async def test_a_rejected_watch_renews_the_credentials(sandbox, tmp_path):
     sandbox.configure(build_config(build_exec()))
     sandbox.api.rejected.append(expect_token("plugin"))
-    async with Client(Choice()) as client:
+    async with RestClient(KubeOptions()) as client:
         (tmp_path / "token.json").write_text(format_credential(token="new"))
-        with pytest.raises(Answered, match="401"):
-            await anext(client.watch("/apis", {}, silence=60))
+        with pytest.raises(ApiStatusError, match="401"):
+            await anext(client.watch("/apis", {}, idle_timeout=60))
         await client.get("/apis")
     assert sandbox.api.requests == [expect_token("plugin"), expect_token("new")]
 
@@ -130,11 +130,11 @@ async def test_oidc_refresh_verifies_the_issuer_and_rotates_the_refresh_token(sa
     }
     config = {"idp-issuer-url": "https://api.test", "refresh-token": "first"}
     sandbox.configure(build_config(scenarios.build_oidc(config)), HTTPS_PROXY="socks5://$socks")
-    with pytest.raises(Unusable, match="certificate verify failed"):
-        await connect(Choice())
+    with pytest.raises(ClusterAccessError, match="certificate verify failed"):
+        await connect(KubeOptions())
     config["idp-certificate-authority-data"] = "$authority"
     sandbox.configure(build_config(scenarios.build_oidc(config)))
-    async with Client(Choice()) as client:
+    async with RestClient(KubeOptions()) as client:
         await client.get("/apis")
     assert sandbox.api.requests[-1] == expect_token(token)
     assert [form.rpartition("=")[2] for form in sandbox.api.forms] == ["first", "second"]
@@ -150,4 +150,4 @@ async def test_an_expired_gcp_token_is_renewed(sandbox, tmp_path):
         "cmd-args": "$directory/gcp",
     }
     sandbox.configure(build_config({"auth-provider": {"name": "gcp", "config": config}}))
-    assert (await connect(Choice())).configuration.api_key == {"BearerToken": "Bearer new"}
+    assert (await connect(KubeOptions())).configuration.api_key == {"BearerToken": "Bearer new"}

@@ -6,16 +6,16 @@ import pytest
 import uvloop
 from kubernetes.aio.config import incluster_config
 
-from ingressctl.cluster import readonly
-from ingressctl.cluster.client import Client
-from ingressctl.cluster.connection import Choice, Unusable, connect
-from tests.cli.running import run
+from ingressctl.cluster.client import lister
+from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions, connect
+from ingressctl.cluster.client.rest import RestClient
+from tests.cli.cli_runner import run
 from tests.kubeconfig.sandbox import build_config
 from tests.kubeconfig.scenarios import ACCEPTED, DEV, REJECTED
 
 
 async def send_request(choice):
-    async with Client(choice) as client:
+    async with RestClient(choice) as client:
         await client.get("/apis")
 
 
@@ -23,9 +23,9 @@ async def send_request(choice):
 def test_accepted(sandbox, name):
     scenario = ACCEPTED[name]
     sandbox.configure(*scenario.files, **scenario.env)
-    uvloop.run(send_request(Choice(**scenario.flags)))
+    uvloop.run(send_request(KubeOptions(**scenario.flags)))
     scenario.verify(sandbox)
-    readonly.read([], Choice(**scenario.flags), seconds=60)
+    lister.list_objects([], KubeOptions(**scenario.flags), seconds=60)
     scenario.verify(sandbox)
 
 
@@ -49,7 +49,7 @@ def test_commands_use_the_first_file(sandbox, command):
 
 async def test_credentials_are_not_sent_over_the_network_in_clear_text(sandbox):
     sandbox.configure(build_config(cluster={"server": "http://api.test"}))
-    assert not (await connect(Choice())).configuration.api_key
+    assert not (await connect(KubeOptions())).configuration.api_key
 
 
 async def test_a_pipe_can_be_loaded_twice(sandbox):
@@ -59,7 +59,7 @@ async def test_a_pipe_can_be_loaded_twice(sandbox):
         file.write((sandbox.directory / "config0").read_bytes())
     with open(reader, "rb"):
         for _ in range(2):
-            await send_request(Choice(kubeconfig=f"/dev/fd/{reader}"))
+            await send_request(KubeOptions(kubeconfig=f"/dev/fd/{reader}"))
     assert len(sandbox.api.requests) == 2
 
 
@@ -68,11 +68,11 @@ async def test_the_service_account_is_only_a_fallback(sandbox, monkeypatch, tmp_
     monkeypatch.setattr(incluster_config, "SERVICE_CERT_FILENAME", str(tmp_path / "api.test"))
     (tmp_path / "namespace").write_text("team\n")
     sandbox.configure("", KUBERNETES_SERVICE_HOST="::1", KUBERNETES_SERVICE_PORT="6443")
-    connection = await connect(Choice())
+    connection = await connect(KubeOptions())
     assert (connection.configuration.host, connection.namespace) == ("https://[::1]:6443", "team")
     assert connection.configuration.api_key == {"BearerToken": "Bearer file"}
-    for choice in (Choice(kubeconfig=str(tmp_path / "typo")), Choice(context="typo")):
-        with pytest.raises(Unusable, match="typo"):
+    for choice in (KubeOptions(kubeconfig=str(tmp_path / "typo")), KubeOptions(context="typo")):
+        with pytest.raises(ClusterAccessError, match="typo"):
             await connect(choice)
     sandbox.configure(DEV)
-    assert (await connect(Choice())).configuration.host == sandbox.values["server"]
+    assert (await connect(KubeOptions())).configuration.host == sandbox.values["server"]

@@ -3,7 +3,7 @@
 import pytest
 from yarl import URL
 
-from ingressctl.cluster.kubeconfig.proxies import select_proxy
+from ingressctl.cluster.client.kubeconfig.proxies import select_proxy
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,7 @@
-"""The controller's loop over a picture, without a server: reconcile, plan, and what it writes.
+"""Simulate the reconcile loop on an object store, without an API server.
 
-The same functions as in cluster/controller.py decide who is looked at, what is written and in
-which order; only the sending is left out. Deployments are available and routes accepted as
-soon as they are there.
+The controller's own functions decide which objects to reconcile and the order of writes.
+Deployments become available and routes are accepted as soon as they are created.
 """
 
 from __future__ import annotations
@@ -14,14 +13,16 @@ from random import Random
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
+from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.core.world import Lookup
-from ingressctl.plan import cascade, registry, writes
+from ingressctl.plan import registry
+from ingressctl.plan.apply import planner
+from ingressctl.plan.simulate import engine
 
 START = datetime(2026, 1, 1, tzinfo=UTC)
-MOST = 2000
-"""Looks until everything must be at rest: a fault keeps two objects waking each other."""
+MAX_RECONCILES = 2000
+"""Exceeding this limit means that objects keep requeueing each other."""
 
 DEPLOYMENT, ROUTE = ("apps", "Deployment"), ("gateway.networking.k8s.io", "HTTPRoute")
 AVAILABLE = {
@@ -34,25 +35,25 @@ AVAILABLE = {
 
 
 class Loop:
-    """A cluster with a controller. `choose` decides who of those that wait is next."""
+    """A simulated cluster and controller that dequeues objects in random order."""
 
     def __init__(self, settings: Settings, objects: Iterable[Raw], choose: Random) -> None:
-        self.picture = Picture(settings, cascade.CLAIMANTS)
+        self.picture = ObjectStore(settings, engine.CLAIMANTS)
         self._settings = settings
-        self._choose = choose
-        self._waiting: list[Ref] = []
+        self._rng = choose
+        self._queue: list[Ref] = []
         self._numbers = count(1)
-        self._kinds = registry.routing_kinds(registry.providers())
+        self._kinds = registry.list_routing_kinds(registry.load_providers())
         for obj in objects:
             self.put(obj)
 
     @property
     def busy(self) -> bool:
-        """Whether somebody waits to be looked at."""
-        return bool(self._waiting)
+        """Whether any object is queued."""
+        return bool(self._queue)
 
     def put(self, obj: Raw) -> None:
-        """Somebody creates or changes an object."""
+        """Create or update an object."""
         ref = ref_of(obj)
         stored = self.picture.get(ref)
         known = (stored or {}).get("metadata") or {}
@@ -61,10 +62,10 @@ class Loop:
             "uid": known.get("uid") or f"uid-{next(self._numbers)}",
             "creationTimestamp": obj["metadata"].get("creationTimestamp") or _time(0),
         }
-        self._change(ref, _with_robots({**obj, "metadata": meta}))
+        self._change(ref, _add_ready_status({**obj, "metadata": meta}))
 
     def delete(self, ref: Ref) -> None:
-        """Somebody deletes an object; what it owns goes with it."""
+        """Delete an object and its dependents."""
         uid = self.picture.get(ref)["metadata"]["uid"]
         self._change(ref, None)
         owned = [
@@ -76,48 +77,48 @@ class Loop:
             self._change(other, None)
 
     def rest(self) -> None:
-        """Look at whoever waits, until nobody does."""
-        for _ in range(MOST):
-            if not self._waiting:
+        """Reconcile until the queue is empty."""
+        for _ in range(MAX_RECONCILES):
+            if not self._queue:
                 return
-            place = self._choose.randrange(len(self._waiting))
-            self._look(self._waiting.pop(place))
-        raise AssertionError(f"never at rest: {sorted(self._waiting)}")
+            index = self._rng.randrange(len(self._queue))
+            self._reconcile(self._queue.pop(index))
+        raise AssertionError(f"did not converge: {sorted(self._queue)}")
 
     def _change(self, ref: Ref, obj: Raw | None) -> None:
-        touched = self.picture.change([(ref, obj)])
-        if ref[:2] in cascade.SOURCES:
+        touched = self.picture.apply_changes([(ref, obj)])
+        if ref[:2] in engine.SOURCES:
             touched.add(ref)
-        for asker in sorted(asker for asker in touched if isinstance(asker, Ref)):
-            if asker not in self._waiting:
-                self._waiting.append(asker)
+        for dependent in sorted(dependent for dependent in touched if isinstance(dependent, Ref)):
+            if dependent not in self._queue:
+                self._queue.append(dependent)
 
-    def _look(self, ref: Ref) -> None:
+    def _reconcile(self, ref: Ref) -> None:
         obj = self.picture.get(ref)
         if obj is None:
             self.picture.forget(ref)
             return
-        step = cascade.reconcile_one(
+        step = engine.reconcile_one(
             obj,
-            cascade.SOURCES[ref[:2]],
+            engine.SOURCES[ref[:2]],
             self.picture,
             self._settings,
             now=START,
-            providers=registry.providers(),
+            providers=registry.load_providers(),
         )
-        self.picture.learn(ref, (*step.lookups, Lookup("get", ref, True)))
-        plan = writes.plan(
+        self.picture.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
+        plan = planner.build_plan(
             obj,
             step,
             self.picture,
             self._settings,
             kinds=self._kinds,
-            bearings=writes.Bearings(),
+            context=planner.ApplyContext(),
             now=START,
         )
-        self._carry_out(ref, obj, plan)
+        self._apply_plan(ref, obj, plan)
 
-    def _carry_out(self, ref: Ref, obj: Raw, plan: writes.Plan) -> None:
+    def _apply_plan(self, ref: Ref, obj: Raw, plan: planner.WritePlan) -> None:
         for apply in (apply for stage in plan.stages for apply in stage):
             self.put(apply.whole or apply.body)
         if plan.status is not None:
@@ -130,28 +131,29 @@ def _time(second: int) -> str:
     return (START + timedelta(seconds=second)).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def created(obj: Raw, second: int) -> Raw:
-    """The object, made so many seconds after the start."""
+def with_creation_time(obj: Raw, second: int) -> Raw:
+    """Return a copy created `second` seconds after START."""
     return {**obj, "metadata": {**obj["metadata"], "creationTimestamp": _time(second)}}
 
 
-def _with_robots(obj: Raw) -> Raw:
-    """As the other controllers leave it."""
+def _add_ready_status(obj: Raw) -> Raw:
+    """Add the status that other controllers would set."""
     kind = ref_of(obj)[:2]
     if kind == DEPLOYMENT:
         return {**obj, "status": AVAILABLE}
     if kind == ROUTE:
-        return {**obj, "status": accepted(obj)}
+        return {**obj, "status": build_accepted_status(obj)}
     return obj
 
 
-def accepted(route: Raw) -> Mapping[str, Any]:
-    """What a gateway says of a route that it took."""
-    told = [{"type": kind, "status": "True"} for kind in ("Accepted", "ResolvedRefs")]
+def build_accepted_status(route: Raw) -> Mapping[str, Any]:
+    """Build the status of a route that its gateways accepted."""
+    conditions = [{"type": kind, "status": "True"} for kind in ("Accepted", "ResolvedRefs")]
     parents = (route.get("spec") or {}).get("parentRefs") or ()
     name = "gateway.example/controller"
     return {
         "parents": [
-            {"parentRef": parent, "controllerName": name, "conditions": told} for parent in parents
+            {"parentRef": parent, "controllerName": name, "conditions": conditions}
+            for parent in parents
         ]
     }

@@ -106,7 +106,7 @@ def told(cluster: Loop, place: Place) -> str:
 
 def is_ready(cluster: Loop, place: Place) -> bool:
     status = (cluster.picture.get(ref(place)) or {}).get("status") or {}
-    return conditions.stored_status(status, "IngressReady") == "True"
+    return conditions.get_status(status, "IngressReady") == "True"
 
 
 def check(cluster: Loop, wanted: Iterable[Place]) -> None:
@@ -134,7 +134,7 @@ def test_four_one_after_the_other(order: tuple[Place, ...]) -> None:
     there: list[Place] = []
     for second, place in enumerate(order):
         before = holders(cluster)
-        cluster.put(loop.created(service(place), second))
+        cluster.put(loop.with_creation_time(service(place), second))
         cluster.rest()
         there.append(place)
         check(cluster, there)
@@ -155,7 +155,7 @@ def test_four_at_the_same_time(times: str) -> None:
         cluster = started(Random(str(order)))
         for place in order:
             second = FOUR[::-1].index(place) if times == "apart" else 0
-            cluster.put(loop.created(service(place), second))
+            cluster.put(loop.with_creation_time(service(place), second))
         cluster.rest()
         check(cluster, FOUR)
         ends.add(frozenset((host, *owners) for host, owners in holders(cluster).items()))
@@ -177,7 +177,7 @@ def test_ten_in_any_order(seed: int) -> None:
         if gone:
             cluster.delete(ref(place))
         else:
-            cluster.put(loop.created(service(place), second))
+            cluster.put(loop.with_creation_time(service(place), second))
         there ^= {place}
         if choose.random() < 0.5:
             continue
@@ -223,7 +223,7 @@ def test_graphs_and_services_want_the_same_hosts(seed: int) -> None:
             cluster.delete(Ref(*kind, *place))
         else:
             make = service if kind == ISVC else graph
-            cluster.put(loop.created(make(place), second))
+            cluster.put(loop.with_creation_time(make(place), second))
         there ^= {(kind[1], place)}
         if choose.random() < 0.5:
             continue
@@ -245,5 +245,5 @@ def _check_kinds(cluster: Loop, there: Iterable[tuple[str, Place]]) -> None:
         own, what = f"{place[1]}.example.com", "IngressReady" if kind == ISVC[1] else "RouteReady"
         if found[own] != {(kind, place)}:
             obj = cluster.picture.get(Ref("serving.kserve.io", kind, *place)) or {}
-            reason = conditions.stored_reason(obj.get("status") or {}, what)
+            reason = conditions.get_reason(obj.get("status") or {}, what)
             assert reason in ("HostInUse", "ObjectNotOwned"), (kind, place, obj.get("status"))

@@ -17,12 +17,13 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core.dependencies import Dependencies
 from ingressctl.core.differences import BETTER, Compat
-from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
+from ingressctl.core.store.dependencies import DependencyTracker
+from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.core.world import Lookup, World
-from ingressctl.plan import cascade, registry
+from ingressctl.plan import registry
+from ingressctl.plan.simulate import engine
 from tests import worlds
 
 NOW = datetime(2026, 8, 21, 12, tzinfo=UTC)
@@ -34,9 +35,9 @@ CHANGES = 12
 def test_what_a_change_touches_is_enough(seed: int) -> None:
     """Whatever changes, reconciling those who looked gives what reconciling all gives."""
     settings = _settings(seed)
-    picture = Picture(settings, cascade.CLAIMANTS)
+    picture = ObjectStore(settings, engine.CLAIMANTS)
     follower = _Follower(picture, settings)
-    follower.change([(ref_of(obj), obj) for obj in worlds.make(seed, graphs=True).objects])
+    follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed, graphs=True).objects])
     for number, change in enumerate(_changes(seed, follower)):
         follower.change(change)
         assert follower.steps == _brute_force(picture, settings), (seed, number, change)
@@ -46,9 +47,9 @@ def test_what_a_change_touches_is_enough(seed: int) -> None:
 def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
     """What is derived from a runtime, once for all services, is derived anew."""
     settings = _settings(seed)
-    picture = Picture(settings, cascade.CLAIMANTS)
+    picture = ObjectStore(settings, engine.CLAIMANTS)
     follower = _Follower(picture, settings)
-    follower.change([(ref_of(obj), obj) for obj in worlds.make(seed).objects])
+    follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed).objects])
     runtime = picture.list(("serving.kserve.io", "ClusterServingRuntime"))[0]
     upgrade = {"containers": [{"name": "kserve-container", "image": "server:next"}]}
     for edit in (upgrade, {"disabled": True}, {}):
@@ -59,49 +60,49 @@ def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
 def test_one_edit_wakes_one_service() -> None:
     """Enough is not all: an edit of one of many services does not wake the others."""
     settings = _settings(0)
-    picture = Picture(settings, cascade.CLAIMANTS)
+    picture = ObjectStore(settings, engine.CLAIMANTS)
     follower = _Follower(picture, settings)
-    follower.change([(ref_of(obj), obj) for obj in worlds.make(3, graphs=True).objects])
+    follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, graphs=True).objects])
     service = _services(picture)[0]
     copies = [_named(service, f"copy-{number}") for number in range(20)]
     follower.change([(ref_of(obj), obj) for obj in copies])
     edited = _edited(copies[7], random.Random(1), "annotation")
-    assert picture.change([(ref_of(edited), edited)]) == {ref_of(edited)}
+    assert picture.apply_changes([(ref_of(edited), edited)]) == {ref_of(edited)}
 
 
 def test_a_key_that_nobody_read_wakes_nobody() -> None:
     """A ConfigMap's keys are told apart."""
     settings = _settings(0)
-    picture = Picture(settings, cascade.CLAIMANTS)
+    picture = ObjectStore(settings, engine.CLAIMANTS)
     follower = _Follower(picture, settings)
-    follower.change([(ref_of(obj), obj) for obj in worlds.make(3, modes=("Standard",)).objects])
+    follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, modes=("Standard",)).objects])
     ref = Ref("", "ConfigMap", "kserve", "inferenceservice-config")
     stored: Any = copy.deepcopy(picture.get(ref))
     stored["data"]["unread"] = "1"
-    assert picture.change([(ref, stored)]) == set()
+    assert picture.apply_changes([(ref, stored)]) == set()
 
 
 def test_a_service_more_in_a_namespace_wakes_nobody_else() -> None:
     """Whoever asks only whether there is any object is not woken by the second one."""
-    picture = Picture(Settings())
+    picture = ObjectStore(Settings())
     one, two = (
         Ref("", "Service", "a", "one"),
         Ref("", "Service", "a", "two"),
     )
-    picture.learn("asker", [Lookup("holds", ("", "Service", "a"), False)])
-    assert picture.change([(one, _bare(one))]) == {"asker"}
-    assert picture.change([(two, _bare(two))]) == set()
-    assert picture.change([(one, None)]) == set()
-    assert picture.change([(two, None)]) == {"asker"}
+    picture.record_lookups("asker", [Lookup("holds", ("", "Service", "a"), False)])
+    assert picture.apply_changes([(one, _bare(one))]) == {"asker"}
+    assert picture.apply_changes([(two, _bare(two))]) == set()
+    assert picture.apply_changes([(one, None)]) == set()
+    assert picture.apply_changes([(two, None)]) == {"asker"}
 
 
 def test_what_nobody_asks_any_more_is_not_remembered() -> None:
     """Services come and go for months, each with names and hosts of its own."""
-    dependencies = Dependencies()
+    dependencies = DependencyTracker()
     listed = Lookup("list", ("", "Service", "a", ()), False)
     for number in range(10):
         own = Lookup("get", Ref("", "Service", "a", f"s-{number}"), False)
-        dependencies.learn("asker", [own, listed, Lookup("get", own.key, True)])
+        dependencies.record("asker", [own, listed, Lookup("get", own.key, True)])
         assert len(dependencies) == 2
     dependencies.forget("asker")
     assert len(dependencies) == 0
@@ -110,14 +111,14 @@ def test_what_nobody_asks_any_more_is_not_remembered() -> None:
 class _Follower:
     """Reconciles what the picture says, and keeps the last step of each object."""
 
-    def __init__(self, picture: Picture, settings: Settings) -> None:
+    def __init__(self, picture: ObjectStore, settings: Settings) -> None:
         self.picture = picture
         self.settings = settings
-        self.steps: dict[Ref, cascade.Step] = {}
+        self.steps: dict[Ref, engine.ReconcileResult] = {}
 
     def change(self, changes: list[tuple[Ref, Raw | None]]) -> None:
-        touched = self.picture.change(changes)
-        touched |= {ref for ref, _ in changes if ref[:2] in cascade.SOURCES}
+        touched = self.picture.apply_changes(changes)
+        touched |= {ref for ref, _ in changes if ref[:2] in engine.SOURCES}
         for ref in touched:
             assert isinstance(ref, Ref)
             obj = self.picture.get(ref)
@@ -126,28 +127,28 @@ class _Follower:
                 self.picture.forget(ref)
                 continue
             step = _step(obj, self.picture, self.settings)
-            self.picture.learn(ref, (*step.lookups, Lookup("get", ref, True)))
+            self.picture.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
             self.steps[ref] = step
 
 
-def _brute_force(picture: Picture, settings: Settings) -> Mapping[Ref, cascade.Step]:
+def _brute_force(picture: ObjectStore, settings: Settings) -> Mapping[Ref, engine.ReconcileResult]:
     world = World.of(list(picture))
     return {
         ref_of(obj): _step(obj, world, settings)
-        for kind in cascade.SOURCES
+        for kind in engine.SOURCES
         for obj in world.list(kind)
     }
 
 
-def _step(obj: Raw, world: World, settings: Settings) -> cascade.Step:
+def _step(obj: Raw, world: World, settings: Settings) -> engine.ReconcileResult:
     kind = ref_of(obj)[:2]
-    return cascade.reconcile_one(
+    return engine.reconcile_one(
         obj,
-        cascade.SOURCES[kind],
+        engine.SOURCES[kind],
         world,
         settings,
         now=NOW,
-        providers=registry.providers(),
+        providers=registry.load_providers(),
     )
 
 
@@ -165,7 +166,7 @@ def _changes(seed: int, follower: _Follower) -> Iterator[list[tuple[Ref, Raw | N
     spare = [
         obj
         for other in (seed + 1000, seed + 2000)
-        for obj in worlds.make(other, graphs=True).objects
+        for obj in worlds.generate(other, graphs=True).objects
     ]
     removed: list[Raw] = []
     for _ in range(CHANGES):
@@ -194,7 +195,7 @@ def _changes(seed: int, follower: _Follower) -> Iterator[list[tuple[Ref, Raw | N
             yield [(ref_of(obj), new)]
 
 
-def _services(picture: Picture) -> list[Raw]:
+def _services(picture: ObjectStore) -> list[Raw]:
     return list(picture.list(("serving.kserve.io", "InferenceService")))
 
 
@@ -250,7 +251,7 @@ def _twin(service: Raw, choose: random.Random) -> list[tuple[Ref, Raw | None]]:
     return [(ref_of(new), new)]
 
 
-def _written(step: cascade.Step) -> list[tuple[Ref, Raw | None]]:
+def _written(step: engine.ReconcileResult) -> list[tuple[Ref, Raw | None]]:
     """What the controller would have written for one service."""
     settled = step.settlement
     new: list[tuple[Ref, Raw | None]] = [

@@ -22,7 +22,8 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.core.world import Reads, World
-from ingressctl.plan import cascade, serving
+from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative import traffic
 from tests import worlds
 
@@ -37,7 +38,7 @@ ENTRIES = {
 }
 """Where requests come in; one listener of Envoy stands for the gateways of both modes."""
 REQUESTS = 12
-PROVIDERS = plugins.providers()
+PROVIDERS = plugins.load_providers()
 
 
 @dataclass(frozen=True)
@@ -67,12 +68,12 @@ class Output:
         return found
 
 
-def output(generated: worlds.Generated, provider: str) -> Output:
+def output(generated: worlds.GeneratedCluster, provider: str) -> Output:
     chosen = Settings(provider=provider, assume="ready")
-    ran = cascade.run(generated.world, chosen, now=NOW, providers=PROVIDERS)
+    ran = engine.run(generated.world, chosen, now=NOW, providers=PROVIDERS)
     reads = Reads(ran.world, chosen, providers=PROVIDERS)
     if provider == "envoy":
-        carried = serving.carried(ran, chosen, PROVIDERS)
+        carried = proxy_routes.build_tables(ran, chosen, PROVIDERS)
         table = carried[0] if carried else Table(provider, ())
     else:
         table = PROVIDERS[provider].read(ran.world, reads=reads)
@@ -122,7 +123,7 @@ def _backend(split: Split) -> tuple[str, int]:
 @settings(max_examples=60, deadline=None)
 @given(seed=st.integers(0, 10_000_000))
 def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -> None:
-    generated = worlds.make(seed, graphs=True)
+    generated = worlds.generate(seed, graphs=True)
     reference, other = output(generated, "istio"), output(generated, provider)
     for request in generated.requests(REQUESTS):
         wanted, got = reference.ask(request), other.ask(request)
@@ -142,7 +143,7 @@ def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -
 @given(seed=st.integers(0, 10_000_000))
 def test_nothing_is_lost_in_standard_mode(provider: str, seed: int) -> None:
     """Everything that Standard mode asks for is expressible there: no way out by a finding."""
-    generated = worlds.make(seed, modes=("Standard",))
+    generated = worlds.generate(seed, modes=("Standard",))
     reference, other = output(generated, "istio"), output(generated, provider)
     assert not other.losing
     for request in generated.requests(REQUESTS):
@@ -153,7 +154,7 @@ def test_nothing_is_lost_in_standard_mode(provider: str, seed: int) -> None:
 @given(seed=st.integers(0, 10_000_000))
 def test_what_an_ingress_answers_is_never_wrong_only_less(seed: int) -> None:
     """A lossy provider may answer 404 or give all to the first backend, never another one."""
-    generated = worlds.make(seed, modes=("Standard",))
+    generated = worlds.generate(seed, modes=("Standard",))
     reference, other = output(generated, "istio"), output(generated, "ingress")
     for request in generated.requests(REQUESTS):
         wanted, got = reference.ask(request), other.ask(request)
@@ -171,7 +172,7 @@ def test_the_worlds_are_worth_asking() -> None:
     """Most kinds of answers occur: otherwise the properties above would prove little."""
     counted = {"hop": 0, "none": 0, "split": 0, "rewritten": 0}
     for seed in range(40):
-        generated = worlds.make(seed, graphs=True)
+        generated = worlds.generate(seed, graphs=True)
         made = output(generated, "istio")
         for request in generated.requests(REQUESTS):
             answer = made.ask(request)

@@ -18,18 +18,18 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from ingressctl.cli import plugins, reference
-from ingressctl.plan import tables
+from ingressctl.plan import doc_tables
 
 ROOT = Path(__file__).resolve().parents[2]
 README = ROOT / "README.md"
 PART = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
 
 SECTIONS: Mapping[str, Callable[[], str]] = {
-    "always": tables.always_table,
-    "differences": tables.differences_table,
-    "providers": lambda: tables.providers_table(plugins.providers()),
-    "reports": tables.reports_table,
-    "rights": lambda: tables.rights_table(plugins.providers()),
+    "always": doc_tables.format_fixed_differences,
+    "differences": doc_tables.format_switches,
+    "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
+    "reports": doc_tables.format_reports,
+    "rights": lambda: doc_tables.format_roles(plugins.load_providers()),
 }
 
 
@@ -70,4 +70,4 @@ def rewritten(text: str) -> str:
 
 
 if __name__ == "__main__":
-    README.write_text(reference.rewritten(rewritten(README.read_text("utf-8"))), "utf-8")
+    README.write_text(reference.update_document(rewritten(README.read_text("utf-8"))), "utf-8")

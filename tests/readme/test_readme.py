@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.plan import tables
+from ingressctl.plan import doc_tables
 from tests.readme import sections
 
 PARTS = list(sections.PART.finditer(sections.README.read_text("utf-8")))
@@ -22,4 +22,4 @@ def test_every_marker_is_closed() -> None:
 
 
 def test_every_capability_is_described() -> None:
-    assert tables.undescribed() == frozenset()
+    assert doc_tables.find_undescribed() == frozenset()

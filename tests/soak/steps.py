@@ -1,4 +1,4 @@
-"""Model servers that do what such servers do on bad days."""
+"""Model servers with various failure modes, for soak tests of the router."""
 
 from __future__ import annotations
 
@@ -7,37 +7,39 @@ import contextlib
 import random
 from collections.abc import AsyncIterator, Awaitable, Callable
 
-from tests.unit.dataplane.wire.sockets import of, received
+from tests.unit.dataplane.http.sockets import encode_response, read_request
 
 Reader, Writer = asyncio.StreamReader, asyncio.StreamWriter
-Behave = Callable[[Reader, Writer], Awaitable[bool]]
-"""Answers one request; whether the connection goes on."""
+Handler = Callable[[Reader, Writer], Awaitable[bool]]
+"""Handles one request and returns whether to keep the connection open."""
 
 JSON = b"Content-Type: application/json"
 
 
-async def well(reader: Reader, writer: Writer) -> bool:
-    writer.write(of(b'{"predictions":[1,2,3]}', JSON))
+async def respond_ok(reader: Reader, writer: Writer) -> bool:
+    writer.write(encode_response(b'{"predictions":[1,2,3]}', JSON))
     return True
 
 
-async def slow(reader: Reader, writer: Writer) -> bool:
+async def respond_slowly(reader: Reader, writer: Writer) -> bool:
     await asyncio.sleep(0.02)
-    return await well(reader, writer)
+    return await respond_ok(reader, writer)
 
 
-async def sick(reader: Reader, writer: Writer) -> bool:
-    writer.write(of(b'{"error":"overloaded"}', JSON, status=b"503 Service Unavailable"))
+async def respond_unavailable(reader: Reader, writer: Writer) -> bool:
+    writer.write(
+        encode_response(b'{"error":"overloaded"}', JSON, status=b"503 Service Unavailable")
+    )
     return True
 
 
-async def hangs(reader: Reader, writer: Writer) -> bool:
-    await reader.read(1)  # until the router has had enough
+async def hang(reader: Reader, writer: Writer) -> bool:
+    await reader.read(1)  # until the router disconnects
     return False
 
 
-async def broken(reader: Reader, writer: Writer) -> bool:
-    """Ends early, in one of many ways."""
+async def respond_malformed(reader: Reader, writer: Writer) -> bool:
+    """Send a truncated or malformed response."""
     writer.write(random.choice(BROKEN))
     with contextlib.suppress(ConnectionError):
         await writer.drain()
@@ -54,24 +56,24 @@ BROKEN = (
 )
 
 
-async def leaves(reader: Reader, writer: Writer) -> bool:
-    """Answers, and ends the connection at about the time of the next request, unread."""
-    await well(reader, writer)
+async def respond_and_close(reader: Reader, writer: Writer) -> bool:
+    """Respond, then close the connection in a race with the next request."""
+    await respond_ok(reader, writer)
     writer.transport.pause_reading()  # type: ignore[attr-defined]
     await asyncio.sleep(random.random() * 0.01)
     return False
 
 
 class Steps:
-    """One server for each way to behave; `comes_and_goes` listens only at times."""
+    """One server per failure mode. `comes_and_goes` listens intermittently."""
 
-    WAYS: dict[str, Behave] = {  # noqa: RUF012 - it is a table
-        "well": well,
-        "slow": slow,
-        "sick": sick,
-        "hangs": hangs,
-        "broken": broken,
-        "leaves": leaves,
+    WAYS: dict[str, Handler] = {  # noqa: RUF012 - it is a table
+        "well": respond_ok,
+        "slow": respond_slowly,
+        "sick": respond_unavailable,
+        "hangs": hang,
+        "broken": respond_malformed,
+        "leaves": respond_and_close,
     }
 
     def __init__(self) -> None:
@@ -80,20 +82,20 @@ class Steps:
         self._tasks: set[asyncio.Task[None]] = set()
 
     async def start(self) -> None:
-        for name, behave in self.WAYS.items():
-            self.ports[name] = await self._listen(behave, 0)
-        self.ports["comes_and_goes"] = await self._listen(well, 0)
-        self._tasks.add(asyncio.create_task(self._come_and_go(self._servers.pop())))
+        for name, handler in self.WAYS.items():
+            self.ports[name] = await self._listen(handler, 0)
+        self.ports["comes_and_goes"] = await self._listen(respond_ok, 0)
+        self._tasks.add(asyncio.create_task(self._flap(self._servers.pop())))
 
-    async def _listen(self, behave: Behave, port: int) -> int:
+    async def _listen(self, handler: Handler, port: int) -> int:
         async def serve(reader: Reader, writer: Writer) -> None:
             task = asyncio.current_task()
             assert task is not None
             self._tasks.add(task)
             try:
-                await received(reader)
-                while await behave(reader, writer):
-                    await received(reader)
+                await read_request(reader)
+                while await handler(reader, writer):
+                    await read_request(reader)
             except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
                 pass
             finally:
@@ -105,20 +107,20 @@ class Steps:
         found: int = server.sockets[0].getsockname()[1]
         return found
 
-    async def _come_and_go(self, server: asyncio.Server) -> None:
+    async def _flap(self, server: asyncio.Server) -> None:
         try:
             while True:
                 await asyncio.sleep(0.3)
                 server.close()
                 await asyncio.sleep(0.2)
-                await self._listen(well, self.ports["comes_and_goes"])
+                await self._listen(respond_ok, self.ports["comes_and_goes"])
                 server = self._servers.pop()
         finally:
             server.close()
 
     @property
     def open(self) -> int:
-        """Connections of the router that are open."""
+        """The number of open connections from the router."""
         return len(self._tasks) - 1
 
     async def stop(self) -> None:

@@ -13,21 +13,21 @@ import types
 
 import pytest
 
-from ingressctl.api.inferencegraphs import of_raw
+from ingressctl.api.kserve.inferencegraphs import parse_spec
 from ingressctl.core.differences import BETTER
-from ingressctl.dataplane.router import engine
-from ingressctl.dataplane.router.ports import Engine, Request, StepFailed
-from ingressctl.dataplane.router.upstream import Client
+from ingressctl.dataplane.http.client.http_client import HttpClient
+from ingressctl.dataplane.http.interfaces import Request, RequestHandler, UpstreamError
+from ingressctl.dataplane.router.execution import engine
 from tests.soak import steps
 from tests.soak.test_router import ALLOWED, graph
 
 
-async def asked(graph: Engine, kind: str) -> None:
+async def asked(graph: RequestHandler, kind: str) -> None:
     until = asyncio.get_running_loop().time() + 10
     body = f'{{"kind":"{kind}"}}'.encode()
     answer = await graph.run(Request(b"POST", b"/", (), body, until))
     if answer.stream is not None:
-        with contextlib.suppress(StepFailed):
+        with contextlib.suppress(UpstreamError):
             async for _ in answer.stream:
                 pass
 
@@ -35,9 +35,9 @@ async def asked(graph: Engine, kind: str) -> None:
 @pytest.mark.parametrize("kind", list(ALLOWED))
 async def test_no_fate_of_a_request_leaves_a_circle(kind: str) -> None:
     async with steps.running() as served:
-        client = Client()
+        client = HttpClient()
         made = engine.build(
-            of_raw(graph(served.ports)), propagate=None, upstream=client, compat=BETTER
+            parse_spec(graph(served.ports)), propagate=None, upstream=client, compat=BETTER
         )
         for _ in range(3):
             await asked(made, kind)

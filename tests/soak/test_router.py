@@ -15,8 +15,8 @@ from typing import Any
 
 from tests.soak import steps
 from tests.soak.steps import Steps
-from tests.unit.dataplane.wire.programs import Program, started
-from tests.unit.dataplane.wire.sockets import Raw, post
+from tests.unit.dataplane.http.programs import RouterProcess, start_router
+from tests.unit.dataplane.http.sockets import RawClient, post
 
 SECONDS = float(os.environ.get("INGRESSCTL_SOAK_SECONDS", "10"))
 CONNECTIONS = 64
@@ -79,12 +79,12 @@ class Load:
     async def client(self, until: float) -> None:
         loop = asyncio.get_running_loop()
         while loop.time() < until:
-            async with await Raw.to(self.port) as raw:
+            async with await RawClient.to(self.port) as raw:
                 for _ in range(random.randint(1, 50)):
                     if loop.time() >= until or not await self.ask(raw):
                         break
 
-    async def ask(self, raw: Raw) -> bool:
+    async def ask(self, raw: RawClient) -> bool:
         """Whether the connection goes on."""
         kind = random.choice(tuple(ALLOWED))
         body = json.dumps({"kind": kind, "pad": "x" * random.choice((10, 1000, 30_000))})
@@ -99,7 +99,7 @@ class Load:
         assert whole or kind == "broken", "only a step that breaks off ends an answer early"
         return whole
 
-    async def body(self, raw: Raw, headers: dict[bytes, bytes]) -> bool:
+    async def body(self, raw: RawClient, headers: dict[bytes, bytes]) -> bool:
         """Whether it came to its end."""
         try:
             if b"content-length" in headers:
@@ -113,20 +113,20 @@ class Load:
         return True
 
 
-def memory(router: Program) -> float:
+def memory(router: RouterProcess) -> float:
     """Resident MiB."""
     with open(f"/proc/{router.process.pid}/statm") as file:
         return int(file.read().split()[1]) * 4096 / 1024 / 1024
 
 
-def files(router: Program) -> int:
+def files(router: RouterProcess) -> int:
     return len(os.listdir(f"/proc/{router.process.pid}/fd"))
 
 
 async def test_nothing_is_lost_and_nothing_is_left() -> None:
     async with steps.running() as served:
         text = json.dumps(graph(served.ports))
-        async with started("--graph-json", text, "--drain-seconds", "0") as router:
+        async with start_router("--graph-json", text, "--drain-seconds", "0") as router:
             before = files(router)
             load = Load(router.port)
             end = asyncio.get_running_loop().time() + SECONDS
@@ -147,7 +147,7 @@ async def test_nothing_is_lost_and_nothing_is_left() -> None:
     assert b"defect" not in talk
 
 
-async def left(router: Program, served: Steps, before: int) -> None:
+async def left(router: RouterProcess, served: Steps, before: int) -> None:
     """No connection and no call is left, once what is idle has been closed."""
     async with asyncio.timeout(30):
         while served.open or files(router) > before + 2:

@@ -9,9 +9,9 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Hop, Request
 from ingressctl.core.world import World
-from ingressctl.plan import explain
-from ingressctl.plan.explanation import leaves
-from tests.cases import comparing
+from ingressctl.plan.explain import tracer
+from ingressctl.plan.explain.model import iter_leaves
+from tests.cases import comparison
 
 FOLDER = Path(__file__).parent / "kserve-standard-gateway-api"
 ROUTE = ("gateway.networking.k8s.io", "HTTPRoute")
@@ -21,7 +21,7 @@ GATEWAY = "kserve/kserve-ingress-gateway"
 def test_every_published_url_leads_to_its_own_service() -> None:
     """What KServe says in status is where its HTTPRoutes lead, by every backend that exists."""
     texts = [path.read_text() for path in sorted(FOLDER.glob("*.yaml"))]
-    world = World.of(obj for text in texts for obj in comparing.documents(text))
+    world = World.of(obj for text in texts for obj in comparison.parse_documents(text))
     reached = 0
     for service in world.list(("serving.kserve.io", "InferenceService")):
         status, meta = service.get("status") or {}, service["metadata"]
@@ -30,14 +30,14 @@ def test_every_published_url_leads_to_its_own_service() -> None:
         if ready.get("IngressReady") != "True" or not host or host.endswith(".svc.cluster.local"):
             continue
         request = Request("POST", host, f"/v1/models/{meta['name']}:predict")
-        (attempt,) = explain.explain(request, world, Settings()).attempts
+        (attempt,) = tracer.explain(request, world, Settings()).attempts
         assert attempt.entry == GATEWAY
         if world.get(Ref(*ROUTE, meta["namespace"], meta["name"])) is None:
             assert attempt.status == 404  # KServe publishes URLs of private services, too
             continue
         assert isinstance(attempt.answer, Hop), f"{host}: {attempt.answer}"
         assert attempt.answer.headers["kserve-isvc-name"] == meta["name"]
-        for leaf in leaves(attempt):
+        for leaf in iter_leaves(attempt):
             assert leaf.branch is not None
             assert not leaf.status, f"{host}: {leaf.branch.reason}"
             name, namespace = leaf.branch.backend.split(".")[:2]

@@ -9,34 +9,34 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.api import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import owner_of, ref_of
 from ingressctl.core.differences import KSERVE
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.sources.graph import reconcile as graph
-from tests.cases import comparing, graph_stage, loading
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferencegraph import reconcile as graph
+from tests.cases import case_loader, comparison, graph_stage
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 RUNS = [
     run
-    for run in loading.runs(loading.SUITES_FOLDER)
+    for run in case_loader.load_runs(case_loader.SUITES_FOLDER)
     if run.suite == "graph-render" and run.compat == "kserve" and run.expect.get("expected")
 ]
 
 
 @pytest.mark.parametrize("run", RUNS, ids=[run.case["name"] for run in RUNS])
-def test_what_kserve_made_stays_as_it_is(run: loading.Run) -> None:
-    given = comparing.documents(run.case["input"])
+def test_what_kserve_made_stays_as_it_is(run: case_loader.CaseRun) -> None:
+    given = comparison.parse_documents(run.case["input"])
     objects = [obj for obj in given if ref_of(obj)[:2] not in graph_stage.KINDS]
     owner = owner_of(objects[-1]).reference()
-    made = comparing.documents(run.expect["expected"])
+    made = comparison.parse_documents(run.expect["expected"])
     for obj in made:
         obj["metadata"]["ownerReferences"] = [owner]
     settings = Settings(compat=KSERVE, write=frozenset({"routes", "workloads"}))
-    steps: dict[object, cascade.Step] = {}
-    cascade.one_pass(
+    steps: dict[object, engine.ReconcileResult] = {}
+    engine.run_one_pass(
         World.of([*objects, *made]),
         settings,
         now=NOW,
@@ -44,4 +44,4 @@ def test_what_kserve_made_stays_as_it_is(run: loading.Run) -> None:
         steps=steps,  # type: ignore[arg-type]
     )
     (step,) = steps.values()
-    assert step.settlement.quiet, step.settlement
+    assert step.settlement.is_empty, step.settlement

@@ -9,14 +9,14 @@ from typing import Any
 
 import pytest
 
-from ingressctl.api.inferenceservices import KIND
+from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import ref_of
 from ingressctl.core.differences import KSERVE
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.sources.kserve import reconcile as kserve
-from tests.cases import comparing
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.cases import comparison
 from tests.takeover.test_takeover import FOLDERS, documents
 
 NOW = datetime(2026, 12, 1, tzinfo=UTC)
@@ -39,12 +39,12 @@ def test_every_status_is_what_kserve_wrote(folder: Path) -> None:
     faults: list[str] = []
     judged = 0
     for obj in world.list(KIND):
-        step = cascade.reconcile_one(obj, kserve.reconcile, world, SETTINGS, now=NOW)
+        step = engine.reconcile_one(obj, kserve.reconcile, world, SETTINGS, now=NOW)
         assert not step.outcome.faults
         if step.outcome.status is None:
             continue  # it asked not to be updated
         judged += 1
-        found = comparing.differences(plain(step.outcome.status), plain(obj["status"]), "status")
+        found = comparison.diff_values(plain(step.outcome.status), plain(obj["status"]), "status")
         faults += [f"{ref_of(obj)}: {fault}" for fault in found]
     assert judged > 30
     assert not faults, "\n".join(faults)

@@ -1,4 +1,4 @@
-"""Files of Go modules, fetched by module name: the vendors' CRDs are not copied here."""
+"""Fetch third-party CRDs from Go modules instead of copying them into the repository."""
 
 from __future__ import annotations
 
@@ -15,11 +15,13 @@ TRAEFIK = "github.com/traefik/traefik/v3@v3.7.13"
 
 
 def folder(module: str) -> Path:
-    """The module's files in Go's cache. Without Go: skipped, and a failure in CI."""
+    """Download a module and return its folder. If that fails, skip (in CI, fail)."""
     go = shutil.which("go")
     if go is None:
-        _missing("Go is not installed; install Go 1.22 or newer to check against vendors' CRDs")
-    ran = subprocess.run(
+        _skip_or_fail(
+            "Go is not installed; install Go 1.22 or newer to check against vendors' CRDs"
+        )
+    process = subprocess.run(
         [str(go), "mod", "download", "-json", module],
         capture_output=True,
         text=True,
@@ -27,12 +29,14 @@ def folder(module: str) -> Path:
         check=False,
         env={**os.environ, "GOFLAGS": "-mod=mod"},
     )
-    if ran.returncode:
-        _missing(f"{module} cannot be fetched: {ran.stderr.strip() or ran.stdout.strip()}")
-    return Path(json.loads(ran.stdout)["Dir"])
+    if process.returncode:
+        _skip_or_fail(
+            f"{module} cannot be fetched: {process.stderr.strip() or process.stdout.strip()}"
+        )
+    return Path(json.loads(process.stdout)["Dir"])
 
 
-def _missing(reason: str) -> None:
+def _skip_or_fail(reason: str) -> None:
     if os.environ.get("CI"):
         pytest.fail(reason)
     pytest.skip(f"VENDOR CRDS NOT CHECKED: {reason}")

@@ -54,7 +54,7 @@ def everything() -> tuple[routes.Route, ...]:
 
 
 def emitted(name: str) -> tuple[Raw, ...]:
-    given = next(item for item in templates.shipped() if item.folder == name)
+    given = next(item for item in templates.read_bundled() if item.folder == name)
     return provider.load(given).emit(everything(), reads=routes.reads()).objects
 
 

@@ -1,1 +1,1 @@
-"""Programs that stand for container images, and the table that tells which stands for which."""
+"""Local programs that replace container images, and the table that selects them."""

@@ -1,9 +1,9 @@
-"""The image `echo`: answers who it is and what it saw, over every protocol a route may carry.
+"""The `echo` image: responds with its identity and the request, over every protocol.
 
-One port for HTTP/1.1, WebSockets and events, and for HTTP/2 in clear text with gRPC; the first
-bytes of a connection tell which. After SIGTERM it is not ready any more but still serves, until
-no request is under way and DRAIN seconds are over. PORT, GRPC_PORT (one more of the same),
-DRAIN and READY_AFTER are variables.
+One port serves HTTP/1.1, WebSockets, server-sent events, cleartext HTTP/2 and gRPC, detected from a
+connection's first bytes. After SIGTERM it fails its readiness probe but keeps serving until DRAIN
+seconds have passed and no request is in flight. It is configured by the environment variables PORT,
+GRPC_PORT (an identical second port), DRAIN and READY_AFTER.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ from typing import Any
 
 from aiohttp import web
 
-from ingressctl.proxy import stub_h2, stubs
+from ingressctl.proxy.local import echo_h2, echo_servers
 
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 PREFACE = b"PRI * HTTP/2.0"
 
 
 class Echo:
-    """The state of the server: whether it is ready, and what is under way."""
+    """The server's state: its readiness and the requests in flight."""
 
     def __init__(self) -> None:
         self.name = os.environ.get("HOSTNAME", "echo")
@@ -38,60 +38,60 @@ class Echo:
         self._failing = False
         self._busy = 0
         self._calls: set[asyncio.Transport] = set()
-        self.ending = asyncio.Event()
+        self.terminating = asyncio.Event()
 
-    async def answer(self, request: web.Request) -> web.StreamResponse:
-        """Any request: by its path, else JSON."""
+    async def handle(self, request: web.Request) -> web.StreamResponse:
+        """Dispatch a request by its path, echoing it as JSON by default."""
         self._busy += 1
         try:
-            return await self._handler(request)(request)
+            return await self._select_handler(request)(request)
         finally:
             self._busy -= 1
 
-    async def drained(self) -> None:
-        """Until requests that were under way have ended, and no more come."""
+    async def drain(self) -> None:
+        """Wait for the drain period and then for all requests to finish."""
         await asyncio.sleep(self._drain)
-        while self._busy or any(not one.is_closing() for one in self._calls):
+        while self._busy or any(not call.is_closing() for call in self._calls):
             await asyncio.sleep(0.05)
 
-    def called(self, connection: asyncio.Transport) -> None:
-        """Somebody speaks HTTP/2, until that connection is closed."""
-        self._calls = {one for one in self._calls if not one.is_closing()} | {connection}
+    def track_h2(self, connection: asyncio.Transport) -> None:
+        """Count an HTTP/2 connection as busy until it closes."""
+        self._calls = {call for call in self._calls if not call.is_closing()} | {connection}
 
-    def identity(self) -> dict[str, Any]:
-        """What the HTTP/2 side says of itself."""
+    def get_identity(self) -> dict[str, Any]:
+        """Return the identity reported in HTTP/2 responses."""
         return {"pod": self.name, "namespace": self.namespace, "version": self.version}
 
-    def _handler(self, request: web.Request) -> Handler:
+    def _select_handler(self, request: web.Request) -> Handler:
         if request.headers.get("Upgrade", "").lower() == "websocket":
-            return stubs.echoed
+            return echo_servers.echo_websocket
         special: dict[str, Handler] = {
-            "/ready": self._ready,
-            "/fail": self._fail,
-            "/exit": self._exit,
-            "/slow": self._slow,
-            "/events": _events,
+            "/ready": self._handle_ready,
+            "/fail": self._handle_fail,
+            "/exit": self._handle_exit,
+            "/slow": self._handle_slow,
+            "/events": _handle_events,
         }
-        return special.get(request.path, self._seen)
+        return special.get(request.path, self._handle_echo)
 
-    async def _ready(self, request: web.Request) -> web.Response:
+    async def _handle_ready(self, request: web.Request) -> web.Response:
         is_ready = time.monotonic() >= self._ready_at and not self._failing
-        return web.Response(status=200 if is_ready and not self.ending.is_set() else 503)
+        return web.Response(status=200 if is_ready and not self.terminating.is_set() else 503)
 
-    async def _fail(self, request: web.Request) -> web.Response:
-        """Not ready from now on, or again with ?off."""
+    async def _handle_fail(self, request: web.Request) -> web.Response:
+        """Start failing the readiness probe, or stop with ``?off``."""
         self._failing = "off" not in request.query
         return web.json_response({"failing": self._failing})
 
-    async def _exit(self, request: web.Request) -> web.Response:
+    async def _handle_exit(self, request: web.Request) -> web.Response:
         """Crash with ?code=N."""
         os._exit(int(request.query.get("code", "1")))
 
-    async def _slow(self, request: web.Request) -> web.Response:
+    async def _handle_slow(self, request: web.Request) -> web.Response:
         await asyncio.sleep(float(request.query.get("seconds", "1")))
-        return await self._seen(request)
+        return await self._handle_echo(request)
 
-    async def _seen(self, request: web.Request) -> web.Response:
+    async def _handle_echo(self, request: web.Request) -> web.Response:
         body = await request.read()
         return web.json_response(
             {
@@ -110,7 +110,7 @@ class Echo:
         )
 
 
-async def _events(request: web.Request) -> web.StreamResponse:
+async def _handle_events(request: web.Request) -> web.StreamResponse:
     stream = web.StreamResponse(headers={"Content-Type": "text/event-stream"})
     await stream.prepare(request)
     with contextlib.suppress(ConnectionResetError):
@@ -120,8 +120,8 @@ async def _events(request: web.Request) -> web.StreamResponse:
     return stream
 
 
-class _Door(asyncio.Protocol):
-    """Looks at the first bytes of a connection and hands it to whom they are meant for."""
+class _ProtocolSniffer(asyncio.Protocol):
+    """Hands a connection to the HTTP/1.1 or HTTP/2 server based on its first bytes."""
 
     def __init__(self, echo: Echo, http1: web.Server) -> None:
         self._echo, self._http1 = echo, http1
@@ -138,9 +138,9 @@ class _Door(asyncio.Protocol):
         is_h2 = self._first.startswith(PREFACE)
         if not is_h2 and PREFACE.startswith(self._first):
             return
-        inner = stub_h2.protocol(self._echo.identity()) if is_h2 else self._http1()
+        inner = echo_h2.create_protocol(self._echo.get_identity()) if is_h2 else self._http1()
         if is_h2:
-            self._echo.called(self._transport)
+            self._echo.track_h2(self._transport)
         self._transport.set_protocol(inner)
         inner.connection_made(self._transport)
         inner.data_received(self._first)
@@ -150,18 +150,19 @@ async def serve() -> None:
     """Serve until SIGTERM, then drain."""
     echo = Echo()
     app = web.Application(client_max_size=0)
-    app.router.add_route("*", "/{path:.*}", echo.answer)
+    app.router.add_route("*", "/{path:.*}", echo.handle)
     runner = web.AppRunner(app, access_log=None)
     await runner.setup()
     assert runner.server is not None
     http1 = runner.server
     loop = asyncio.get_running_loop()
-    loop.add_signal_handler(signal.SIGTERM, echo.ending.set)
+    loop.add_signal_handler(signal.SIGTERM, echo.terminating.set)
     servers = [
-        await loop.create_server(lambda: _Door(echo, http1), "0.0.0.0", port) for port in echo.ports
+        await loop.create_server(lambda: _ProtocolSniffer(echo, http1), "0.0.0.0", port)
+        for port in echo.ports
     ]
-    await echo.ending.wait()
-    await echo.drained()
+    await echo.terminating.wait()
+    await echo.drain()
     for server in servers:
         server.close()
     await runner.cleanup()

@@ -1,7 +1,7 @@
-"""Asks a model server by KServe's own clients; run by the interpreter that has kserve.
+"""Query a model server with KServe's own clients, in the kserve virtual environment.
 
-Arguments: HOST:PORT of REST, HOST:PORT of gRPC, the model's name. It prints what came back as
-JSON, by protocol.
+The arguments are the REST HOST:PORT, the gRPC HOST:PORT and the model name. The results are printed
+as JSON, keyed by protocol.
 """
 
 from __future__ import annotations
@@ -16,28 +16,30 @@ import kserve
 VALUES = [[1, 2], [3, 4]]
 
 
-async def ask(rest: str, grpc: str, model: str) -> dict[str, Any]:
-    """The same values by each protocol, as they come back."""
-    told = kserve.InferInput("x", [2, 2], "INT32", [1, 2, 3, 4])
-    request = kserve.InferRequest(model_name=model, infer_inputs=[told])
+async def query_model(rest: str, grpc: str, model: str) -> dict[str, Any]:
+    """Send the same values over each protocol and return the results."""
+    tensor = kserve.InferInput("x", [2, 2], "INT32", [1, 2, 3, 4])
+    request = kserve.InferRequest(model_name=model, infer_inputs=[tensor])
     url = f"http://{rest}"
-    answers: dict[str, Any] = {}
+    results: dict[str, Any] = {}
     for protocol, data in (("v1", {"instances": VALUES}), ("v2", request)):
         config = kserve.RESTConfig(protocol=protocol)
         async with kserve.InferenceRESTClient(config) as client:
-            answer = await client.infer(url, data, model_name=model)
-            answers[protocol] = answer["predictions"] if protocol == "v1" else _values(answer)
-            answers[f"{protocol} ready"] = await client.is_model_ready(url, model)
+            response = await client.infer(url, data, model_name=model)
+            results[protocol] = (
+                response["predictions"] if protocol == "v1" else _extract_values(response)
+            )
+            results[f"{protocol} ready"] = await client.is_model_ready(url, model)
     async with kserve.InferenceGRPCClient(grpc) as client:
-        answers["grpc"] = _values(await client.infer(request))
-        answers["grpc ready"] = await client.is_model_ready(model)
-    return answers
+        results["grpc"] = _extract_values(await client.infer(request))
+        results["grpc ready"] = await client.is_model_ready(model)
+    return results
 
 
-def _values(answer: kserve.InferResponse) -> list[Any]:
-    (output,) = answer.outputs
+def _extract_values(response: kserve.InferResponse) -> list[Any]:
+    (output,) = response.outputs
     return output.as_numpy().tolist()
 
 
 if __name__ == "__main__":
-    print(json.dumps(asyncio.run(ask(*sys.argv[1:]))))
+    print(json.dumps(asyncio.run(query_model(*sys.argv[1:]))))

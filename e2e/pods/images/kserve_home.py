@@ -1,7 +1,7 @@
-"""A virtual environment with PyPI's kserve, made when it is first needed.
+"""A virtual environment with the kserve package, created on first use.
 
-It is one of its own because kserve wants another protobuf than the project does. It stays in the
-cache folder of the end-to-end tests; what is in it is written beside it.
+It is separate because kserve needs a different protobuf version than this project. It is kept in
+the e2e cache directory, with a stamp file that lists its requirements.
 """
 
 from __future__ import annotations
@@ -13,50 +13,54 @@ import sys
 import venv
 from pathlib import Path
 
-from e2e.bed import absence, building, timing
-from e2e.bed.absence import Absent
+from e2e.bed import go_build, prerequisites, timing
+from e2e.bed.prerequisites import UnavailableError
 
 # Version 37 of the Kubernetes client checks its arguments, and refuses what KServeClient passes.
-WANTED = ("kserve==0.21.0", "kubernetes<37")
-DEADLINE = 900
+REQUIREMENTS = ("kserve==0.21.0", "kubernetes<37")
+TIMEOUT_SECONDS = 900
 
 
-def python() -> Path:
-    """The interpreter that has kserve, made by whoever comes first. Raises Absent."""
-    home = building.cache() / f"kserve-python{sys.version_info.major}.{sys.version_info.minor}"
+def ensure_python() -> Path:
+    """Return the environment's interpreter, creating it if needed. Raises UnavailableError."""
+    home = (
+        go_build.get_cache_dir() / f"kserve-python{sys.version_info.major}.{sys.version_info.minor}"
+    )
     stamp = home / ".installed"
-    building.cache().mkdir(parents=True, exist_ok=True)
-    with (building.cache() / "kserve.lock").open("w") as lock:
+    go_build.get_cache_dir().mkdir(parents=True, exist_ok=True)
+    with (go_build.get_cache_dir() / "kserve.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not stamp.exists() or stamp.read_text() != str(WANTED):
-            with timing.measured("install kserve"):
+        if not stamp.exists() or stamp.read_text() != str(REQUIREMENTS):
+            with timing.measure("install kserve"):
                 shutil.rmtree(home, ignore_errors=True)
-                _make(home)
-            stamp.write_text(str(WANTED))
+                _create_venv(home)
+            stamp.write_text(str(REQUIREMENTS))
     return home / "bin" / "python"
 
 
-def _make(home: Path) -> None:
+def _create_venv(home: Path) -> None:
     venv.create(home, with_pip=True)
-    command = [str(home / "bin" / "python"), "-m", "pip", "install", "--quiet", *WANTED]
+    command = [str(home / "bin" / "python"), "-m", "pip", "install", "--quiet", *REQUIREMENTS]
     try:
-        made = subprocess.run(
-            command, capture_output=True, text=True, timeout=DEADLINE, check=False
+        result = subprocess.run(
+            command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False
         )
     except subprocess.TimeoutExpired:
-        raise Absent(f"pip did not install kserve within {DEADLINE} s", "try again") from None
-    if made.returncode:
-        reason = f"kserve cannot be installed: {made.stderr.strip()[-300:]}"
-        raise Absent(reason, "let pip reach an index that has it")
+        raise UnavailableError(
+            f"pip did not install kserve within {TIMEOUT_SECONDS} s", "try again"
+        ) from None
+    if result.returncode:
+        reason = f"kserve cannot be installed: {result.stderr.strip()[-300:]}"
+        raise UnavailableError(reason, "let pip reach an index that has it")
 
 
 def main() -> int:
-    """Make it before tests that have no way to fetch it; the exit code."""
+    """Create the environment before the network is isolated, and return the exit code."""
     try:
-        print(python())
-    except Absent as absent:
-        print(f"skipped: {absent}")
-        return int(absence.is_failure())
+        print(ensure_python())
+    except UnavailableError as error:
+        print(f"skipped: {error}")
+        return int(prerequisites.is_failure())
     return 0
 
 

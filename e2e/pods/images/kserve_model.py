@@ -1,7 +1,7 @@
-"""The image `kserve`: a real ModelServer with a tiny model, run by the interpreter that has it.
+"""The `kserve` image: a real ModelServer, run in the kserve virtual environment.
 
-The model answers each instance (v1) or input tensor (v2, also by gRPC) as it came, so that a
-test needs no arithmetic to know what is right. Arguments are those of a KServe runtime.
+The model returns each instance (v1) or input tensor (v2 and gRPC) unchanged, so the expected result
+is obvious. It takes the arguments of a KServe runtime.
 """
 
 from __future__ import annotations
@@ -12,29 +12,29 @@ from typing import Any
 import kserve
 
 
-class Mirror(kserve.Model):
-    """Gives back what it was given."""
+class IdentityModel(kserve.Model):
+    """A model that returns its input."""
 
     def __init__(self, name: str) -> None:
         super().__init__(name)
         self.ready = True
 
     async def predict(self, payload: Any, headers: Any = None, *_: Any, **__: Any) -> Any:
-        """The same values."""
+        """Return the input values as the prediction."""
         if isinstance(payload, dict):
             return {"predictions": payload["instances"]}
         outputs = [
-            kserve.InferOutput(one.name, one.shape, one.datatype, one.data)
-            for one in payload.inputs
+            kserve.InferOutput(tensor.name, tensor.shape, tensor.datatype, tensor.data)
+            for tensor in payload.inputs
         ]
         return kserve.InferResponse(payload.id or "", self.name, outputs)
 
 
 def main() -> None:
-    """Serve the models that are named, with the options of a KServe runtime."""
+    """Serve the model named on the command line."""
     parser = argparse.ArgumentParser(parents=[kserve.model_server.parser])
     args, _ = parser.parse_known_args()
-    kserve.ModelServer().start([Mirror(args.model_name)])
+    kserve.ModelServer().start([IdentityModel(args.model_name)])
 
 
 if __name__ == "__main__":

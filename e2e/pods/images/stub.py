@@ -1,6 +1,6 @@
-"""The image `stub`: what stands for a model in `ingressctl up --stub`, as a pod.
+"""The `stub` image: the echo server of `ingressctl up --stub`, run as a pod.
 
-It answers with the pod's app and namespace, so that a test sees whom a request reached.
+It responds with the pod's name and namespace, so tests can see which pod a request reached.
 """
 
 from __future__ import annotations
@@ -10,16 +10,18 @@ import signal
 
 from aiohttp import web
 
-from ingressctl.proxy import stubs
+from ingressctl.proxy.local import echo_servers
 
 
 def main() -> None:
     """Serve until SIGTERM."""
     port = int(os.environ.get("PORT", "8080"))
     name = os.environ.get("SERVICE") or os.environ["HOSTNAME"]
-    identity = stubs.Identity(name, os.environ.get("NAMESPACE", "default"), port)
+    identity = echo_servers.EchoIdentity(name, os.environ.get("NAMESPACE", "default"), port)
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
-    web.run_app(stubs.application(identity), port=port, handle_signals=False, print=lambda _: None)
+    web.run_app(
+        echo_servers.create_app(identity), port=port, handle_signals=False, print=lambda _: None
+    )
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
-"""A kubelet whose containers are processes: one story a file, `serving` begins them all.
+"""A kubelet that runs containers as plain processes, starting from `pod_manager`.
 
-Left out, because no test of routes needs it: images' file systems, resources and their limits,
-tokens of service accounts, logs and exec by the API server, changes of mounted ConfigMaps.
+It omits what routing tests do not need: image file systems, resource limits, service account
+tokens, logs and exec through the API server, and updates of mounted ConfigMaps.
 """

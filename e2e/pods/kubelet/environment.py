@@ -1,4 +1,4 @@
-"""The environment and the command of a container, as its object writes them."""
+"""Resolve a container's environment variables and command from its spec."""
 
 from __future__ import annotations
 
@@ -10,45 +10,45 @@ from e2e.pods.kubelet import sources
 
 _REFERENCE = re.compile(r"\$(\$|\(([^)]*)\))")
 _SUBSCRIPT = re.compile(r"metadata\.(labels|annotations)\['([^']*)'\]")
-# Processes are not limited; what asks for its share of the machine is told a small one.
+# Resources are not limited, so resourceFieldRef reports small fixed values.
 _RESOURCES = {"cpu": "1", "memory": str(2**30), "ephemeral-storage": str(2**30)}
 
 
-def make(
+def resolve_env(
     container: Mapping[str, Any], pod: Mapping[str, Any], *, data: sources.Data, address: str
 ) -> dict[str, str]:
-    """All variables, in the order in which later ones may use earlier ones. Raises Missing."""
-    found: dict[str, str] = {}
-    for one in container.get("envFrom", ()):
-        found.update(_all_of(one, data))
-    for one in container.get("env", ()):
-        value = _value(one, pod, data=data, address=address)
+    """Resolve all variables in order, expanding references. Raises MissingSourceError."""
+    env: dict[str, str] = {}
+    for item in container.get("envFrom", ()):
+        env.update(_resolve_env_from(item, data))
+    for item in container.get("env", ()):
+        value = _resolve_value(item, pod, data=data, address=address)
         if value is not None:
-            found[one["name"]] = expand(value, found)
-    return found
+            env[item["name"]] = expand(value, env)
+    return env
 
 
 def expand(text: str, known: Mapping[str, str]) -> str:
-    """A text with $(NAME) replaced where the name is known; $$ is a dollar."""
+    """Replace $(NAME) for each known variable, and $$ with a dollar sign."""
 
-    def one(match: re.Match[str]) -> str:
+    def substitute(match: re.Match[str]) -> str:
         if match[1] == "$":
             return "$"
         return known.get(match[2], match[0])
 
-    return _REFERENCE.sub(one, text)
+    return _REFERENCE.sub(substitute, text)
 
 
-def command(
-    container: Mapping[str, Any], entry: Sequence[str], known: Mapping[str, str]
+def build_command(
+    container: Mapping[str, Any], entrypoint: Sequence[str], known: Mapping[str, str]
 ) -> list[str]:
-    """The container's command, else the image's, with the arguments."""
-    words = [*(container.get("command") or entry), *container.get("args", ())]
-    return [expand(word, known) for word in words]
+    """Return the container's command, or else the image's, followed by the arguments."""
+    argv = [*(container.get("command") or entrypoint), *container.get("args", ())]
+    return [expand(arg, known) for arg in argv]
 
 
-def field(path: str, pod: Mapping[str, Any], address: str) -> str:
-    """A field of the pod, as fieldRef names it."""
+def resolve_field(path: str, pod: Mapping[str, Any], address: str) -> str:
+    """Return the value of a downward API fieldRef."""
     meta, spec = pod["metadata"], pod["spec"]
     subscript = _SUBSCRIPT.fullmatch(path)
     if subscript:
@@ -57,8 +57,8 @@ def field(path: str, pod: Mapping[str, Any], address: str) -> str:
         "metadata.name": meta["name"],
         "metadata.namespace": meta["namespace"],
         "metadata.uid": meta["uid"],
-        "metadata.labels": _lines(meta.get("labels", {})),
-        "metadata.annotations": _lines(meta.get("annotations", {})),
+        "metadata.labels": _format_pairs(meta.get("labels", {})),
+        "metadata.annotations": _format_pairs(meta.get("annotations", {})),
         "spec.nodeName": spec.get("nodeName", ""),
         "spec.serviceAccountName": spec.get("serviceAccountName", "default"),
         "status.podIP": address,
@@ -68,37 +68,39 @@ def field(path: str, pod: Mapping[str, Any], address: str) -> str:
     return str(known.get(path, ""))
 
 
-def _lines(pairs: Mapping[str, str]) -> str:
+def _format_pairs(pairs: Mapping[str, str]) -> str:
     return "\n".join(f'{key}="{value}"' for key, value in sorted(pairs.items()))
 
 
-def _all_of(one: Mapping[str, Any], data: sources.Data) -> Iterator[tuple[str, str]]:
-    prefix = one.get("prefix", "")
-    for kind, place in (("configmaps", "configMapRef"), ("secrets", "secretRef")):
-        if place in one:
-            for key, value in data.get((kind, one[place]["name"]), {}).items():
+def _resolve_env_from(item: Mapping[str, Any], data: sources.Data) -> Iterator[tuple[str, str]]:
+    prefix = item.get("prefix", "")
+    for kind, ref_field in (("configmaps", "configMapRef"), ("secrets", "secretRef")):
+        if ref_field in item:
+            for key, value in data.get((kind, item[ref_field]["name"]), {}).items():
                 yield prefix + key, value.decode()
 
 
-def _value(
-    one: Mapping[str, Any], pod: Mapping[str, Any], *, data: sources.Data, address: str
+def _resolve_value(
+    item: Mapping[str, Any], pod: Mapping[str, Any], *, data: sources.Data, address: str
 ) -> str | None:
-    origin = one.get("valueFrom")
+    origin = item.get("valueFrom")
     if not origin:
-        return str(one.get("value", ""))
+        return str(item.get("value", ""))
     if "fieldRef" in origin:
-        return field(origin["fieldRef"]["fieldPath"], pod, address)
+        return resolve_field(origin["fieldRef"]["fieldPath"], pod, address)
     if "resourceFieldRef" in origin:
         return _RESOURCES.get(origin["resourceFieldRef"]["resource"].partition(".")[2], "0")
-    for kind, place in (("configmaps", "configMapKeyRef"), ("secrets", "secretKeyRef")):
-        if place in origin:
-            return _key(origin[place], data.get((kind, origin[place]["name"]), {}), kind)
+    for kind, ref_field in (("configmaps", "configMapKeyRef"), ("secrets", "secretKeyRef")):
+        if ref_field in origin:
+            return _resolve_key(
+                origin[ref_field], data.get((kind, origin[ref_field]["name"]), {}), kind
+            )
     return None
 
 
-def _key(origin: Mapping[str, Any], values: Mapping[str, bytes], kind: str) -> str | None:
+def _resolve_key(origin: Mapping[str, Any], values: Mapping[str, bytes], kind: str) -> str | None:
     if origin["key"] in values:
         return values[origin["key"]].decode()
     if origin.get("optional"):
         return None
-    raise sources.Missing(f'{kind} "{origin["name"]}" has no key "{origin["key"]}"')
+    raise sources.MissingSourceError(f'{kind} "{origin["name"]}" has no key "{origin["key"]}"')

@@ -1,4 +1,4 @@
-"""The story of one pod: place, init containers in order, containers, an orderly end."""
+"""The lifecycle of a pod: sandbox, init containers, containers, graceful termination."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from e2e.pods.kubelet import container, sources, status, volumes
 from e2e.pods.network import namespaces
 
 if TYPE_CHECKING:
-    from e2e.pods.kubelet.serving import Room
+    from e2e.pods.kubelet.pod_manager import NodeContext
 
 DEFAULT_GRACE = 30
 RETRY_SECONDS = 0.5
@@ -21,106 +21,106 @@ Container = container.Container
 
 
 class Pod:
-    """A pod that runs here. `told` and `vanished` bring what its object says."""
+    """A pod on this node. `update` and `mark_deleted` pass on changes to its object."""
 
-    def __init__(self, obj: Mapping[str, Any], room: Room) -> None:
+    def __init__(self, obj: Mapping[str, Any], context: NodeContext) -> None:
         self.obj = obj
-        self.room = room
+        self.context = context
         meta = obj["metadata"]
         self.namespace, self.name, self.uid = meta["namespace"], meta["name"], meta["uid"]
-        self.folder = room.folder / self.uid
-        self.place: namespaces.Place | None = None
+        self.folder = context.folder / self.uid
+        self.sandbox: namespaces.Sandbox | None = None
         self.started = status.now()
         self.inits: list[Container] = []
         self.containers: list[Container] = []
         self.initialized = False
         self.conditions: dict[str, Mapping[str, Any]] = {}
         self._path = f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
-        self._ending = asyncio.Event()
-        self._gone = False
+        self._terminating = asyncio.Event()
+        self._deleted = False
         self._dirty = asyncio.Event()
 
-    def told(self, obj: Mapping[str, Any]) -> None:
-        """The object as it is now."""
+    def update(self, obj: Mapping[str, Any]) -> None:
+        """Handle a new version of the Pod object."""
         self.obj = obj
-        self._dirty.set()  # a readiness gate may have been answered
+        self._dirty.set()  # a readiness gate may have changed
         if obj["metadata"].get("deletionTimestamp"):
-            self._ending.set()
+            self._terminating.set()
 
-    def vanished(self) -> None:
-        """The object was deleted without waiting."""
-        self._gone = True
-        self._ending.set()
+    def mark_deleted(self) -> None:
+        """Handle a forced deletion of the Pod object."""
+        self._deleted = True
+        self._terminating.set()
 
-    def changed(self) -> None:
-        """Something that the status tells has changed."""
+    def mark_dirty(self) -> None:
+        """Schedule a status update."""
         self._dirty.set()
 
     async def run(self) -> None:
-        """From its binding to its last delete."""
-        self.told(self.obj)
+        """Run the pod from binding to final deletion."""
+        self.update(self.obj)
         reporting = asyncio.create_task(self._report())
-        living = asyncio.create_task(self._live())
-        ending = asyncio.create_task(self._ending.wait())
+        running = asyncio.create_task(self._run_containers())
+        terminating = asyncio.create_task(self._terminating.wait())
         try:
-            await asyncio.wait({living, ending}, return_when=asyncio.FIRST_COMPLETED)
-            if living.done():
-                living.result()
-                await ending
-            await _cancel(living)
+            await asyncio.wait({running, terminating}, return_when=asyncio.FIRST_COMPLETED)
+            if running.done():
+                running.result()
+                await terminating
+            await _cancel(running)
             await self._stop()
             await _cancel(reporting)
             await self._free()
             await self._delete()
         finally:
-            # Also when the node stops: then nobody waits for grace.
-            await _cancel(living, reporting, ending)
-            for one in self.all_containers():
-                await one.kill()
+            # This also runs on node shutdown, which skips the grace period.
+            await _cancel(running, reporting, terminating)
+            for ctr in self.list_containers():
+                await ctr.kill()
             await self._free()
 
-    def all_containers(self) -> list[Container]:
-        """Init containers first."""
+    def list_containers(self) -> list[Container]:
+        """Return all containers, init containers first."""
         return [*self.inits, *self.containers]
 
-    async def _live(self) -> None:
+    async def _run_containers(self) -> None:
         await self._bind()
-        self.place = await self.room.node.add(self.name, namespace=self.namespace)
-        self.folder.mkdir(parents=True, exist_ok=True)  # a crashed kubelet left its own
+        self.sandbox = await self.context.node.add(self.name, namespace=self.namespace)
+        self.folder.mkdir(parents=True, exist_ok=True)  # may remain from a crashed kubelet
         spec = self.obj["spec"]
-        self.inits = [Container(one, self) for one in spec.get("initContainers", ())]
-        self.containers = [Container(one, self) for one in spec["containers"]]
-        self.changed()
-        mounts = await self._mounts()
+        self.inits = [Container(ctr, self) for ctr in spec.get("initContainers", ())]
+        self.containers = [Container(ctr, self) for ctr in spec["containers"]]
+        self.mark_dirty()
+        mounts = await self._prepare_volumes()
         async with asyncio.TaskGroup() as sidecars:
-            for one in self.inits:
-                if one.spec.get("restartPolicy") == "Always":
-                    sidecars.create_task(one.run(mounts, "Always"))
-                    await one.started.wait()
-                elif not await self._init(one, mounts):
+            for ctr in self.inits:
+                if ctr.spec.get("restartPolicy") == "Always":
+                    sidecars.create_task(ctr.run(mounts, "Always"))
+                    await ctr.started.wait()
+                elif not await self._init(ctr, mounts):
                     return
             self.initialized = True
-            self.changed()
+            self.mark_dirty()
             policy = spec.get("restartPolicy", "Always")
             async with asyncio.TaskGroup() as tasks:
-                for one in self.containers:
-                    tasks.create_task(one.run(mounts, policy))
-        self.changed()
+                for ctr in self.containers:
+                    tasks.create_task(ctr.run(mounts, policy))
+        self.mark_dirty()
 
-    async def _init(self, one: Container, mounts: volumes.Mounts) -> bool:
+    async def _init(self, ctr: Container, mounts: volumes.Mounts) -> bool:
         policy = self.obj["spec"].get("restartPolicy", "Always")
-        await one.run(mounts, "Never" if policy == "Never" else "OnFailure")
-        return one.exit_code == 0
+        await ctr.run(mounts, "Never" if policy == "Never" else "OnFailure")
+        return ctr.exit_code == 0
 
-    async def _mounts(self) -> volumes.Mounts:
-        """What the pod reads, as soon as it exists."""
+    async def _prepare_volumes(self) -> volumes.Mounts:
+        """Write the pod's volumes, waiting for any missing ConfigMaps and Secrets."""
         while True:
             try:
-                known = await sources.read(self.room.client, self.obj)
-                return volumes.write(self, known)
-            except (sources.Missing, *api.FAULTS) as fault:
-                for one in self.all_containers():
-                    one.waiting("ContainerCreating", str(fault))
+                data = await sources.read(self.context.client, self.obj)
+                return volumes.write(self, data)
+            except (sources.MissingSourceError, *api.REQUEST_ERRORS) as error:
+                for ctr in self.list_containers():
+                    ctr.set_waiting("ContainerCreating", str(error))
                 await asyncio.sleep(RETRY_SECONDS)
 
     async def _bind(self) -> None:
@@ -130,10 +130,10 @@ class Pod:
             "apiVersion": "v1",
             "kind": "Binding",
             "metadata": {"name": self.name, "uid": self.uid},
-            "target": {"apiVersion": "v1", "kind": "Node", "name": self.room.name},
+            "target": {"apiVersion": "v1", "kind": "Node", "name": self.context.name},
         }
-        with contextlib.suppress(*api.FAULTS):  # bound or deleted meanwhile
-            await self.room.client.create(f"{self._path}/binding", body)
+        with contextlib.suppress(*api.REQUEST_ERRORS):  # bound or deleted meanwhile
+            await self.context.client.create(f"{self._path}/binding", body)
 
     async def _report(self) -> None:
         """Write the status whenever it differs from what was written."""
@@ -141,43 +141,43 @@ class Pod:
         while True:
             await self._dirty.wait()
             self._dirty.clear()
-            told = status.make(self)
-            if told != written and not self._gone:
-                with contextlib.suppress(*api.FAULTS):
-                    body = {"metadata": {"uid": self.uid}, "status": told}
-                    await self.room.client.patch(f"{self._path}/status", body)
-                    written = told
+            current = status.build_status(self)
+            if current != written and not self._deleted:
+                with contextlib.suppress(*api.REQUEST_ERRORS):
+                    body = {"metadata": {"uid": self.uid}, "status": current}
+                    await self.context.client.patch(f"{self._path}/status", body)
+                    written = current
                     continue
                 self._dirty.set()
                 await asyncio.sleep(RETRY_SECONDS)
 
     async def _stop(self) -> None:
-        grace = 0 if self._gone else self._grace()
-        # Sidecars end after those they serve.
+        grace = 0 if self._deleted else self._get_grace_period()
+        # Stop sidecars after the main containers.
         for group in (self.containers, self.inits[::-1]):
-            await asyncio.gather(*(one.stop(grace) for one in group))
+            await asyncio.gather(*(ctr.stop(grace) for ctr in group))
 
-    def _grace(self) -> float:
-        given = self.obj["metadata"].get("deletionGracePeriodSeconds")
-        if given is None:
-            given = self.obj["spec"].get("terminationGracePeriodSeconds", DEFAULT_GRACE)
-        return float(given)
+    def _get_grace_period(self) -> float:
+        grace = self.obj["metadata"].get("deletionGracePeriodSeconds")
+        if grace is None:
+            grace = self.obj["spec"].get("terminationGracePeriodSeconds", DEFAULT_GRACE)
+        return float(grace)
 
     async def _free(self) -> None:
-        place, self.place = self.place, None
-        if place is not None:
-            await self.room.node.remove(place)
+        sandbox, self.sandbox = self.sandbox, None
+        if sandbox is not None:
+            await self.context.node.remove(sandbox)
         shutil.rmtree(self.folder, ignore_errors=True)
 
     async def _delete(self) -> None:
-        if self._gone:
+        if self._deleted:
             return
         status_path = f"{self._path}/status"
         body: api.Object = {"gracePeriodSeconds": 0, "preconditions": {"uid": self.uid}}
-        with contextlib.suppress(*api.FAULTS):
-            last = {"metadata": {"uid": self.uid}, "status": status.make(self)}
-            await self.room.client.patch(status_path, last)
-            await self.room.client.delete(self._path, body)
+        with contextlib.suppress(*api.REQUEST_ERRORS):
+            last = {"metadata": {"uid": self.uid}, "status": status.build_status(self)}
+            await self.context.client.patch(status_path, last)
+            await self.context.client.delete(self._path, body)
 
 
 async def _cancel(*tasks: asyncio.Task[Any]) -> None:

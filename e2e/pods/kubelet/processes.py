@@ -1,4 +1,4 @@
-"""A process in a pod's namespaces, with everything it starts: one process group."""
+"""Run a container as a process group inside its pod's namespaces."""
 
 from __future__ import annotations
 
@@ -17,19 +17,19 @@ LOG_TAIL = 2000
 class Process:
     """A running container."""
 
-    def __init__(self, process: asyncio.subprocess.Process, log: Path, begun: int) -> None:
+    def __init__(self, process: asyncio.subprocess.Process, log: Path, log_offset: int) -> None:
         self._process = process
         self._log = log
-        self._begun = begun
+        self._log_offset = log_offset
 
     async def wait(self) -> int:
-        """Its exit code, as a shell gives it; what it left running ends with it."""
+        """Wait for the exit, kill leftover children, and return a shell-style exit code."""
         code = await self._process.wait()
         self._signal(signal.SIGKILL)
         return 128 - code if code < 0 else code
 
     async def stop(self, grace: float) -> int:
-        """SIGTERM, then SIGKILL when the grace is over."""
+        """Send SIGTERM, then SIGKILL after the grace period."""
         self._signal(signal.SIGTERM)
         with contextlib.suppress(TimeoutError):
             async with asyncio.timeout(max(grace, 0)):
@@ -38,10 +38,10 @@ class Process:
         return await self.wait()
 
     async def execute(self, argv: Sequence[str], env: Mapping[str, str]) -> int:
-        """The exit code of a command that runs beside it."""
-        enter = (commands.found("nsenter"), "-t", str(self._process.pid), "-m", "-n", "--")
+        """Run a command in the container's namespaces and return its exit code."""
+        enter = (commands.find_tool("nsenter"), "-t", str(self._process.pid), "-m", "-n", "--")
         with self._log.open("ab") as log:
-            beside = await asyncio.create_subprocess_exec(
+            child = await asyncio.create_subprocess_exec(
                 *enter,
                 *argv,
                 stdin=asyncio.subprocess.DEVNULL,
@@ -51,15 +51,15 @@ class Process:
                 start_new_session=True,
             )
         try:
-            return await beside.wait()
+            return await child.wait()
         finally:
-            _signal(beside.pid, signal.SIGKILL)
-            await beside.wait()
+            _signal(child.pid, signal.SIGKILL)
+            await child.wait()
 
     def tail(self) -> str:
-        """The last words it wrote, also if others wrote to the log before it."""
+        """Return the end of this process's output, excluding earlier runs."""
         with contextlib.suppress(OSError):
-            return self._log.read_bytes()[self._begun :][-LOG_TAIL:].decode(errors="replace")
+            return self._log.read_bytes()[self._log_offset :][-LOG_TAIL:].decode(errors="replace")
         return ""
 
     def _signal(self, number: signal.Signals) -> None:
@@ -76,11 +76,11 @@ async def start(
     log: Path,
 ) -> Process:
     """Start a command in a network namespace, after a script that prepares its files."""
-    begun = log.stat().st_size if log.exists() else 0
+    log_offset = log.stat().st_size if log.exists() else 0
     with log.open("ab") as out:
         process = await asyncio.create_subprocess_exec(
             *(
-                commands.found("ip"),
+                commands.find_tool("ip"),
                 "netns",
                 "exec",
                 namespace,
@@ -97,7 +97,7 @@ async def start(
             cwd=folder,
             start_new_session=True,
         )
-    return Process(process, log, begun)
+    return Process(process, log, log_offset)
 
 
 def _signal(group: int, number: signal.Signals) -> None:

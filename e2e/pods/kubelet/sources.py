@@ -1,4 +1,4 @@
-"""What a pod reads of other objects: the data of ConfigMaps and Secrets it names."""
+"""Read the ConfigMaps and Secrets that a pod references."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ from e2e.pods import api
 
 Data = Mapping[tuple[str, str], Mapping[str, bytes]]
 NOT_FOUND = 404
-# Where a container or a volume names another object: field of the place, kind, field of the name.
+# Each entry is (reference field, resource, name field).
 _ENV_FROM = (("configMapRef", "configmaps", "name"), ("secretRef", "secrets", "name"))
 _VALUE_FROM = (("configMapKeyRef", "configmaps", "name"), ("secretKeyRef", "secrets", "name"))
 _PROJECTED = (("configMap", "configmaps", "name"), ("secret", "secrets", "name"))
 _VOLUME = (("configMap", "configmaps", "name"), ("secret", "secrets", "secretName"))
 
 
-class Missing(Exception):
-    """An object or key that the pod cannot do without is not there."""
+class MissingSourceError(Exception):
+    """A required ConfigMap, Secret or key does not exist."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,22 +30,22 @@ class _Source:
 
 
 async def read(client: api.Client, pod: Mapping[str, Any]) -> Data:
-    """Everything that a pod names, by kind and name. Raises Missing."""
+    """Return the referenced data by resource and name. Raises MissingSourceError."""
     namespace = pod["metadata"]["namespace"]
-    found: dict[tuple[str, str], Mapping[str, bytes]] = {}
-    for source in _named(pod["spec"]):
+    data: dict[tuple[str, str], Mapping[str, bytes]] = {}
+    for source in _list_references(pod["spec"]):
         try:
             path = f"/api/v1/namespaces/{namespace}/{source.kind}/{source.name}"
-            found[source.kind, source.name] = _data(await client.get(path))
-        except api.Refused as refused:
-            if refused.status != NOT_FOUND:
+            data[source.kind, source.name] = _decode_data(await client.get(path))
+        except api.ApiError as error:
+            if error.status != NOT_FOUND:
                 raise
             if not source.optional:
-                raise Missing(f'{source.kind} "{source.name}" not found') from None
-    return found
+                raise MissingSourceError(f'{source.kind} "{source.name}" not found') from None
+    return data
 
 
-def _data(obj: Mapping[str, Any]) -> Mapping[str, bytes]:
+def _decode_data(obj: Mapping[str, Any]) -> Mapping[str, bytes]:
     plain = obj.get("data") or {}
     if obj.get("kind") == "Secret":
         return {key: base64.b64decode(value) for key, value in plain.items()}
@@ -56,19 +56,21 @@ def _data(obj: Mapping[str, Any]) -> Mapping[str, bytes]:
     }
 
 
-def _named(spec: Mapping[str, Any]) -> Iterator[_Source]:
+def _list_references(spec: Mapping[str, Any]) -> Iterator[_Source]:
     for container in [*spec.get("initContainers", ()), *spec["containers"]]:
-        for one in container.get("envFrom", ()):
-            yield from _of(one, _ENV_FROM)
-        for one in container.get("env", ()):
-            yield from _of(one.get("valueFrom", {}), _VALUE_FROM)
+        for entry in container.get("envFrom", ()):
+            yield from _find_references(entry, _ENV_FROM)
+        for entry in container.get("env", ()):
+            yield from _find_references(entry.get("valueFrom", {}), _VALUE_FROM)
     for volume in spec.get("volumes", ()):
-        yield from _of(volume, _VOLUME)
-        for one in volume.get("projected", {}).get("sources", ()):
-            yield from _of(one, _PROJECTED)
+        yield from _find_references(volume, _VOLUME)
+        for entry in volume.get("projected", {}).get("sources", ()):
+            yield from _find_references(entry, _PROJECTED)
 
 
-def _of(place: Mapping[str, Any], fields: tuple[tuple[str, str, str], ...]) -> Iterator[_Source]:
+def _find_references(
+    parent: Mapping[str, Any], fields: tuple[tuple[str, str, str], ...]
+) -> Iterator[_Source]:
     for field, kind, name in fields:
-        if field in place:
-            yield _Source(kind, place[field][name], place[field].get("optional", False))
+        if field in parent:
+            yield _Source(kind, parent[field][name], parent[field].get("optional", False))

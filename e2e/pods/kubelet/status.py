@@ -1,4 +1,4 @@
-"""What the status of a pod says: a pure function of what its containers do."""
+"""Compute a pod's status from the state of its containers."""
 
 from __future__ import annotations
 
@@ -14,70 +14,74 @@ if TYPE_CHECKING:
 
 
 def now() -> str:
-    """The time as Kubernetes writes it."""
+    """Return the current time in Kubernetes' timestamp format."""
     return datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def make(pod: Pod) -> dict[str, Any]:
-    """The status as a whole; conditions of others are not named, a merge keeps them."""
-    found: dict[str, Any] = {
-        "phase": phase(pod),
+def build_status(pod: Pod) -> dict[str, Any]:
+    """Return the status patch. It omits other writers' conditions, which the merge keeps."""
+    status: dict[str, Any] = {
+        "phase": compute_phase(pod),
         "startTime": pod.started,
         "hostIP": addresses.NODE,
         "hostIPs": [{"ip": addresses.NODE}],
         "qosClass": "BestEffort",
-        "conditions": _conditions(pod),
-        "initContainerStatuses": [_container(one) for one in pod.inits],
-        "containerStatuses": [_container(one) for one in pod.containers],
+        "conditions": _build_conditions(pod),
+        "initContainerStatuses": [_build_container_status(container) for container in pod.inits],
+        "containerStatuses": [_build_container_status(container) for container in pod.containers],
     }
-    if pod.place is not None:
-        found |= {"podIP": pod.place.address, "podIPs": [{"ip": pod.place.address}]}
-    return found
+    if pod.sandbox is not None:
+        status |= {"podIP": pod.sandbox.address, "podIPs": [{"ip": pod.sandbox.address}]}
+    return status
 
 
-def phase(pod: Pod) -> str:
-    """Pending until all containers began, then Running, until all ended for good."""
+def compute_phase(pod: Pod) -> str:
+    """Return Pending until all containers start, then Running until they all finish."""
     policy = pod.obj["spec"].get("restartPolicy", "Always")
-    if policy == "Never" and any(one.exit_code for one in pod.inits):
+    if policy == "Never" and any(container.exit_code for container in pod.inits):
         return "Failed"
     if not pod.containers or not pod.initialized:
         return "Pending"
-    ended = [one.exit_code for one in pod.containers if "terminated" in one.state]
-    if len(ended) == len(pod.containers) and policy != "Always":
-        if not any(ended):
+    exit_codes = [
+        container.exit_code for container in pod.containers if "terminated" in container.state
+    ]
+    if len(exit_codes) == len(pod.containers) and policy != "Always":
+        if not any(exit_codes):
             return "Succeeded"
         if policy == "Never":
             return "Failed"
-    has_begun = all(one.exit_code is not None or _runs(one) for one in pod.containers)
-    return "Running" if has_begun else "Pending"
+    all_started = all(
+        container.exit_code is not None or _is_running(container) for container in pod.containers
+    )
+    return "Running" if all_started else "Pending"
 
 
-def _runs(one: Container) -> bool:
-    return "running" in one.state
+def _is_running(container: Container) -> bool:
+    return "running" in container.state
 
 
-def _conditions(pod: Pod) -> list[dict[str, Any]]:
-    ready = bool(pod.containers) and all(one.ready for one in pod.containers)
+def _build_conditions(pod: Pod) -> list[dict[str, Any]]:
+    ready = bool(pod.containers) and all(container.ready for container in pod.containers)
     return [
-        _condition(pod, kind, holds)
-        for kind, holds in (
+        _update_condition(pod, kind, is_true)
+        for kind, is_true in (
             ("PodScheduled", True),
-            ("PodReadyToStartContainers", pod.place is not None),
+            ("PodReadyToStartContainers", pod.sandbox is not None),
             ("Initialized", pod.initialized),
             ("ContainersReady", ready),
-            ("Ready", ready and _gates(pod)),
+            ("Ready", ready and _has_passed_gates(pod)),
         )
     ]
 
 
-def _gates(pod: Pod) -> bool:
-    told = pod.obj.get("status", {}).get("conditions") or ()
-    true = {one["type"] for one in told if one["status"] == "True"}
+def _has_passed_gates(pod: Pod) -> bool:
+    conditions = pod.obj.get("status", {}).get("conditions") or ()
+    true = {condition["type"] for condition in conditions if condition["status"] == "True"}
     return all(gate["conditionType"] in true for gate in pod.obj["spec"].get("readinessGates", ()))
 
 
-def _condition(pod: Pod, kind: str, holds: bool) -> dict[str, Any]:
-    state = "True" if holds else "False"
+def _update_condition(pod: Pod, kind: str, is_true: bool) -> dict[str, Any]:
+    state = "True" if is_true else "False"
     before: Mapping[str, Any] = pod.conditions.get(kind, {})
     if before.get("status") != state:
         before = {"type": kind, "status": state, "lastTransitionTime": now()}
@@ -85,18 +89,19 @@ def _condition(pod: Pod, kind: str, holds: bool) -> dict[str, Any]:
     return dict(before)
 
 
-def _container(one: Container) -> dict[str, Any]:
+def _build_container_status(container: Container) -> dict[str, Any]:
     return {
-        "name": one.name,
-        "image": one.spec.get("image", ""),
-        "imageID": one.spec.get("image", ""),
-        "ready": one.ready or ("terminated" in one.state and one.exit_code == 0 and _is_init(one)),
-        "started": one.started.is_set(),
-        "restartCount": one.restarts,
-        "state": one.state,
-        "lastState": one.last_state,
+        "name": container.name,
+        "image": container.spec.get("image", ""),
+        "imageID": container.spec.get("image", ""),
+        "ready": container.ready
+        or ("terminated" in container.state and container.exit_code == 0 and _is_init(container)),
+        "started": container.started.is_set(),
+        "restartCount": container.restarts,
+        "state": container.state,
+        "lastState": container.last_state,
     }
 
 
-def _is_init(one: Container) -> bool:
-    return one in one.pod.inits
+def _is_init(container: Container) -> bool:
+    return container in container.pod.inits

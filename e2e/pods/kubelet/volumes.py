@@ -1,7 +1,7 @@
-"""The volumes of a pod as folders, and how a container's process sees them at its mount paths.
+"""Write a pod's volumes as directories and mount them for its containers.
 
-A process shares the machine's files. In its own mount namespace a volume is bound over its
-path; a path that the machine lacks is made in a layer over the nearest folder that exists.
+Containers share the host's file system. Each volume is bind-mounted in the container's mount
+namespace. A missing mount path is created in an overlay on its nearest existing parent.
 """
 
 from __future__ import annotations
@@ -20,20 +20,20 @@ if TYPE_CHECKING:
 DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
-class Unmountable(Exception):
-    """A mount path that cannot be served here."""
+class MountError(Exception):
+    """A mount path is not supported."""
 
 
 @dataclass(frozen=True, slots=True)
 class Mounts:
-    """The volumes of a pod by name, and what its containers read."""
+    """A pod's volume directories by name, and its ConfigMap and Secret data."""
 
     folders: Mapping[str, Path]
     data: sources.Data
 
 
 def write(pod: Pod, data: sources.Data) -> Mounts:
-    """All volumes of a pod. Raises sources.Missing."""
+    """Write all volumes of a pod. Raises MissingSourceError."""
     folders: dict[str, Path] = {}
     for volume in pod.obj["spec"].get("volumes", ()):
         if "hostPath" in volume:
@@ -44,63 +44,67 @@ def write(pod: Pod, data: sources.Data) -> Mounts:
         folders[volume["name"]] = folder
         parts = volume.get("projected", {}).get("sources", (volume,))
         for part in parts:
-            for name, content in _files(part, pod, data):
+            for name, content in _list_files(part, pod, data):
                 (folder / name).parent.mkdir(parents=True, exist_ok=True)
                 (folder / name).write_bytes(content)
     return Mounts(folders, data)
 
 
-def _files(part: Mapping[str, Any], pod: Pod, data: sources.Data) -> Iterator[tuple[str, bytes]]:
+def _list_files(
+    part: Mapping[str, Any], pod: Pod, data: sources.Data
+) -> Iterator[tuple[str, bytes]]:
     for field, kind, name in (
         ("configMap", "configmaps", "name"),
         ("secret", "secrets", "secretName"),
     ):
         if field in part:
-            own = part[field]
-            values = data.get((kind, own.get(name) or own["name"]), {})
-            yield from _chosen(own, values)
+            source = part[field]
+            values = data.get((kind, source.get(name) or source["name"]), {})
+            yield from _select_items(source, values)
     for item in part.get("downwardAPI", {}).get("items", ()):
-        address = pod.place.address if pod.place else ""
-        value = environment.field(item["fieldRef"]["fieldPath"], pod.obj, address)
+        address = pod.sandbox.address if pod.sandbox else ""
+        value = environment.resolve_field(item["fieldRef"]["fieldPath"], pod.obj, address)
         yield item["path"], value.encode()
 
 
-def _chosen(own: Mapping[str, Any], values: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
-    if "items" not in own:
+def _select_items(
+    source: Mapping[str, Any], values: Mapping[str, bytes]
+) -> Iterator[tuple[str, bytes]]:
+    if "items" not in source:
         yield from values.items()
         return
-    for item in own["items"]:
+    for item in source["items"]:
         if item["key"] in values:
             yield item["path"], values[item["key"]]
-        elif not own.get("optional"):
-            raise sources.Missing(f"a volume wants the key {item['key']}, which is not there")
+        elif not source.get("optional"):
+            raise sources.MissingSourceError(f"volume key {item['key']} not found")
 
 
-def script(container: Mapping[str, Any], mounts: Mounts, scratch: Path) -> str:
-    """Shell that puts the volumes in place and becomes the command. Raises Unmountable."""
+def build_script(container: Mapping[str, Any], mounts: Mounts, scratch: Path) -> str:
+    """Return a shell script that mounts the volumes and execs. Raises MountError."""
     steps: list[str] = []
     for number, mount in enumerate(
-        sorted(container.get("volumeMounts", ()), key=lambda one: one["mountPath"])
+        sorted(container.get("volumeMounts", ()), key=lambda item: item["mountPath"])
     ):
         target = Path(mount["mountPath"])
         source = mounts.folders[mount["name"]] / mount.get("subPath", "")
         if not source.exists():
             source.mkdir(parents=True)
         steps += _mount(source, target, scratch / str(number))
-    placing = " && ".join(steps) or "true"
-    return f'(PATH={DEFAULT_PATH}; {placing}) || exit 125\nexec "$@"'
+    setup = " && ".join(steps) or "true"
+    return f'(PATH={DEFAULT_PATH}; {setup}) || exit 125\nexec "$@"'
 
 
 def _mount(source: Path, target: Path, layer: Path) -> Iterator[str]:
     if not target.exists():
         base = next(parent for parent in target.parents if parent.exists()).resolve()
         if base == Path("/"):
-            raise Unmountable(f"mount path {target}: only paths below an existing folder work")
+            raise MountError(f"mount path {target}: only paths below an existing folder work")
         for part in ("upper", "work"):
             (layer / part).mkdir(parents=True, exist_ok=True)
-        below = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"
-        layered = shlex.join(["mount", "-t", "overlay", "overlay", "-o", below, str(base)])
-        # Without root's rights a folder that others are mounted in takes no layer: it is hidden.
+        options = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"
+        layered = shlex.join(["mount", "-t", "overlay", "overlay", "-o", options, str(base)])
+        # Without real root, a directory with submounts cannot be overlaid, so hide it instead.
         hidden = shlex.join(["mount", "-t", "tmpfs", "tmpfs", str(base)])
         yield f"{{ {layered} 2>/dev/null || {hidden}; }}"
         folder = target if source.is_dir() else target.parent

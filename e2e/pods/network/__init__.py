@@ -1,5 +1,5 @@
-"""Addresses, Services and names of pods that are processes: namespaces, nftables, a DNS server.
+"""Pod networking: network namespaces, Services through nftables, and cluster DNS.
 
-Everything hangs below one namespace, the node. Of the machine itself only one interface and two
-routes are taken, so that what runs there (API server, Envoy, tests) is reached and reaches.
+Everything is attached to one node namespace. The host only gets one interface and routes to the pod
+and Service ranges, which connect the API server, Envoy and the tests to the pods.
 """

@@ -1,7 +1,7 @@
-"""Which address a pod gets: the one that was free for longest.
+"""Allocate pod IP addresses round-robin.
 
-Addresses rotate, because caches of clients and of proxies, and connections that the kernel
-still tracks, would otherwise find a new pod where an old one was.
+If addresses were reused immediately, client caches, proxies and conntrack entries would send an old
+pod's traffic to a new one.
 """
 
 from __future__ import annotations
@@ -17,32 +17,32 @@ _THIRD = range(1, 250)
 _LAST = range(1, 255)
 
 
-class Exhausted(Exception):
+class PoolExhaustedError(Exception):
     """There are more pods than addresses."""
 
 
-class Addresses:
-    """Gives and takes back the addresses of pods."""
+class AddressPool:
+    """The pool of pod IP addresses."""
 
     def __init__(self) -> None:
         self._taken: set[str] = set()
-        self._next = _forever()
+        self._next = _cycle_addresses()
 
     def take(self) -> str:
-        """An address nobody has."""
+        """Allocate an unused address."""
         for _ in range(len(_THIRD) * len(_LAST)):
             address = next(self._next)
             if address not in self._taken:
                 self._taken.add(address)
                 return address
-        raise Exhausted
+        raise PoolExhaustedError
 
     def give_back(self, address: str) -> None:
-        """It may be taken again, after all others."""
+        """Release an address for reuse in the next cycle."""
         self._taken.discard(address)
 
 
-def _forever() -> Iterator[str]:
+def _cycle_addresses() -> Iterator[str]:
     while True:
         for third in _THIRD:
             for last in _LAST:

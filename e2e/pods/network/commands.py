@@ -1,4 +1,4 @@
-"""Calls `ip` and `nft`, and tells which packages a machine lacks for them."""
+"""Run `ip` and `nft`, and check that they are installed."""
 
 from __future__ import annotations
 
@@ -7,37 +7,37 @@ import functools
 import os
 import shutil
 
-DEADLINE = 20
+TIMEOUT_SECONDS = 20
 # Debian keeps both in sbin, which an ordinary user's PATH may lack.
 PATH = os.pathsep.join([os.environ.get("PATH", ""), "/usr/sbin", "/sbin"])
-REMEDY = "apt-get install iproute2 nftables, and run it below `python -m e2e.pods.private`"
+REMEDY = "apt-get install iproute2 nftables, and run it under `python -m e2e.pods.private`"
 PACKAGES = {"ip": "iproute2", "nft": "nftables", "nsenter": "util-linux"}
 
 
-class Failed(Exception):
-    """A command ended badly. The message is its own."""
+class CommandError(Exception):
+    """A command failed. The message includes its output."""
 
 
 @functools.cache
-def found(tool: str) -> str:
-    """The path of a tool; its name where it is missing."""
+def find_tool(tool: str) -> str:
+    """Return the path of a tool, or its bare name if it is not installed."""
     return shutil.which(tool, path=PATH) or tool
 
 
-def missing() -> str:
-    """Why pods cannot run on this machine, "" if they can."""
-    lacking = [name for tool, name in PACKAGES.items() if not shutil.which(tool, path=PATH)]
-    if lacking:
-        return f"pods need the package {' and '.join(lacking)}, which is missing"
+def check_prerequisites() -> str:
+    """Return the reason why pods cannot run on this machine, or "" if they can."""
+    packages = [name for tool, name in PACKAGES.items() if not shutil.which(tool, path=PATH)]
+    if packages:
+        return f"pods need the package {' and '.join(packages)}, which is missing"
     if os.geteuid() != 0:
-        return "pods need the rights of root over a network"
+        return "pods need root privileges in a network namespace"
     return ""
 
 
 async def run(*command: str, text: str = "") -> str:
-    """The output of a command that is given a text. Raises Failed."""
+    """Run a command with `text` as stdin and return its stdout. Raises CommandError."""
     process = await asyncio.create_subprocess_exec(
-        found(command[0]),
+        find_tool(command[0]),
         *command[1:],
         stdin=asyncio.subprocess.PIPE,
         stdout=asyncio.subprocess.PIPE,
@@ -45,18 +45,18 @@ async def run(*command: str, text: str = "") -> str:
         env={**os.environ, "PATH": PATH},
     )
     try:
-        async with asyncio.timeout(DEADLINE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             out, err = await process.communicate(text.encode())
     except TimeoutError:
         process.kill()
         await process.wait()
-        raise Failed(f"{' '.join(command)}: no end within {DEADLINE} s") from None
+        raise CommandError(f"{' '.join(command)}: timed out after {TIMEOUT_SECONDS} s") from None
     if process.returncode:
-        raise Failed(f"{' '.join(command)}: {err.decode().strip() or out.decode().strip()}")
+        raise CommandError(f"{' '.join(command)}: {err.decode().strip() or out.decode().strip()}")
     return out.decode()
 
 
-async def ip(*lines: str, inside: str = "") -> None:
-    """Several commands of `ip` in one process, inside a namespace or outside of all."""
-    where = ("-n", inside) if inside else ()
-    await run("ip", *where, "-batch", "-", text="\n".join(lines) + "\n")
+async def run_ip(*lines: str, inside: str = "") -> None:
+    """Run a batch of `ip` commands, in the network namespace `inside` if given."""
+    netns_flags = ("-n", inside) if inside else ()
+    await run("ip", *netns_flags, "-batch", "-", text="\n".join(lines) + "\n")

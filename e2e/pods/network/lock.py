@@ -1,6 +1,6 @@
-"""One set of pods at a time on a machine: addresses and routes are the same in every run.
+"""Allow only one pod network per machine, since all runs use the same addresses.
 
-Whoever holds the lock knows that namespaces it finds belong to a run that crashed.
+The lock holder can assume that any existing namespaces were left by a crashed run.
 """
 
 from __future__ import annotations
@@ -12,24 +12,24 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-PLACE = Path("/run/ingressctl-pods.lock")
-DEADLINE = 600
-PAUSE = 0.2
+LOCK_FILE = Path("/run/ingressctl-pods.lock")
+TIMEOUT_SECONDS = 600
+POLL_SECONDS = 0.2
 
 
 @contextlib.contextmanager
-def held() -> Iterator[None]:
-    """Wait for others to end, as long as a module of tests may take."""
-    with PLACE.open("w") as file:
-        begun = time.monotonic()
-        while not _is_taken(file.fileno()):
-            if time.monotonic() - begun > DEADLINE:
-                sys.exit(f"skipped: another run holds {PLACE} for {DEADLINE} s")
-            time.sleep(PAUSE)
+def acquire() -> Iterator[None]:
+    """Hold the lock, waiting for as long as another test module may run."""
+    with LOCK_FILE.open("w") as file:
+        started = time.monotonic()
+        while not _try_lock(file.fileno()):
+            if time.monotonic() - started > TIMEOUT_SECONDS:
+                sys.exit(f"skipped: another run holds {LOCK_FILE} for {TIMEOUT_SECONDS} s")
+            time.sleep(POLL_SECONDS)
         yield
 
 
-def _is_taken(file: int) -> bool:
+def _try_lock(file: int) -> bool:
     try:
         fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

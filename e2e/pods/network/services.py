@@ -1,8 +1,7 @@
-"""What nftables is told: which pods stand behind the address and port of a Service.
+"""Generate nftables rules from Services and EndpointSlices, like kube-proxy.
 
-A pure function of Services and EndpointSlices, as kube-proxy is one. Each connection chooses
-one ready endpoint by chance; where none is ready, one that ends but still serves; a Service
-without endpoints refuses.
+Each connection goes to a random ready endpoint, or to a terminating one that is still serving if
+none is ready. A Service without endpoints rejects connections.
 """
 
 from __future__ import annotations
@@ -18,8 +17,8 @@ SERVICE_LABEL = "kubernetes.io/service-name"
 
 
 @dataclass(frozen=True, slots=True)
-class Front:
-    """An address and port of a Service, and who answers there."""
+class Frontend:
+    """A Service address and port, with its backends."""
 
     address: str
     port: int
@@ -27,45 +26,50 @@ class Front:
     backends: tuple[tuple[str, int], ...]
 
 
-def fronts(services: Objects, slices: Objects) -> list[Front]:
-    """Those of all Services that have an address, in a fixed order."""
-    by_service = _by_service(slices)
-    found: list[Front] = []
+def list_frontends(services: Objects, slices: Objects) -> list[Frontend]:
+    """Return the sorted frontends of all Services that have an address."""
+    by_service = _group_by_service(slices)
+    found: list[Frontend] = []
     for service in services:
         meta, spec = service["metadata"], service["spec"]
-        own = by_service.get((meta["namespace"], meta["name"]), [])
-        for address in _addresses(service):
+        service_slices = by_service.get((meta["namespace"], meta["name"]), [])
+        for address in _list_addresses(service):
             for port in spec.get("ports", ()):
                 protocol = port.get("protocol", "TCP").lower()
-                backends = tuple(sorted(_backends(own, port.get("name", ""))))
-                found.append(Front(address, port["port"], protocol, backends))
-    return sorted(found, key=lambda front: (front.address, front.port, front.protocol))
+                backends = tuple(sorted(_list_backends(service_slices, port.get("name", ""))))
+                found.append(Frontend(address, port["port"], protocol, backends))
+    return sorted(found, key=lambda frontend: (frontend.address, frontend.port, frontend.protocol))
 
 
-def endpoints(slices: Objects) -> list[Mapping[str, Any]]:
-    """The ready endpoints of a Service; those that end but still serve where none is ready."""
-    every = [one for piece in slices for one in piece.get("endpoints") or ()]
-    condition = _wanted(every)
-    return [one for one in every if condition(one)]
+def list_endpoints(slices: Objects) -> list[Mapping[str, Any]]:
+    """Return the ready endpoints, or the serving ones if none is ready."""
+    candidates = [item for eps in slices for item in eps.get("endpoints") or ()]
+    condition = _select_endpoint_filter(candidates)
+    return [item for item in candidates if condition(item)]
 
 
-def of_service(slices: Objects, namespace: str, name: str) -> list[Mapping[str, Any]]:
-    """The EndpointSlices of one Service."""
-    return _by_service(slices).get((namespace, name), [])
+def find_slices(slices: Objects, namespace: str, name: str) -> list[Mapping[str, Any]]:
+    """Return the EndpointSlices of one Service."""
+    return _group_by_service(slices).get((namespace, name), [])
 
 
-def ruleset(told: Sequence[Front], *, hosts: Sequence[str]) -> str:
-    """The whole table, which replaces the one before in one step."""
-    owns = sorted({(ip, ip) for front in told for ip, _ in front.backends})
-    owns += [(one, other) for one in hosts for other in hosts]
+def build_ruleset(frontends: Sequence[Frontend], *, hosts: Sequence[str]) -> str:
+    """Return an nftables script that replaces the whole table atomically."""
+    hairpins = sorted({(ip, ip) for frontend in frontends for ip, _ in frontend.backends})
+    hairpins += [(item, other) for item in hosts for other in hosts]
     lines = ["add table ip services", "delete table ip services", "table ip services {"]
-    lines += ["set own {", "type ipv4_addr . ipv4_addr", f"elements = {{ {_pairs(owns)} }}", "}"]
-    for number, front in enumerate(told):
-        lines += _chain(number, front)
+    lines += [
+        "set own {",
+        "type ipv4_addr . ipv4_addr",
+        f"elements = {{ {_format_pairs(hairpins)} }}",
+        "}",
+    ]
+    for number, frontend in enumerate(frontends):
+        lines += _build_chain(number, frontend)
     lines += ["chain incoming {", "type nat hook prerouting priority dstnat"]
     for protocol in ("tcp", "udp"):
-        lines += _choice(told, protocol)
-    # Who reaches itself by a Service would drop packets that come from its own address.
+        lines += _build_dispatch(frontends, protocol)
+    # Masquerade hairpin traffic, since a pod drops packets from its own address.
     lines += ["}", "chain outgoing {", "type nat hook postrouting priority srcnat"]
     lines += ["ip saddr . ip daddr @own masquerade", "}"]
     lines += ["chain passing {", "type filter hook forward priority filter"]
@@ -74,58 +78,62 @@ def ruleset(told: Sequence[Front], *, hosts: Sequence[str]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _chain(number: int, front: Front) -> list[str]:
-    if not front.backends:
+def _build_chain(number: int, frontend: Frontend) -> list[str]:
+    if not frontend.backends:
         return []
-    one_of = ", ".join(f"{i} : {ip} . {port}" for i, (ip, port) in enumerate(front.backends))
-    choice = f"numgen random mod {len(front.backends)} map {{ {one_of} }}"
-    return [f"chain front{number} {{", f"meta l4proto {front.protocol} dnat ip to {choice}", "}"]
+    one_of = ", ".join(f"{i} : {ip} . {port}" for i, (ip, port) in enumerate(frontend.backends))
+    choice = f"numgen random mod {len(frontend.backends)} map {{ {one_of} }}"
+    return [f"chain front{number} {{", f"meta l4proto {frontend.protocol} dnat ip to {choice}", "}"]
 
 
-def _choice(told: Sequence[Front], protocol: str) -> list[str]:
+def _build_dispatch(frontends: Sequence[Frontend], protocol: str) -> list[str]:
     known = [
-        f"{front.address} . {front.port} : goto front{number}"
-        for number, front in enumerate(told)
-        if front.backends and front.protocol == protocol
+        f"{frontend.address} . {frontend.port} : goto front{number}"
+        for number, frontend in enumerate(frontends)
+        if frontend.backends and frontend.protocol == protocol
     ]
     return [f"ip daddr . {protocol} dport vmap {{ {', '.join(known)} }}"] if known else []
 
 
-def _pairs(owns: Iterable[tuple[str, str]]) -> str:
-    return ", ".join(f"{source} . {target}" for source, target in owns)
+def _format_pairs(hairpins: Iterable[tuple[str, str]]) -> str:
+    return ", ".join(f"{source} . {target}" for source, target in hairpins)
 
 
-def _addresses(service: Mapping[str, Any]) -> list[str]:
+def _list_addresses(service: Mapping[str, Any]) -> list[str]:
     spec = service["spec"]
     cluster = [ip for ip in spec.get("clusterIPs", ()) if ip != "None" and ":" not in ip]
     balancer = service.get("status", {}).get("loadBalancer", {}).get("ingress") or ()
-    given = [one["ip"] for one in balancer if one.get("ip", "").startswith("10.96.")]
-    return [*cluster, *given]
+    balancer_ips = [item["ip"] for item in balancer if item.get("ip", "").startswith("10.96.")]
+    return [*cluster, *balancer_ips]
 
 
-def _backends(slices: Objects, port: str) -> Iterator[tuple[str, int]]:
-    pieces = [piece for piece in slices if piece.get("addressType") == "IPv4"]
-    is_wanted = _wanted([one for piece in pieces for one in piece.get("endpoints") or ()])
-    for piece in pieces:
-        numbers = [one["port"] for one in piece.get("ports") or () if one.get("name", "") == port]
-        for endpoint in filter(is_wanted, piece.get("endpoints") or ()):
+def _list_backends(slices: Objects, port: str) -> Iterator[tuple[str, int]]:
+    ipv4_slices = [eps for eps in slices if eps.get("addressType") == "IPv4"]
+    is_usable = _select_endpoint_filter(
+        [item for eps in ipv4_slices for item in eps.get("endpoints") or ()]
+    )
+    for eps in ipv4_slices:
+        numbers = [item["port"] for item in eps.get("ports") or () if item.get("name", "") == port]
+        for endpoint in filter(is_usable, eps.get("endpoints") or ()):
             yield from ((ip, number) for ip in endpoint["addresses"] for number in numbers)
 
 
-def _wanted(every: Iterable[Mapping[str, Any]]) -> Callable[[Mapping[str, Any]], bool]:
+def _select_endpoint_filter(
+    candidates: Iterable[Mapping[str, Any]],
+) -> Callable[[Mapping[str, Any]], bool]:
     def is_ready(endpoint: Mapping[str, Any]) -> bool:
         return bool(endpoint.get("conditions", {}).get("ready", True))
 
     def is_serving(endpoint: Mapping[str, Any]) -> bool:
         return bool(endpoint.get("conditions", {}).get("serving", False))
 
-    return is_ready if any(map(is_ready, every)) else is_serving
+    return is_ready if any(map(is_ready, candidates)) else is_serving
 
 
-def _by_service(slices: Objects) -> dict[tuple[str, str], list[Mapping[str, Any]]]:
+def _group_by_service(slices: Objects) -> dict[tuple[str, str], list[Mapping[str, Any]]]:
     found: dict[tuple[str, str], list[Mapping[str, Any]]] = {}
-    for piece in slices:
-        meta = piece["metadata"]
+    for eps in slices:
+        meta = eps["metadata"]
         name = meta.get("labels", {}).get(SERVICE_LABEL, "")
-        found.setdefault((meta["namespace"], name), []).append(piece)
+        found.setdefault((meta["namespace"], name), []).append(eps)
     return found

@@ -1,11 +1,11 @@
-"""Admission: what is filled in before an object is stored, and what is refused.
+"""Defaulting and validation of objects before they are stored.
 
-One set of rules for the webhook, `preview` and `check`. `admit` is what an API server
-with our webhook does; `default` and `validate` are its two halves. All are pure.
+The webhook, `preview` and `check` share these rules. `admit` runs `default` and then `validate`, as
+an API server with the webhook installed would. All three are pure.
 """
 
-from ingressctl.api.admission.admitting import Admitted, admit
 from ingressctl.api.admission.defaulting import default
+from ingressctl.api.admission.pipeline import Admitted, admit
 from ingressctl.api.admission.refusals import Differs, Operation, Refusal
 from ingressctl.api.admission.validation import validate
 

@@ -1,15 +1,16 @@
-"""Rules of spec.canary, in the order of spec/kserve-ingress.md 19."""
+"""Validation of spec.canary, in the same order as KServe."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission import containers, forms, names
+from ingressctl.api.admission import containers, implementations, names
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.inferenceservices import MODE_ANNOTATION
-from ingressctl.api.models.inferenceservices import Canary, InferenceService, Predictor
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
+from ingressctl.api.kserve.models.inferenceservices import Canary, InferenceService, Predictor
+from ingressctl.api.switches import Switch
 
-_FIXED = ("maxReplicas", "scaleTarget", "scaleMetric", "autoScaling")
+_AUTOSCALING_FIELDS = ("maxReplicas", "scaleTarget", "scaleMetric", "autoScaling")
 
 MODEL_REQUIRED = (
     "canary requires a stable predictor with a model "
@@ -17,21 +18,23 @@ MODEL_REQUIRED = (
 )
 
 
-def refusals(service: InferenceService, *, differs: Differs) -> Iterator[Refusal]:
-    """Faults of all canaries; those of the whole list are last."""
+def validate(service: InferenceService, *, differs: Differs) -> Iterator[Refusal]:
+    """Validate each canary, then the total traffic percentage."""
     canaries = service.spec.canary or []
     if not canaries:
         return
-    yield from _mode(service)
-    yield from _stable(service.spec.predictor)
+    yield from _validate_mode(service)
+    yield from _validate_stable_predictor(service.spec.predictor)
     seen: set[str] = set()
-    for place, canary in enumerate(canaries):
-        yield from _canary(canary, f"spec.canary[{place}]", service.spec.predictor, seen, differs)
+    for index, canary in enumerate(canaries):
+        yield from _validate_canary(
+            canary, f"spec.canary[{index}]", service.spec.predictor, seen, differs
+        )
         seen.add(canary.predictor.name or "")
-    yield from _sum(canaries)
+    yield from _validate_total_percent(canaries)
 
 
-def _mode(service: InferenceService) -> Iterator[Refusal]:
+def _validate_mode(service: InferenceService) -> Iterator[Refusal]:
     if (service.metadata.annotations or {}).get(MODE_ANNOTATION) != "Standard":
         yield Refusal(
             "canary is only supported in Standard deployment mode",
@@ -40,78 +43,78 @@ def _mode(service: InferenceService) -> Iterator[Refusal]:
         )
 
 
-def _stable(stable: Predictor) -> Iterator[Refusal]:
-    if forms.model_of(stable) is None:
+def _validate_stable_predictor(stable: Predictor) -> Iterator[Refusal]:
+    if implementations.get_model(stable) is None:
         yield Refusal(
             MODEL_REQUIRED,
             "spec.predictor",
-            "write the stable predictor as model",
+            "set spec.predictor.model",
         )
 
 
-def _canary(
+def _validate_canary(
     canary: Canary, path: str, stable: Predictor, seen: set[str], differs: Differs
 ) -> Iterator[Refusal]:
     predictor = canary.predictor
-    yield from _name(predictor.name or "", path, stable, seen)
-    if differs("F52"):
-        yield from names.of_predictor(predictor, f"{path}.predictor")
+    yield from _validate_name(predictor.name or "", path, stable, seen)
+    if differs(Switch.VALIDATE_PREDICTOR_NAMES):
+        yield from names.validate_predictor_name(predictor, f"{path}.predictor")
     if not 0 <= canary.trafficPercent <= 100:
         yield Refusal(
-            f"{path}: trafficPercent must be between 0 and 100, it is {canary.trafficPercent}",
+            f"{path}: trafficPercent must be between 0 and 100, got {canary.trafficPercent}",
             f"{path}.trafficPercent",
-            "write a whole number from 0 to 100",
+            "use an integer from 0 to 100",
         )
-    if forms.implementations(predictor) != 1:
+    if implementations.count(predictor) != 1:
         yield Refusal(
-            f"{path}: {forms.exactly_one_text('predictor')}",
+            f"{path}: {implementations.format_exactly_one_error('predictor')}",
             f"{path}.predictor",
-            "write one implementation",
+            "specify exactly one model or custom container",
         )
-    if differs("R9"):
-        yield from containers.no_serving_container(predictor, f"{path}.predictor")
-    yield from _scaling(predictor, f"{path}.predictor", stable)
+    if differs(Switch.REQUIRE_KSERVE_CONTAINER):
+        yield from containers.validate_serving_container(predictor, f"{path}.predictor")
+    yield from _validate_scaling(predictor, f"{path}.predictor", stable)
 
 
-def _name(name: str, path: str, stable: Predictor, seen: set[str]) -> Iterator[Refusal]:
-    where = f"{path}.predictor.name"
+def _validate_name(name: str, path: str, stable: Predictor, seen: set[str]) -> Iterator[Refusal]:
+    field_path = f"{path}.predictor.name"
     if not name:
-        yield Refusal(f"{path}: predictor.name is required", where, "give the canary a name")
+        yield Refusal(f"{path}: predictor.name is required", field_path, "give the canary a name")
         return
     if name in seen:
         text = f'{path}: predictor.name "{name}" is duplicated'
-        yield Refusal(text, where, "give each canary its own name")
+        yield Refusal(text, field_path, "give each canary its own name")
     if name == stable.name:
         text = f'{path}: predictor.name "{name}" conflicts with stable predictor.name'
-        yield Refusal(text, where, "give the canary another name than the stable predictor")
+        yield Refusal(text, field_path, "use a name that differs from the stable predictor's")
 
 
-def _scaling(predictor: Predictor, path: str, stable: Predictor) -> Iterator[Refusal]:
-    """A canary has fixed replicas, and no more than the stable predictor."""
+def _validate_scaling(predictor: Predictor, path: str, stable: Predictor) -> Iterator[Refusal]:
+    """Require a fixed replica count that does not exceed the stable predictor's."""
     if predictor.workerSpec is not None:
         yield Refusal(f"{path}: canary must not set workerSpec", f"{path}.workerSpec", "remove it")
-    for field in _FIXED:
+    for field in _AUTOSCALING_FIELDS:
         if getattr(predictor, field) not in (None, 0):
             yield Refusal(
                 f"{path}: canary must not set {field}",
                 f"{path}.{field}",
                 "remove it: a canary has fixed replicas",
             )
-    most = 1 if stable.minReplicas is None else stable.minReplicas
-    if predictor.minReplicas is not None and predictor.minReplicas > most:
+    maximum = 1 if stable.minReplicas is None else stable.minReplicas
+    if predictor.minReplicas is not None and predictor.minReplicas > maximum:
         yield Refusal(
             f"{path}: canary minReplicas ({predictor.minReplicas}) must not exceed stable "
-            f"minReplicas ({most})",
+            f"minReplicas ({maximum})",
             f"{path}.minReplicas",
-            f"write {most} or less, or raise spec.predictor.minReplicas",
+            f"use {maximum} or less, or raise spec.predictor.minReplicas",
         )
 
 
-def _sum(canaries: list[Canary]) -> Iterator[Refusal]:
+def _validate_total_percent(canaries: list[Canary]) -> Iterator[Refusal]:
     total = sum(canary.trafficPercent for canary in canaries)
     if total > 100:
         yield Refusal(
             f"sum of canary trafficPercent values ({total}) must be <= 100",
             "spec.canary",
-            "lower the percentages: the stable predictor gets what is left of 100",
+            "lower the percentages; the stable predictor receives the remainder",
         )

@@ -1,9 +1,8 @@
-"""What admission fills in before an InferenceService is stored.
+"""Defaulting of InferenceServices.
 
-Source of the rules: spec/kserve-runtimes.md 3, spec/kserve-ingress.md 19,
-spec/kserve-workloads.md 2. The input is never changed. What has a wrong type is left
-alone: refusing it is for `validate`. A second pass over the result changes nothing,
-except that without R1 two framework keys overwrite each other in turn, as in KServe.
+The input is never mutated. Fields of the wrong type are left for `validate` to reject. Defaulting
+is idempotent, with one exception inherited from KServe: under `--compat kserve`, two framework keys
+overwrite each other on successive passes.
 """
 
 from __future__ import annotations
@@ -11,12 +10,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api import configmaps
 from ingressctl.api.admission import resources
-from ingressctl.api.admission.forms import KSERVE_CONTAINER
+from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.admission.refusals import Differs
-from ingressctl.api.inferenceservices import FRAMEWORKS, MODE_ANNOTATION
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 
 FORMAT_ANNOTATION = "modelFormat"
 MODEL_MESH = "ModelMesh"
@@ -33,44 +33,46 @@ Dict = dict[str, Any]
 def default(
     obj: Raw, *, config: Mapping[str, str], differs: Differs, old: Raw | None = None
 ) -> Raw:
-    """The InferenceService as it would be stored.
+    """Return a copy of the InferenceService with defaults applied.
 
-    `config` is `data` of inferenceservice-config; `old` the stored object on update.
-    Raises configmaps.ConfigFault when a key of the configuration cannot be used.
+    `config` is the data of inferenceservice-config, and `old` is the stored object on update.
+    Raises configmaps.ConfigError if the configuration is invalid.
     """
-    service: Dict = _thaw(dict(obj))
-    spec = _mapping(service.get("spec"))
+    service: Dict = _copy_json(dict(obj))
+    spec = _as_dict(service.get("spec"))
     if spec is None:
         return service
-    model_mesh = _annotation(service, MODE_ANNOTATION) == MODEL_MESH
+    model_mesh = _get_annotation(service, MODE_ANNOTATION) == MODEL_MESH
     _default_mode(service, old, config, differs)
     if not model_mesh:
         _default_predictor(service, spec, old, differs)
     _default_containers(spec, config, differs, predictor=not model_mesh)
-    if not _automount(config, differs):
+    if not _should_automount_token(config, differs):
         _disable_automount(spec)
     _write_zero_values(spec)
     return service
 
 
-def _thaw(value: Any) -> Any:
-    """A copy of JSON data that may be changed; the status is shared, as nothing writes it."""
+def _copy_json(value: Any) -> Any:
+    """Deep-copy JSON data, except for the status, which defaulting never changes."""
     if isinstance(value, dict):
-        return {key: inner if key == "status" else _thaw(inner) for key, inner in value.items()}
+        return {
+            key: inner if key == "status" else _copy_json(inner) for key, inner in value.items()
+        }
     if isinstance(value, list):
-        return [_thaw(inner) for inner in value]
+        return [_copy_json(inner) for inner in value]
     return value
 
 
-def _mapping(value: Any) -> Dict | None:
+def _as_dict(value: Any) -> Dict | None:
     return value if isinstance(value, dict) else None
 
 
-def _mappings(value: Any) -> list[Dict]:
+def _as_dicts(value: Any) -> list[Dict]:
     return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 
 
-def _annotation(obj: Raw, name: str) -> str:
+def _get_annotation(obj: Raw, name: str) -> str:
     metadata = obj.get("metadata")
     annotations = metadata.get("annotations") if isinstance(metadata, Mapping) else None
     value = annotations.get(name) if isinstance(annotations, Mapping) else None
@@ -90,54 +92,57 @@ def _annotate(service: Dict, name: str, value: str) -> None:
 def _default_mode(
     service: Dict, old: Raw | None, config: Mapping[str, str], differs: Differs
 ) -> None:
-    """The mode annotation: old names translated; written if absent, save for Knative.
+    """Translate a legacy deployment mode annotation, or add a missing one.
 
-    A service that runs keeps the mode of its status (Q44).
+    Knative mode gets no annotation. With the compatibility switch on, a running service keeps the
+    mode recorded in its status.
     """
-    written = _annotation(service, MODE_ANNOTATION)
-    if written:
-        if written in configmaps.OLD_MODES:
-            _annotate(service, MODE_ANNOTATION, configmaps.OLD_MODES[written])
+    current = _get_annotation(service, MODE_ANNOTATION)
+    if current:
+        if current in configmaps.LEGACY_MODES:
+            _annotate(service, MODE_ANNOTATION, configmaps.LEGACY_MODES[current])
         return
     mode = configmaps.parse_default_mode(config.get("deploy"))
-    if differs("Q44"):
-        mode = status_mode(service) or status_mode(old or {}) or mode
+    if differs(Switch.KEEP_DEPLOYMENT_MODE):
+        mode = get_status_mode(service) or get_status_mode(old or {}) or mode
     if mode in ("Standard", MODEL_MESH):
         _annotate(service, MODE_ANNOTATION, mode)
 
 
-def status_mode(obj: Raw) -> str:
-    """The mode in the status, old names translated; "" if there is none."""
+def get_status_mode(obj: Raw) -> str:
+    """Return status.deploymentMode with legacy names translated, or "" if unset."""
     status = obj.get("status")
     mode = status.get("deploymentMode") if isinstance(status, Mapping) else None
-    return configmaps.OLD_MODES.get(mode, mode) if isinstance(mode, str) else ""
+    return configmaps.LEGACY_MODES.get(mode, mode) if isinstance(mode, str) else ""
 
 
 def _default_predictor(service: Dict, spec: Dict, old: Raw | None, differs: Differs) -> None:
-    predictor = _mapping(spec.get("predictor"))
+    predictor = _as_dict(spec.get("predictor"))
     if predictor is None:
         return
     _default_model(predictor, differs)
     _default_format_annotation(service, predictor, old, differs)
-    if differs("R4"):
-        for canary in _mappings(spec.get("canary")):
-            _default_model(_mapping(canary.get("predictor")) or {}, differs)
+    if differs(Switch.DEFAULT_CANARY_MODEL):
+        for canary in _as_dicts(spec.get("canary")):
+            _default_model(_as_dict(canary.get("predictor")) or {}, differs)
 
 
 def _default_model(predictor: Dict, differs: Differs) -> None:
     _rewrite_framework(predictor, differs)
-    model = _mapping(predictor.get("model"))
+    model = _as_dict(predictor.get("model"))
     if model is None or model.get("protocolVersion") is not None:
         return
-    formats = _V2_FORMATS | _V2_KEYS if differs("R2") else _V2_FORMATS
-    if _format_of(predictor) in formats:
+    formats = _V2_FORMATS | _V2_KEYS if differs(Switch.DEFAULT_ONNX_PROTOCOL) else _V2_FORMATS
+    if _get_model_format(predictor) in formats:
         model["protocolVersion"] = "v2"
 
 
 def _rewrite_framework(predictor: Dict, differs: Differs) -> None:
-    """The first framework key becomes `model`, over whatever stands there (R1)."""
+    """Convert the first framework key to `model`. KServe overwrites an existing `model`."""
     key = next((key for key in FRAMEWORKS if isinstance(predictor.get(key), dict)), None)
-    if key is None or (predictor.get("model") is not None and differs("R1")):
+    if key is None or (
+        predictor.get("model") is not None and differs(Switch.REJECT_TWO_IMPLEMENTATIONS)
+    ):
         return
     model = {**predictor.pop(key), "modelFormat": {"name": key}}
     if key in _V2_KEYS and model.get("protocolVersion") is None:
@@ -146,14 +151,14 @@ def _rewrite_framework(predictor: Dict, differs: Differs) -> None:
     predictor["model"] = model
 
 
-def _format_of(predictor: Any) -> str:
-    """Name of the model's format, of a `model` or of a framework key; "" if none."""
+def _get_model_format(predictor: Any) -> str:
+    """Return the format named by `model` or a framework key, or "" if there is none."""
     if not isinstance(predictor, Mapping):
         return ""
     model = predictor.get("model")
     if isinstance(model, Mapping):
-        named = model.get("modelFormat")
-        name = named.get("name") if isinstance(named, Mapping) else None
+        model_format = model.get("modelFormat")
+        name = model_format.get("name") if isinstance(model_format, Mapping) else None
         return name if isinstance(name, str) else ""
     return next((key for key in FRAMEWORKS if isinstance(predictor.get(key), Mapping)), "")
 
@@ -161,91 +166,96 @@ def _format_of(predictor: Any) -> str:
 def _default_format_annotation(
     service: Dict, predictor: Dict, old: Raw | None, differs: Differs
 ) -> None:
-    """Annotation `modelFormat`: written if absent; follows the format under R3.
+    """Add the `modelFormat` annotation, or update it when the format changes.
 
-    What equals the format of the stored object was written by admission, not by a user.
+    An annotation that equals the stored object's format is assumed to come from admission rather
+    than the user, so it is safe to update.
     """
-    wanted = _format_of(predictor)
-    written = _annotation(service, FORMAT_ANNOTATION)
-    if not wanted or written == wanted:
+    desired = _get_model_format(predictor)
+    current = _get_annotation(service, FORMAT_ANNOTATION)
+    if not desired or current == desired:
         return
     old_spec = (old or {}).get("spec")
-    stale = isinstance(old_spec, Mapping) and written == _format_of(old_spec.get("predictor"))
-    if not written or (stale and differs("R3")):
-        _annotate(service, FORMAT_ANNOTATION, wanted)
+    stale = isinstance(old_spec, Mapping) and current == _get_model_format(
+        old_spec.get("predictor")
+    )
+    if not current or (stale and differs(Switch.SYNC_MODEL_FORMAT)):
+        _annotate(service, FORMAT_ANNOTATION, desired)
 
 
 def _default_containers(
     spec: Dict, config: Mapping[str, str], differs: Differs, *, predictor: bool
 ) -> None:
-    """The serving container of custom components gets its name and default resources."""
-    fill = resources.Defaults.of(config, raise_limits=differs("W3"))
+    """Set the name and default resources of each custom component's serving container."""
+    defaults = resources.ResourceDefaults.from_config(
+        config, raise_limits=differs(Switch.CONSISTENT_RESOURCE_DEFAULTS)
+    )
     if predictor:
-        _default_custom_predictor(_mapping(spec.get("predictor")) or {}, fill)
-    if predictor and differs("R4"):
-        for canary in _mappings(spec.get("canary")):
-            _default_custom_predictor(_mapping(canary.get("predictor")) or {}, fill)
+        _default_custom_predictor(_as_dict(spec.get("predictor")) or {}, defaults)
+    if predictor and differs(Switch.DEFAULT_CANARY_MODEL):
+        for canary in _as_dicts(spec.get("canary")):
+            _default_custom_predictor(_as_dict(canary.get("predictor")) or {}, defaults)
     for name in ("transformer", "explainer"):
-        component = _mapping(spec.get(name)) or {}
-        art = _mapping(component.get("art")) if name == "explainer" else None
-        containers = _mappings(component.get("containers"))
+        component = _as_dict(spec.get(name)) or {}
+        art = _as_dict(component.get("art")) if name == "explainer" else None
+        containers = _as_dicts(component.get("containers"))
         for container in [art] if art is not None and not containers else containers[:1]:
             container["name"] = KSERVE_CONTAINER
-            fill.into(container)
+            defaults.apply_to(container)
 
 
-def _default_custom_predictor(predictor: Dict, fill: resources.Defaults) -> None:
-    containers = _mappings(predictor.get("containers"))
-    if not containers or _format_of(predictor) or predictor.get("model") is not None:
+def _default_custom_predictor(predictor: Dict, defaults: resources.ResourceDefaults) -> None:
+    containers = _as_dicts(predictor.get("containers"))
+    if not containers or _get_model_format(predictor) or predictor.get("model") is not None:
         return
     if sum(container.get("name") == KSERVE_CONTAINER for container in containers) > 1:
         return
     if len(containers) == 1 or not containers[0].get("name"):
         containers[0]["name"] = KSERVE_CONTAINER
-    fill.into(containers[0])
+    defaults.apply_to(containers[0])
 
 
-def _automount(config: Mapping[str, str], differs: Differs) -> bool:
-    """Whether pods get the token of their service account; W4: unless said otherwise."""
-    said = configmaps.parse_security(config.get("security")).autoMountServiceAccountToken
-    return differs("W4") if said is None else said
+def _should_automount_token(config: Mapping[str, str], differs: Differs) -> bool:
+    """Return whether pods mount their service account token."""
+    configured = configmaps.parse_security(config.get("security")).autoMountServiceAccountToken
+    return differs(Switch.DEFAULT_TOKEN_AUTOMOUNT) if configured is None else configured
 
 
 def _disable_automount(spec: Dict) -> None:
     for name in ("predictor", "transformer", "explainer"):
-        component = _mapping(spec.get(name))
+        component = _as_dict(spec.get(name))
         if component is not None and component.get("automountServiceAccountToken") is None:
             component["automountServiceAccountToken"] = False
 
 
 def _write_zero_values(spec: Dict) -> None:
-    """What Go's types and the schema add to every container: name, resources, protocol."""
-    canaries = (canary.get("predictor") for canary in _mappings(spec.get("canary")))
+    """Add the values that Go serialization and CRD defaults add: name, resources, protocol."""
+    canaries = (canary.get("predictor") for canary in _as_dicts(spec.get("canary")))
     components = (spec.get(name) for name in ("predictor", "transformer", "explainer"))
     for component in (*components, *canaries):
         if not isinstance(component, dict):
             continue
-        _write_zero_values_of_pod(component)
-        _write_zero_values_of_pod(_mapping(component.get("workerSpec")) or {})
+        _write_pod_zero_values(component)
+        _write_pod_zero_values(_as_dict(component.get("workerSpec")) or {})
         for key in _CONTAINER_KEYS & component.keys():
-            _write_zero_values_of(_mapping(component[key]))
-        for uri in _mappings(component.get("storageUris")):
+            _write_container_zero_values(_as_dict(component[key]))
+        for uri in _as_dicts(component.get("storageUris")):
             if uri.get("mountPath") is None:
                 uri["mountPath"] = MOUNT_PATH
 
 
-def _write_zero_values_of_pod(pod: Dict) -> None:
+def _write_pod_zero_values(pod: Dict) -> None:
     for name in _CONTAINER_LISTS:
-        for container in _mappings(pod.get(name)):
-            _write_zero_values_of(container)
+        for container in _as_dicts(pod.get(name)):
+            _write_container_zero_values(container)
 
 
-def _write_zero_values_of(container: Dict | None) -> None:
+def _write_container_zero_values(container: Dict | None) -> None:
     if container is None:
         return
     for key, zero in (("name", ""), ("resources", {})):
         if container.get(key) is None:
             container[key] = zero
-    for port in _mappings(container.get("ports")):
+    for port in _as_dicts(container.get("ports")):
         if port.get("protocol") is None:
             port["protocol"] = "TCP"

@@ -1,11 +1,11 @@
-"""GPU resources that a multi-node predictor may ask for."""
+"""GPU resource types allowed in a multi-node predictor."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
 
-from ingressctl.api.models.pods import Resources
+from ingressctl.api.kserve.models.pods import Resources
 
 ANNOTATION = "serving.kserve.io/gpu-resource-types"
 
@@ -14,15 +14,15 @@ _KNOWN = frozenset({"nvidia.com/gpu", "amd.com/gpu", "intel.com/gpu", "habana.ai
 
 
 def has_unknown(resources: Resources | None, annotations: Mapping[str, str] | None) -> bool:
-    """Whether a request or limit names a resource that is neither basic nor a known GPU."""
+    """Return whether a request or limit is neither a basic resource nor a known GPU."""
     if resources is None:
         return False
-    allowed = _BASIC | _KNOWN | _added(annotations or {})
+    allowed = _BASIC | _KNOWN | _parse_custom_types(annotations or {})
     return bool({*(resources.requests or {}), *(resources.limits or {})} - allowed)
 
 
-def _added(annotations: Mapping[str, str]) -> frozenset[str]:
-    """The list of the annotation; a text that is no list adds nothing."""
+def _parse_custom_types(annotations: Mapping[str, str]) -> frozenset[str]:
+    """Return the GPU types listed in the annotation. Ignore anything but a JSON list."""
     try:
         added = json.loads(annotations.get(ANNOTATION, "[]"))
     except ValueError:

@@ -1,22 +1,25 @@
-"""Which deployment mode an object is judged for: status, annotation, default (spec 2)."""
+"""Deployment mode resolution for admission."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api import configmaps
-from ingressctl.api.inferenceservices import MODE_ANNOTATION
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 
 
 def resolve(
     stored: str | None, annotations: Mapping[str, str] | None, config: Mapping[str, str]
 ) -> str:
-    """As the reconcile resolves it; "" when the configuration says nothing usable."""
+    """Return the mode from the status, annotation or default, as the reconciler does.
+
+    Return "" if none of them gives a valid mode.
+    """
     for mode in (stored or "", (annotations or {}).get(MODE_ANNOTATION, "")):
-        known = configmaps.OLD_MODES.get(mode, mode)
+        known = configmaps.LEGACY_MODES.get(mode, mode)
         if known in configmaps.MODES:
             return known
     try:
         return configmaps.parse_default_mode(config.get("deploy"))
-    except configmaps.ConfigFault:
+    except configmaps.ConfigError:
         return ""

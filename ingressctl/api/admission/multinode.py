@@ -1,4 +1,4 @@
-"""Rules of a predictor with workerSpec (spec/kserve-runtimes.md 11)."""
+"""Validation of multi-node predictors, which are those with a workerSpec."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from ingressctl.api.admission import gpus
 from ingressctl.api.admission.refusals import Differs, Refusal
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION
-from ingressctl.api.models.inferenceservices import InferenceService, Model
-from ingressctl.api.models.pods import EnvVar, WorkerSpec
+from ingressctl.api.kserve.models.inferenceservices import InferenceService, Model
+from ingressctl.api.kserve.models.pods import EnvVar, WorkerSpec
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 
 SIZE_VARIABLES = ("PIPELINE_PARALLEL_SIZE", "TENSOR_PARALLEL_SIZE")
 
@@ -17,52 +18,55 @@ _PREDICTOR = "spec.predictor"
 _WORKER = "spec.predictor.workerSpec"
 
 
-def refusals(
+def validate(
     service: InferenceService, *, differs: Differs, peers: Iterable[Raw]
 ) -> Iterator[Refusal]:
-    """Faults of a multi-node predictor; none without workerSpec."""
+    """Validate the predictor if it has a workerSpec."""
     predictor = service.spec.predictor
     worker = predictor.workerSpec
     if worker is None:
         return
     prefix = f'the InferenceService "{service.metadata.name}" is invalid: '
     if predictor.model is not None:
-        yield from _model(predictor.model, prefix, service)
-        if differs("R12"):
-            yield from _runtime_without_workers(predictor.model, service, peers)
-    yield from worker_refusals(worker, prefix, _WORKER, article="")
-    for place, container in enumerate(worker.containers or []):
+        yield from _validate_model(predictor.model, prefix, service)
+        if differs(Switch.REQUIRE_WORKER_RUNTIME):
+            yield from _validate_runtime_has_workers(predictor.model, service, peers)
+    yield from validate_worker_spec(worker, prefix, _WORKER, article="")
+    for index, container in enumerate(worker.containers or []):
         if gpus.has_unknown(container.resources, service.metadata.annotations):
-            yield _unknown_gpu(prefix, f"{_WORKER}.containers[{place}].resources")
+            yield _reject_unknown_gpu(prefix, f"{_WORKER}.containers[{index}].resources")
 
 
-def worker_refusals(
+def validate_worker_spec(
     worker: WorkerSpec, prefix: str, path: str, *, article: str
 ) -> Iterator[Refusal]:
-    """What holds for workers of services and of runtimes alike; `article` is part of the text."""
+    """Validate the workerSpec of a service or runtime.
+
+    `article` reproduces a difference in wording between KServe's two messages.
+    """
     if len(worker.containers or []) > 1:
         yield Refusal(
             f"{prefix}setting multiple containers in workerSpec is not allowed",
             f"{path}.containers",
-            "leave one container",
+            "keep only one container",
         )
     sizes = (
         ("PipelineParallelSize", "pipelineParallelSize", worker.pipelineParallelSize),
         ("TensorParallelSize", "tensorParallelSize", worker.tensorParallelSize),
     )
-    for told, field, size in sizes:
+    for go_field, field, size in sizes:
         if size is not None and size < 1:
             yield Refusal(
-                f"{prefix}{article}WorkerSpec.{told} cannot be less than 1({size})",
+                f"{prefix}{article}WorkerSpec.{go_field} cannot be less than 1({size})",
                 f"{path}.{field}",
-                "write 1 or more",
+                "use 1 or more",
             )
 
 
-def size_variable_refusals(
+def validate_size_env(
     variables: Iterable[EnvVar] | None, prefix: str, path: str
 ) -> Iterator[Refusal]:
-    """The sizes are fields of workerSpec, never variables."""
+    """Reject parallel sizes set as environment variables instead of in workerSpec."""
     names = {variable.name for variable in variables or ()}
     for name in SIZE_VARIABLES:
         if name in names:
@@ -73,13 +77,13 @@ def size_variable_refusals(
             )
 
 
-def _model(model: Model, prefix: str, service: InferenceService) -> Iterator[Refusal]:
+def _validate_model(model: Model, prefix: str, service: InferenceService) -> Iterator[Refusal]:
     path = f"{_PREDICTOR}.model"
     annotations = service.metadata.annotations or {}
-    yield from size_variable_refusals(model.env, prefix, f"{path}.env")
+    yield from validate_size_env(model.env, prefix, f"{path}.env")
     if gpus.has_unknown(model.resources, annotations):
-        yield _unknown_gpu(prefix, f"{path}.resources")
-    yield from _storage(model, prefix, path)
+        yield _reject_unknown_gpu(prefix, f"{path}.resources")
+    yield from _validate_storage(model, prefix, path)
     autoscaler = annotations.get(CLASS_ANNOTATION, "")
     if autoscaler != "none":
         yield Refusal(
@@ -89,8 +93,8 @@ def _model(model: Model, prefix: str, service: InferenceService) -> Iterator[Ref
         )
 
 
-def _storage(model: Model, prefix: str, path: str) -> Iterator[Refusal]:
-    remedy = "put the model on a claim or into an image: pvc://... or oci://..."
+def _validate_storage(model: Model, prefix: str, path: str) -> Iterator[Refusal]:
+    remedy = "store the model on a PVC or in an OCI image: pvc://... or oci://..."
     if model.storageUri is None:
         text = f"{prefix}StorageURI must be set for multinode enabled"
         yield Refusal(text, f"{path}.storageUri", remedy)
@@ -104,7 +108,7 @@ def _storage(model: Model, prefix: str, path: str) -> Iterator[Refusal]:
         )
 
 
-def _unknown_gpu(prefix: str, path: str) -> Refusal:
+def _reject_unknown_gpu(prefix: str, path: str) -> Refusal:
     return Refusal(
         f"{prefix}Unknown GPU resource type. Set '{gpus.ANNOTATION}' annotation to use custom "
         "gpu resource type",
@@ -113,11 +117,11 @@ def _unknown_gpu(prefix: str, path: str) -> Refusal:
     )
 
 
-def _runtime_without_workers(
+def _validate_runtime_has_workers(
     model: Model, service: InferenceService, peers: Iterable[Raw]
 ) -> Iterator[Refusal]:
-    """R12: KServe finds out too late and panics in every pass."""
-    runtime = _named_runtime(model.runtime, service.metadata.namespace or "", peers)
+    """Reject a runtime without workerSpec, which makes KServe panic on every reconcile."""
+    runtime = _find_runtime(model.runtime, service.metadata.namespace or "", peers)
     if runtime is None:
         return
     spec = runtime.get("spec")
@@ -125,22 +129,22 @@ def _runtime_without_workers(
         yield Refusal(
             f"workerSpec needs a runtime with workerSpec, and runtime {model.runtime} has none",
             f"{_PREDICTOR}.model.runtime",
-            "name a runtime that has workerSpec, or remove workerSpec from the predictor",
-            "R12",
+            "choose a runtime that has workerSpec, or remove workerSpec from the predictor",
+            Switch.REQUIRE_WORKER_RUNTIME,
         )
 
 
-def _named_runtime(name: str | None, namespace: str, peers: Iterable[Raw]) -> Raw | None:
-    """The runtime of the namespace, else the cluster's (spec/kserve-runtimes.md 4)."""
+def _find_runtime(name: str | None, namespace: str, peers: Iterable[Raw]) -> Raw | None:
+    """Find a runtime by name, preferring a namespaced one to a cluster-scoped one."""
     if not name:
         return None
-    wanted = (("ServingRuntime", namespace, name), ("ClusterServingRuntime", "", name))
-    found = {identity(peer): peer for peer in peers}
-    return next((found[key] for key in wanted if key in found), None)
+    candidates = (("ServingRuntime", namespace, name), ("ClusterServingRuntime", "", name))
+    found = {get_identity(peer): peer for peer in peers}
+    return next((found[key] for key in candidates if key in found), None)
 
 
-def identity(obj: Raw) -> tuple[str, str, str]:
-    """Kind, namespace and name of a raw object, as texts whatever they are."""
+def get_identity(obj: Raw) -> tuple[str, str, str]:
+    """Return the kind, namespace and name of a raw object, coerced to strings."""
     metadata = obj.get("metadata")
     metadata = metadata if isinstance(metadata, Mapping) else {}
     return (

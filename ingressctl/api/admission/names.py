@@ -1,4 +1,4 @@
-"""What services, predictors and canaries may be called."""
+"""Validation of service, predictor and canary names."""
 
 from __future__ import annotations
 
@@ -7,13 +7,14 @@ from collections.abc import Iterator
 
 from ingressctl.api import dns
 from ingressctl.api.admission.refusals import Refusal
-from ingressctl.api.models.inferenceservices import InferenceService, Predictor
+from ingressctl.api.kserve.models.inferenceservices import InferenceService, Predictor
+from ingressctl.api.switches import Switch
 
 _NAME = re.compile(r"[a-z]([-a-z0-9]*[a-z0-9])?")
 
 
-def of_service(service: InferenceService) -> Iterator[Refusal]:
-    """A service is called as a DNS label that begins with a letter."""
+def validate_service_name(service: InferenceService) -> Iterator[Refusal]:
+    """Require a DNS label that starts with a letter."""
     name = service.metadata.name
     if not _NAME.fullmatch(name):
         yield Refusal(
@@ -26,13 +27,13 @@ def of_service(service: InferenceService) -> Iterator[Refusal]:
         )
 
 
-def of_predictor(predictor: Predictor, path: str) -> Iterator[Refusal]:
-    """F52: the name of a predictor becomes a part of the names of its Service and pods."""
-    fault = dns.label_fault(predictor.name) if predictor.name else ""
-    if fault:
+def validate_predictor_name(predictor: Predictor, path: str) -> Iterator[Refusal]:
+    """Require a DNS label, because the name becomes part of Service and pod names."""
+    problem = dns.label_fault(predictor.name) if predictor.name else ""
+    if problem:
         yield Refusal(
-            f"{path}.name is invalid: {fault}",
+            f"{path}.name is invalid: {problem}",
             f"{path}.name",
-            "write a name of small letters, digits and hyphens",
-            "F52",
+            "use only lowercase letters, digits and hyphens",
+            Switch.VALIDATE_PREDICTOR_NAMES,
         )

@@ -1,4 +1,4 @@
-"""Why an object is not stored: message, field, remedy."""
+"""Types shared by the validation rules."""
 
 from __future__ import annotations
 
@@ -8,15 +8,16 @@ from typing import Literal
 
 Operation = Literal["create", "update", "delete"]
 Differs = Callable[[str], bool]
-"""Whether a difference is on; see core/differences.py."""
+"""Reports whether a compatibility switch is on."""
 
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """One fault. `message` is KServe's text, or the API server's for its schema.
+    """A validation error with its field path and suggested fix.
 
-    `path` is like ``spec.canary[0].trafficPercent``; `difference` is the id of the
-    switch without which the object would be stored.
+    `message` uses the text of KServe or the API server where one exists. `path` looks like
+    ``spec.canary[0].trafficPercent``. `difference` identifies the compatibility switch that causes
+    the rejection, if any.
     """
 
     message: str

@@ -1,6 +1,6 @@
-"""Faults of types and required fields, all at once, in the API server's words.
+"""Schema validation: wrong types and missing fields, worded like the API server.
 
-Rules run only on objects whose schema holds, so no rule ever meets a wrong type.
+The other rules run only on objects that pass, so they can rely on field types.
 """
 
 from __future__ import annotations
@@ -12,15 +12,15 @@ from typing import Any, TypeVar
 from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
-from ingressctl.api import wording
-from ingressctl.api.admission.graphs import shapes
+from ingressctl.api.admission.graphs import hints
 from ingressctl.api.admission.refusals import Refusal
-from ingressctl.api.inferenceservices import FRAMEWORKS
+from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
 
 M = TypeVar("M", bound=BaseModel)
 
-_WANTED = {
+_EXPECTED_TYPES = {
     "string_type": "string",
     "int_type": "integer",
     "int_from_float": "integer",
@@ -30,85 +30,90 @@ _WANTED = {
     "model_type": "object",
 }
 _REMEDIES = {
-    "string": "write a text; quote it if it looks like a number or a truth value",
-    "integer": "write a whole number without quotes",
-    "boolean": "write true or false without quotes",
-    "array": "write a list",
+    "string": "use a string; quote it if it looks like a number or a boolean",
+    "integer": "use an integer without quotes",
+    "boolean": "use true or false without quotes",
+    "array": "use a list",
 }
 
 
 def parse(model: type[M], obj: Raw) -> tuple[M | None, tuple[Refusal, ...]]:
-    """The typed object, or every fault of its schema."""
+    """Return the parsed object, or None and all schema errors."""
     try:
         return model.model_validate(obj), ()
     except ValidationError as error:
-        title = _title(obj)
-        return None, tuple(_refusal(fault, title) for fault in error.errors(include_url=False))
+        title = _describe_object(obj)
+        return None, tuple(_to_refusal(detail, title) for detail in error.errors(include_url=False))
 
 
-def _title(obj: Raw) -> str:
+def _describe_object(obj: Raw) -> str:
     metadata = obj.get("metadata")
     name = metadata.get("name", "") if isinstance(metadata, Mapping) else ""
     group = str(obj.get("apiVersion")).partition("/")[0]
     return f'{obj.get("kind")}.{group} "{name}"'
 
 
-def field_path(parts: Iterable[int | str]) -> str:
-    """``("spec", "canary", 0)`` as ``spec.canary[0]``."""
+def format_field_path(parts: Iterable[int | str]) -> str:
+    """Format ``("spec", "canary", 0)`` as ``spec.canary[0]``."""
     path = ""
     for part in parts:
         path += f"[{part}]" if isinstance(part, int) else f".{part}"
     return path.removeprefix(".")
 
 
-def _refusal(fault: ErrorDetails, title: str) -> Refusal:
-    path = field_path(fault["loc"])
-    text, remedy = _told(fault, path)
+def _to_refusal(detail: ErrorDetails, title: str) -> Refusal:
+    path = format_field_path(detail["loc"])
+    text, remedy = _describe_error(detail, path)
     return Refusal(f"{title} is invalid: {path}: {text}", path, remedy)
 
 
-def _told(fault: ErrorDetails, path: str) -> tuple[str, str]:
-    kind, value = fault["type"], fault["input"]
+def _describe_error(detail: ErrorDetails, path: str) -> tuple[str, str]:
+    kind, value = detail["type"], detail["input"]
     if kind == "missing":
-        return "Required value", f"write {path}"
-    if kind in _WANTED:
-        wanted, found = _WANTED[kind], _type_name(value)
-        text = f'Invalid value: "{found}": {path} in body must be of type {wanted}: "{found}"'
-        return text, shapes.remedy(path, value) or _remedy(wanted, path, value)
+        return "Required value", f"set {path}"
+    if kind in _EXPECTED_TYPES:
+        expected, found = _EXPECTED_TYPES[kind], _get_json_type(value)
+        text = f'Invalid value: "{found}": {path} in body must be of type {expected}: "{found}"'
+        return text, hints.suggest_fix(path, value) or _suggest_fix(expected, path, value)
     if kind == "greater_than_equal":
-        least = fault["ctx"]["ge"]
-        text = f"Invalid value: {value}: {path} in body should be greater than or equal to {least}"
-        return text, f"write {least} or more"
-    if kind == "literal_error":
-        supported = fault["ctx"]["expected"].replace("'", '"').replace(" or ", ", ")
-        return f"Unsupported value: {_shown(value)}: supported values: {supported}", (
-            f"write one of {supported}"
+        minimum = detail["ctx"]["ge"]
+        text = (
+            f"Invalid value: {value}: {path} in body should be greater than or equal to {minimum}"
         )
-    return f"Invalid value: {_shown(value)}: {wording.said(fault)}", "correct the field"
+        return text, f"use {minimum} or more"
+    if kind == "literal_error":
+        supported = detail["ctx"]["expected"].replace("'", '"').replace(" or ", ", ")
+        return f"Unsupported value: {_format_value(value)}: supported values: {supported}", (
+            f"use one of {supported}"
+        )
+    return (
+        f"Invalid value: {_format_value(value)}: {pydantic_errors.get_message(detail)}",
+        "correct the field",
+    )
 
 
-def _remedy(wanted: str, path: str, value: Any) -> str:
-    return _shape(path, value) if wanted == "object" else _REMEDIES[wanted]
+def _suggest_fix(expected: str, path: str, value: Any) -> str:
+    return _suggest_mapping(path, value) if expected == "object" else _REMEDIES[expected]
 
 
-def _shape(path: str, value: Any) -> str:
-    """What a mapping looks like, with the text that somebody wrote in its place."""
+def _suggest_mapping(path: str, value: Any) -> str:
+    """Suggest the expected mapping, reusing the string that the user gave instead."""
     field = path.rpartition(".")[2].partition("[")[0]
     word = value if isinstance(value, str) and value else ""
     if field == "modelFormat":
-        return f"write modelFormat: {{name: {word or 'sklearn'}}}"
+        return f"use modelFormat: {{name: {word or 'sklearn'}}}"
     if field == "model":
-        return "write model: {modelFormat: {name: sklearn}, storageUri: ...}"
+        return "use model: {modelFormat: {name: sklearn}, storageUri: ...}"
     if field in FRAMEWORKS:
-        return f"write {field}: {{storageUri: {word or '...'}}}"
-    return f"write a mapping: {field}: {{...: ...}}"
+        return f"use {field}: {{storageUri: {word or '...'}}}"
+    return f"use a mapping: {field}: {{...: ...}}"
 
 
-def _shown(value: Any) -> str:
+def _format_value(value: Any) -> str:
     return json.dumps(value, default=str)
 
 
-def _type_name(value: object) -> str:
+def _get_json_type(value: object) -> str:
     names: tuple[tuple[type, str], ...] = (
         (bool, "boolean"),
         (str, "string"),

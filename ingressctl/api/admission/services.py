@@ -1,4 +1,4 @@
-"""Rules of one InferenceService: name, implementations, components, canaryTrafficPercent."""
+"""Validation of an InferenceService and its components."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from ingressctl.api.admission import (
     canaries,
     containers,
-    forms,
+    implementations,
     modes,
     multinode,
     names,
@@ -15,37 +15,38 @@ from ingressctl.api.admission import (
     storage,
 )
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.models.inferenceservices import Component, InferenceService, Predictor
+from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService, Predictor
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 
 _LOGGER_MODES = ("all", "request", "response")
 
 
-def refusals(
+def validate(
     service: InferenceService,
     *,
     config: Mapping[str, str],
     differs: Differs,
     peers: Iterable[Raw],
 ) -> Iterator[Refusal]:
-    """Every fault of the service, in the order in which KServe looks for them."""
-    yield from names.of_service(service)
-    if differs("F52"):
-        yield from names.of_predictor(service.spec.predictor, "spec.predictor")
-    yield from scaling.class_refusals(service)
-    yield from containers.blocked_variables(service)
-    yield from multinode.refusals(service, differs=differs, peers=peers)
-    yield from containers.storage_of_transformer(service.spec.predictor)
-    yield from _framework_names(service.spec.predictor)
-    for name, component in forms.components(service):
-        yield from storage.refusals(component, f"spec.{name}")
-        yield from _component(service, name, component, differs)
-    yield from _traffic_percents(service, config, differs)
-    yield from canaries.refusals(service, differs=differs)
+    """Yield every validation error of the service, in KServe's order."""
+    yield from names.validate_service_name(service)
+    if differs(Switch.VALIDATE_PREDICTOR_NAMES):
+        yield from names.validate_predictor_name(service.spec.predictor, "spec.predictor")
+    yield from scaling.validate_autoscaler_class(service)
+    yield from containers.validate_env(service)
+    yield from multinode.validate(service, differs=differs, peers=peers)
+    yield from containers.validate_transformer_storage(service.spec.predictor)
+    yield from _validate_no_container_name(service.spec.predictor)
+    for name, component in implementations.list_components(service):
+        yield from storage.validate(component, f"spec.{name}")
+        yield from _validate_component(service, name, component, differs)
+    yield from _validate_traffic_percents(service, config, differs)
+    yield from canaries.validate(service, differs=differs)
 
 
-def _framework_names(predictor: Predictor) -> Iterator[Refusal]:
-    models = [*forms.frameworks(predictor)]
+def _validate_no_container_name(predictor: Predictor) -> Iterator[Refusal]:
+    models = [*implementations.list_frameworks(predictor)]
     if predictor.model is not None:
         models.append(("model", predictor.model))
     for key, model in models:
@@ -57,75 +58,83 @@ def _framework_names(predictor: Predictor) -> Iterator[Refusal]:
             )
 
 
-def _component(
+def _validate_component(
     service: InferenceService, name: str, component: Component, differs: Differs
 ) -> Iterator[Refusal]:
     path = f"spec.{name}"
-    if forms.implementations(component) != 1:
+    if implementations.count(component) != 1:
         yield Refusal(
-            forms.exactly_one_text(name), path, "write one implementation", _cause(component)
+            implementations.format_exactly_one_error(name),
+            path,
+            "specify exactly one of them",
+            _find_responsible_switch(component),
         )
-    if isinstance(component, Predictor) and differs("R9"):
-        yield from containers.no_serving_container(component, path)
-    yield from scaling.concurrency_and_replicas(component, path)
-    if differs("F5"):
-        yield from _timeout(component, path)
-    yield from _logger(component, path)
-    yield from scaling.metrics(service, component, path, differs=differs)
+    if isinstance(component, Predictor) and differs(Switch.REQUIRE_KSERVE_CONTAINER):
+        yield from containers.validate_serving_container(component, path)
+    yield from scaling.validate_concurrency_and_replicas(component, path)
+    if differs(Switch.VALID_ROUTE_TIMEOUTS):
+        yield from _validate_timeout(component, path)
+    yield from _validate_logger(component, path)
+    yield from scaling.validate_metrics(service, component, path, differs=differs)
 
 
-def _timeout(component: Component, path: str) -> Iterator[Refusal]:
-    """KServe stores a negative one, and nobody takes what it makes of it."""
+def _validate_timeout(component: Component, path: str) -> Iterator[Refusal]:
+    """Reject a negative timeout. KServe accepts one and then generates invalid objects."""
     if (component.timeout or 0) < 0:
         yield Refusal(
-            f"{path}.timeout must not be negative, it is {component.timeout}",
+            f"{path}.timeout must not be negative, got {component.timeout}",
             f"{path}.timeout",
-            "write a number of seconds; 0 is no limit",
-            "F5",
+            "use a number of seconds; 0 means no limit",
+            Switch.VALID_ROUTE_TIMEOUTS,
         )
 
 
-def _cause(component: Component) -> str:
-    """R1: beside `model` KServe's defaulting lets a framework key win without a word."""
-    both = isinstance(component, Predictor) and component.model and forms.frameworks(component)
-    return "R1" if both else ""
+def _find_responsible_switch(component: Component) -> str:
+    """Return the switch that rejects `model` next to a framework key, if both are set.
+
+    KServe silently replaces `model` with the framework key.
+    """
+    both = (
+        isinstance(component, Predictor)
+        and component.model
+        and implementations.list_frameworks(component)
+    )
+    return Switch.REJECT_TWO_IMPLEMENTATIONS if both else ""
 
 
-def _logger(component: Component, path: str) -> Iterator[Refusal]:
+def _validate_logger(component: Component, path: str) -> Iterator[Refusal]:
     if component.logger is not None and component.logger.mode not in _LOGGER_MODES:
-        yield Refusal(
-            "invalid logger type", f"{path}.logger.mode", "write all, request or response"
-        )
+        yield Refusal("invalid logger type", f"{path}.logger.mode", "use all, request or response")
 
 
-def _traffic_percents(
+def _validate_traffic_percents(
     service: InferenceService, config: Mapping[str, str], differs: Differs
 ) -> Iterator[Refusal]:
-    """Q39: KServe looks at canaryTrafficPercent in Knative mode only, and never checks it."""
-    if not differs("Q39"):
+    """Validate canaryTrafficPercent, which KServe never checks and only uses in Knative mode."""
+    if not differs(Switch.VALIDATE_CANARY_PERCENT):
         return
-    for name, component in forms.components(service):
+    for name, component in implementations.list_components(service):
         percent = component.canaryTrafficPercent
         if percent is None:
             continue
         path = f"spec.{name}.canaryTrafficPercent"
-        if _mode(service, config) == "Standard":
+        if _resolve_mode(service, config) == "Standard":
             yield Refusal(
                 f"{path} has no effect in Standard deployment mode: "
-                "a canary is written in spec.canary there",
+                "this mode uses spec.canary instead",
                 path,
                 "remove it and describe the canary in spec.canary",
-                "Q39",
+                Switch.VALIDATE_CANARY_PERCENT,
             )
         elif not 0 <= percent <= 100:
             yield Refusal(
-                f"{path} must be between 0 and 100, it is {percent}",
+                f"{path} must be between 0 and 100, got {percent}",
                 path,
-                "write a whole number from 0 to 100",
-                "Q39",
+                "use an integer from 0 to 100",
+                Switch.VALIDATE_CANARY_PERCENT,
             )
 
 
-def _mode(service: InferenceService, config: Mapping[str, str]) -> str:
+def _resolve_mode(service: InferenceService, config: Mapping[str, str]) -> str:
     stored = service.status.deploymentMode if service.status else None
     return modes.resolve(stored, service.metadata.annotations, config)

@@ -1,8 +1,7 @@
-"""What admission refuses, in KServe's order but all faults at once.
+"""The entry point for validation, dispatching by kind.
 
-Source of the rules: spec/kserve-ingress.md 19, spec/kserve-runtimes.md 2, 11, 13,
-spec/inferencegraph.md 2. The schema comes first: with a fault in it no rule is asked. Nothing
-here raises.
+Rules run in KServe's order, but all errors are returned instead of only the first. Schema errors
+come first and suppress the other rules. Invalid input never raises.
 """
 
 from __future__ import annotations
@@ -10,13 +9,14 @@ from __future__ import annotations
 import functools
 from collections.abc import Iterable, Iterator, Mapping
 
-from ingressctl.api import inferencegraphs
-from ingressctl.api.admission import graphs, promotion, runtimes, schema, services
+from ingressctl.api.admission import graphs, runtimes, schema, services, updates
 from ingressctl.api.admission.refusals import Differs, Operation, Refusal
-from ingressctl.api.models.inferencegraphs import InferenceGraph
-from ingressctl.api.models.inferenceservices import InferenceService
-from ingressctl.api.models.servingruntimes import ServingRuntime
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
+from ingressctl.api.kserve.models.inferenceservices import InferenceService
+from ingressctl.api.kserve.models.servingruntimes import ServingRuntime
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 
 RUNTIME_KINDS = frozenset({"ServingRuntime", "ClusterServingRuntime"})
 
@@ -30,11 +30,11 @@ def validate(
     differs: Differs,
     peers: Iterable[Raw] = (),
 ) -> tuple[Refusal, ...]:
-    """Why `new` is not stored; empty if it is. Other kinds are never refused.
+    """Return the reasons to reject `new`. Kinds without rules are always accepted.
 
-    `old` is the stored object on update, `config` `data` of inferenceservice-config,
-    `peers` the ServingRuntimes and ClusterServingRuntimes there are, or the InferenceGraphs,
-    in any order; it is looked at only where a rule needs it.
+    `old` is the stored object on update, and `config` is the data of inferenceservice-config.
+    `peers` holds the existing runtimes or InferenceGraphs in any order, and is only read when a
+    rule needs it.
     """
     if operation == "delete":
         return ()
@@ -52,41 +52,44 @@ def validate(
 def _validate_service(
     new: Raw, old: Raw | None, config: Mapping[str, str], differs: Differs, peers: Iterable[Raw]
 ) -> tuple[Refusal, ...]:
-    if old is not None and _is_deleted(new):
+    if old is not None and _is_terminating(new):
         return ()
-    service, faults = schema.parse(InferenceService, new)
+    service, errors = schema.parse(InferenceService, new)
     if service is None:
-        return faults
+        return errors
     stored = schema.parse(InferenceService, old)[0] if old is not None else None
     if stored is None:
-        return tuple(services.refusals(service, config=config, differs=differs, peers=peers))
-    ask = functools.partial(services.refusals, config=config, differs=differs, peers=tuple(peers))
-    return (*promotion.refusals(service, stored), *_new_ones(ask(service), ask(stored)))
+        return tuple(services.validate(service, config=config, differs=differs, peers=peers))
+    check = functools.partial(services.validate, config=config, differs=differs, peers=tuple(peers))
+    return (*updates.validate(service, stored), *_drop_preexisting(check(service), check(stored)))
 
 
-def _is_deleted(obj: Raw) -> bool:
-    """Then finalizers must be able to go, whatever the object looks like."""
+def _is_terminating(obj: Raw) -> bool:
+    """Detect a terminating object, whose finalizers must be removable even if it is invalid."""
     metadata = obj.get("metadata")
     return isinstance(metadata, Mapping) and metadata.get("deletionTimestamp") is not None
 
 
-def _new_ones(now: Iterable[Refusal], before: Iterable[Refusal]) -> Iterator[Refusal]:
-    """What only a difference refuses may stay as it is stored: it came through the reference."""
-    refused = tuple(now)
+def _drop_preexisting(current: Iterable[Refusal], previous: Iterable[Refusal]) -> Iterator[Refusal]:
+    """Drop errors from stricter-than-KServe rules that the stored object already had.
+
+    An object that KServe admitted must remain updatable.
+    """
+    refused = tuple(current)
     if not any(refusal.difference for refusal in refused):
         yield from refused
         return
-    known = set(before)
+    known = set(previous)
     yield from (refusal for refusal in refused if not refusal.difference or refusal not in known)
 
 
 def _validate_runtime(
     new: Raw, kind: str, differs: Differs, peers: Iterable[Raw]
 ) -> tuple[Refusal, ...]:
-    runtime, faults = schema.parse(ServingRuntime, new)
+    runtime, errors = schema.parse(ServingRuntime, new)
     if runtime is None:
-        return faults
-    return tuple(runtimes.refusals(runtime, kind=kind, differs=differs, peers=peers))
+        return errors
+    return tuple(runtimes.validate(runtime, kind=kind, differs=differs, peers=peers))
 
 
 def _validate_graph(
@@ -97,16 +100,21 @@ def _validate_graph(
     differs: Differs,
     peers: Iterable[Raw],
 ) -> tuple[Refusal, ...]:
-    if operation == "update" and _is_deleted(new):
+    if operation == "update" and _is_terminating(new):
         return ()
-    _, faults = schema.parse(InferenceGraph, new)
-    if faults and (differs("IG-R20") or any(not item.path.startswith("spec") for item in faults)):
-        return faults  # behind KServe's minimal CRD only the spec may be anything
-    spec = inferencegraphs.loose(new)
+    _, errors = schema.parse(InferenceGraph, new)
+    if errors and (
+        differs(Switch.GRAPH_VALIDATE_ENUMS)
+        or any(not item.path.startswith("spec") for item in errors)
+    ):
+        return errors  # KServe's minimal CRD leaves only the spec unvalidated
+    spec = inferencegraphs.parse_lenient(new)
     if spec is None:
-        return faults
-    stored = None if old is None else inferencegraphs.loose(old)
-    ask = functools.partial(graphs.of_object, config=config, differs=differs, peers=tuple(peers))
+        return errors
+    stored = None if old is None else inferencegraphs.parse_lenient(old)
+    check = functools.partial(
+        graphs.validate_object, config=config, differs=differs, peers=tuple(peers)
+    )
     if old is None or stored is None:
-        return tuple(ask(new, spec))
-    return tuple(_new_ones(ask(new, spec), ask(old, stored)))
+        return tuple(check(new, spec))
+    return tuple(_drop_preexisting(check(new, spec), check(old, stored)))

@@ -1,7 +1,7 @@
-"""Passes over routes: plain functions of one signature, in one order.
+"""Passes that enforce invariants on routes before a provider translates them.
 
-A pass takes the routes of one owner and gives them back with what it had to change, told
-as findings. `ownership` needs the world; `visibility` and `weights` only the routes.
+Each pass takes one owner's routes and returns them, possibly modified, with findings. Only
+`ownership` reads the snapshot.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ ORDER: tuple[Pass, ...] = (ownership.apply, visibility.apply, weights.apply)
 
 
 def apply(routes: Routes, reads: Reads) -> tuple[Routes, tuple[Finding, ...]]:
-    """The routes after every pass, and what the passes found."""
+    """Run all passes in order and return the resulting routes and findings."""
     found: tuple[Finding, ...] = ()
-    for one in ORDER:
-        routes, more = one(routes, reads)
+    for run_pass in ORDER:
+        routes, more = run_pass(routes, reads)
         found += more
     return routes, found
 

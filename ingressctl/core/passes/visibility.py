@@ -1,7 +1,7 @@
-"""Private never becomes public: a cluster-local host never meets a public entry.
+"""Ensure that a cluster-local host never binds to a public gateway.
 
-Sources build routes so; this pass takes a public entry out wherever one did not, and says
-so, because a mistake here exposes somebody's model.
+Sources should never build such a route. This pass is a safeguard, because a mistake would expose a
+private model.
 """
 
 from __future__ import annotations
@@ -15,31 +15,33 @@ from ingressctl.core.world import Reads
 
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
-    """The routes with every cluster-local host at cluster-local entries alone."""
+    """Restrict cluster-local hosts to local gateways and report each violation."""
     found = [
         Finding.of("IC2301", route.owner.ref, hosts=", ".join(names))
         for route in routes
         for group in route.groups
-        if (names := _exposed(group))
+        if (names := _list_exposed_hosts(group))
     ]
     if not found:
         return routes, ()
     kept = tuple(
-        route.with_groups(tuple(part for group in route.groups for part in _parts(group)))
+        route.with_groups(
+            tuple(part for group in route.groups for part in _split_by_visibility(group))
+        )
         for route in routes
     )
     return kept, tuple(found)
 
 
-def _exposed(group: Group) -> list[str]:
-    """The cluster-local hosts of a group that has a public entry."""
+def _list_exposed_hosts(group: Group) -> list[str]:
+    """Return the group's cluster-local hosts if it has a public gateway."""
     local = [host.name for host in group.hosts if host.reach == "local"]
     return local if local and any(entry.reach == "public" for entry in group.entries) else []
 
 
-def _parts(group: Group) -> Iterator[Group]:
-    """The group, or its local and its public hosts apart, each at fitting entries."""
-    if not _exposed(group):
+def _split_by_visibility(group: Group) -> Iterator[Group]:
+    """Split a group that exposes local hosts into a local and a public group."""
+    if not _list_exposed_hosts(group):
         yield group
         return
     local = tuple(host for host in group.hosts if host.reach == "local")

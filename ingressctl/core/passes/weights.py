@@ -1,7 +1,7 @@
-"""Weights of a rule sum to 100, or a finding says why not.
+"""Report rules whose weights are negative or do not add up to 100.
 
-Nothing is changed: Envoy and the gateways normalise by the sum, so the shares are not the
-ones that were asked for.
+The routes are not modified. Gateways normalize weights by their sum, so the actual split would
+differ from the configured one.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ WHOLE = 100
 
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
-    """The same routes, with a finding for each rule whose weights do not sum to 100."""
-    return routes, tuple(dict.fromkeys(_found(routes)))
+    """Return the routes unchanged, with a finding for each rule with invalid weights."""
+    return routes, tuple(dict.fromkeys(_check_weights(routes)))
 
 
-def _found(routes: tuple[Route, ...]) -> Iterator[Finding]:
+def _check_weights(routes: tuple[Route, ...]) -> Iterator[Finding]:
     for route in routes:
         for group in route.groups:
             for rule in group.rules:
@@ -33,6 +33,6 @@ def _found(routes: tuple[Route, ...]) -> Iterator[Finding]:
 
 
 def total_weight(rule: Rule) -> int | None:
-    """The sum of a rule's weights; None where none of its backends has one."""
+    """Return the sum of a rule's weights, or None if no backend has one."""
     weights = [split.weight for split in rule.splits if split.weight is not None]
     return sum(weights) if weights else None

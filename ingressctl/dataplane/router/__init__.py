@@ -1,5 +1,5 @@
-"""The router of an InferenceGraph: a request in, calls to the steps, an answer out.
+"""The InferenceGraph router, which serves a request by calling the graph's steps.
 
-`ports.py` has what its rooms say to one another: the server (HTTP/1.1 in), the engine (the
-graph), the upstream client (HTTP/1.1 and HTTP/2 cleartext out).
+`execution` runs the graph, `messages` processes headers and bodies, and `runtime` manages the
+worker processes. `simulator` runs a graph against stubs for `explain`.
 """

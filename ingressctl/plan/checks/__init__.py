@@ -1,1 +1,1 @@
-"""What `check` looks for: one file an area, each a function from the picture to findings."""
+"""The checks behind `ingressctl check`. Each maps a `CheckContext` to findings."""

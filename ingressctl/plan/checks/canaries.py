@@ -1,7 +1,7 @@
-"""Canary fields that do nothing in the mode, or less than they seem to (F6, F46, F28).
+"""Check for canary fields that the deployment mode ignores or only partly honors.
 
-In Knative mode the split is the traffic table of the Knative Service: the routes stay as they
-are, so what changes in that table is told by itself (spec/kserve-ingress.md 12, 13).
+In Knative mode the split lives in the Knative Service's `spec.traffic` and the routes do not
+change, so changes to the split are reported as findings.
 """
 
 from __future__ import annotations
@@ -9,29 +9,32 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.picture import KNATIVE_SERVICE, Picture
+from ingressctl.plan.checks.snapshot import KNATIVE_SERVICE, CheckContext
 
-FULL = 100
-
-
-def find(picture: Picture) -> Iterator[Finding]:
-    """What each service says of canaries in vain."""
-    for service in picture.services:
-        if picture.mode(service) == "Standard":
-            yield from _standard(service)
-        elif picture.mode(service) == "Knative":
-            yield from _knative(service)
-            yield from _shares(service, picture)
+FULL_PERCENT = 100
 
 
-def _standard(service: InferenceService) -> Iterator[Finding]:
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report ineffective canary settings for each InferenceService."""
+    for service in context.services:
+        if context.get_mode(service) == "Standard":
+            yield from _check_standard_mode(service)
+        elif context.get_mode(service) == "Knative":
+            yield from _check_knative_mode(service)
+            yield from _check_percentages(service, context)
+
+
+def _check_standard_mode(service: InferenceService) -> Iterator[Finding]:
     for component, spec in service.components:
         if spec.canaryTrafficPercent is not None:
             path = f"spec.{component}.canaryTrafficPercent"
-            yield Finding.of("IC3202", service.ref, path=path, difference="Q39")
+            yield Finding.of(
+                "IC3202", service.ref, path=path, difference=Switch.VALIDATE_CANARY_PERCENT
+            )
     if service.annotations.get(TAG_ANNOTATION, "").lower() == "true":
         yield Finding.of("IC3205", service.ref, annotation=TAG_ANNOTATION)
     if not service.canaries:
@@ -40,38 +43,42 @@ def _standard(service: InferenceService) -> Iterator[Finding]:
         yield Finding.of("IC3204", service.ref, path="spec.canary")
 
 
-def _knative(service: InferenceService) -> Iterator[Finding]:
+def _check_knative_mode(service: InferenceService) -> Iterator[Finding]:
     if service.canaries:
         yield Finding.of("IC3203", service.ref, path="spec.canary")
 
 
-def _shares(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """Percentages that wait for a first rollout, and tables that change."""
+def _check_percentages(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report percentages set before the first rollout, and changed traffic splits."""
     for component, spec in service.components:
         name = service.object_name(component)
         ref = Ref(*KNATIVE_SERVICE, service.namespace, name)
-        before = _component_status(service.ref, component, picture)
+        before = _get_initial_status(service.ref, component, context)
         path, percent = f"spec.{component}.canaryTrafficPercent", spec.canaryTrafficPercent
-        if percent is not None and percent < FULL and not before.get("latestRolledoutRevision"):
+        if (
+            percent is not None
+            and percent < FULL_PERCENT
+            and not before.get("latestRolledoutRevision")
+        ):
             yield Finding.of("IC3221", service.ref, path=path, percent=percent, service=name)
-        elif "workloads" not in picture.settings.write:
-            yield from _changed_table(service, ref, before, path, picture)
+        elif "workloads" not in context.settings.write:
+            yield from _report_traffic_change(service, ref, before, path, context)
 
 
-def _component_status(service: Ref, component: str, picture: Picture) -> Mapping[str, Any]:
-    """What the component's status said before the cascade."""
-    status = (picture.cascade.start.get(service) or {}).get("status") or {}
+def _get_initial_status(service: Ref, component: str, context: CheckContext) -> Mapping[str, Any]:
+    """Return the component's status before the simulation."""
+    status = (context.simulation.start.get(service) or {}).get("status") or {}
     return (status.get("components") or {}).get(component) or {}
 
 
-def _changed_table(
-    service: InferenceService, ref: Ref, before: Mapping[str, Any], path: str, picture: Picture
+def _report_traffic_change(
+    service: InferenceService, ref: Ref, before: Mapping[str, Any], path: str, context: CheckContext
 ) -> Iterator[Finding]:
-    """The traffic table of a Knative Service that the routes do not show."""
-    stored = ((picture.cascade.start.get(ref) or {}).get("spec") or {}).get("traffic")
+    """Report a change to a Knative Service's traffic, which the routes do not show."""
+    stored = ((context.simulation.start.get(ref) or {}).get("spec") or {}).get("traffic")
     old = stored or before.get("traffic") or ()
-    new = _wanted(service.ref, ref, picture)
-    if not old or not new or _table(old) == _table(new):
+    new = _get_desired_traffic(service.ref, ref, context)
+    if not old or not new or _list_active_targets(old) == _list_active_targets(new):
         return
     latest = str(before.get("latestReadyRevision") or "")
     yield Finding.of(
@@ -79,27 +86,33 @@ def _changed_table(
         service.ref,
         path=path,
         service=str(ref),
-        old=_told(old, latest),
-        new=_told(new, ""),
+        old=_format_traffic(old, latest),
+        new=_format_traffic(new, ""),
     )
 
 
-def _wanted(service: Ref, ref: Ref, picture: Picture) -> list[Raw]:
-    step = picture.steps.get(service)
-    bodies = (child.body for child in step.outcome.children if child.ref == ref) if step else ()
+def _get_desired_traffic(service: Ref, ref: Ref, context: CheckContext) -> list[Raw]:
+    result = context.steps.get(service)
+    bodies = (child.body for child in result.outcome.children if child.ref == ref) if result else ()
     return next((body["spec"]["traffic"] for body in bodies), [])
 
 
-def _table(targets: Iterable[Raw]) -> list[tuple[str, int]]:
-    """Each target that gets requests: its revision ("" for the latest) and its share."""
-    return [(_pinned(item), int(item["percent"])) for item in targets if item.get("percent")]
+def _list_active_targets(targets: Iterable[Raw]) -> list[tuple[str, int]]:
+    """Return the revision ("" for latest) and percentage of each target with traffic."""
+    return [
+        (_get_pinned_revision(item), int(item["percent"]))
+        for item in targets
+        if item.get("percent")
+    ]
 
 
-def _pinned(target: Raw) -> str:
+def _get_pinned_revision(target: Raw) -> str:
     return "" if target.get("latestRevision") else str(target.get("revisionName") or "")
 
 
-def _told(targets: Iterable[Raw], latest: str) -> str:
-    """``10 % latest, 90 % iris-predictor-00001``"""
+def _format_traffic(targets: Iterable[Raw], latest: str) -> str:
+    """Format targets as ``10 % latest, 90 % iris-predictor-00001``."""
     newest = f"latest ({latest})" if latest else "latest"
-    return ", ".join(f"{percent} % {pinned or newest}" for pinned, percent in _table(targets))
+    return ", ".join(
+        f"{percent} % {pinned or newest}" for pinned, percent in _list_active_targets(targets)
+    )

@@ -1,46 +1,57 @@
-"""Settings that have no effect: refused, unknown, misspelt, or left inside `_example` (F112)."""
+"""Check ConfigMaps for settings that are invalid, unknown or left in `_example`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api import configchecks, inferencegraphs
-from ingressctl.api.configchecks import Notice
+from ingressctl.api.kserve import config_checks, inferencegraphs
+from ingressctl.api.kserve.config_checks import ConfigNotice
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
-from ingressctl.core.kserve import configuration
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.picture import CONFIG_MAP, Picture
+from ingressctl.plan.checks.snapshot import CONFIG_MAP, CheckContext
+from ingressctl.sources.kserve.common import configuration
 
-KNATIVE = ("config-network", "config-domain", "config-defaults", "config-features", "config-istio")
+KNATIVE_CONFIG_MAPS = (
+    "config-network",
+    "config-domain",
+    "config-defaults",
+    "config-features",
+    "config-istio",
+)
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """What the ConfigMaps that steer routing say in vain."""
-    ours = Ref(*CONFIG_MAP, picture.settings.config_namespace, configuration.NAME)
-    stored = picture.world.get(ours)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report ineffective settings in the KServe and Knative ConfigMaps."""
+    kserve_ref = Ref(*CONFIG_MAP, context.settings.config_namespace, configuration.NAME)
+    stored = context.world.get(kserve_ref)
     if stored is not None:
-        yield from _ours(ours, stored, picture)
-    for name in KNATIVE:
-        obj = picture.world.get(Ref(*CONFIG_MAP, picture.settings.knative_namespace, name))
+        yield from _check_kserve_config(kserve_ref, stored, context)
+    for name in KNATIVE_CONFIG_MAPS:
+        obj = context.world.get(Ref(*CONFIG_MAP, context.settings.knative_namespace, name))
         if obj is not None:
-            found = configchecks.example_notices(_data(obj), annotations=annotations_of(obj))
-            yield from (_noticed(ref_of(obj), notice) for notice in found)
+            notices = config_checks.find_example_edits(
+                _get_data(obj), annotations=annotations_of(obj)
+            )
+            yield from (_to_finding(ref_of(obj), notice) for notice in notices)
 
 
-def _ours(ref: Ref, obj: Raw, picture: Picture) -> Iterator[Finding]:
-    optional = picture.reads.differs("Q28")
-    graphs = picture.world.holds(inferencegraphs.KIND)
-    for fault in configchecks.faults(_data(obj), gateway_optional=optional, graphs=graphs):
-        yield configuration.refused(ref, fault)
-    for notice in configchecks.notices(_data(obj), annotations=annotations_of(obj)):
-        yield _noticed(ref, notice)
+def _check_kserve_config(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Finding]:
+    optional = context.reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+    graphs = context.world.holds(inferencegraphs.KIND)
+    for error in config_checks.find_errors(
+        _get_data(obj), gateway_optional=optional, graphs=graphs
+    ):
+        yield configuration.build_invalid_key_finding(ref, error)
+    for notice in config_checks.find_notices(_get_data(obj), annotations=annotations_of(obj)):
+        yield _to_finding(ref, notice)
 
 
-def _data(obj: Raw) -> Mapping[str, str]:
+def _get_data(obj: Raw) -> Mapping[str, str]:
     return obj.get("data") or {}
 
 
-def _noticed(ref: Ref, notice: Notice) -> Finding:
+def _to_finding(ref: Ref, notice: ConfigNotice) -> Finding:
     path = f"data.{notice.path}"
     key, _, written = path.rpartition(".")
     key = key.removeprefix("data.")
@@ -52,7 +63,7 @@ def _noticed(ref: Ref, notice: Notice) -> Finding:
             text = f"is read as {notice.known!r}"
             return Finding.of("IC1105", ref, path=path, key=key, written=written, means=text)
         case "overridden":
-            text = f"has no effect: it comes again as {notice.known!r}"
+            text = f"has no effect: it is overridden by {notice.known!r}"
             return Finding.of("IC1105", ref, path=path, key=key, written=written, means=text)
         case "example":
             return Finding.of("IC1104", ref, path="data._example", setting=notice.path)

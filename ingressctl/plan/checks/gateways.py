@@ -1,7 +1,7 @@
-"""Entries that routes name and that are not there, or that will not take them (F54 to F57, F107).
+"""Check that the gateways and classes that routes refer to exist and are usable.
 
-A gateway that exists nowhere is an error where the world holds gateways of that kind, and
-a warning where it holds none: then the input may simply not contain them.
+A missing gateway is an error only if the snapshot has other gateways of that kind. Otherwise the
+input may simply not include gateways.
 """
 
 from __future__ import annotations
@@ -10,64 +10,67 @@ from collections.abc import Iterable, Iterator
 
 import yaml
 
-from ingressctl.api import configmaps
-from ingressctl.api.inferenceservices import GATEWAYS_ANNOTATION, InferenceService
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION, InferenceService
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref
-from ingressctl.core.kserve import configuration
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Kind
 from ingressctl.plan.checks import istio
-from ingressctl.plan.checks.picture import (
+from ingressctl.plan.checks.snapshot import (
     GATEWAY,
     HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
     ISTIO_GATEWAY,
     VIRTUAL_SERVICE,
-    Picture,
-    spec_of,
+    CheckContext,
+    get_spec,
 )
+from ingressctl.sources.kserve.common import configuration
 
 GATEWAY_CLASS: Kind = ("gateway.networking.k8s.io", "GatewayClass")
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Missing gateways and classes, and settings that name two different gateways."""
-    yield from _missing(_istio_parents(picture), ISTIO_GATEWAY, picture)
-    yield from _missing(_gateway_parents(picture), GATEWAY, picture)
-    yield from _classes(picture)
-    yield from _gateway_classes(picture)
-    for service in picture.services:
-        yield from _chosen(service, picture)
-        yield from _istio_class(service, picture)
-        yield from _old_class(service, picture)
-        yield from _scheme(service, picture)
-        yield from _path_template(service, picture)
-    yield from _two_halves(picture)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report missing gateways and classes, and conflicting gateway settings."""
+    yield from _check_parents_exist(_list_istio_parents(context), ISTIO_GATEWAY, context)
+    yield from _check_parents_exist(_list_gateway_api_parents(context), GATEWAY, context)
+    yield from _check_ingress_classes(context)
+    yield from _check_gateway_health(context)
+    for service in context.services:
+        yield from _check_gateway_annotation(service, context)
+        yield from _check_istio_class(service, context)
+        yield from _check_class_annotation(service, context)
+        yield from _check_scheme(service, context)
+        yield from _check_path_template(service, context)
+    yield from _check_gateway_mismatch(context)
 
 
-def _istio_parents(picture: Picture) -> Iterator[tuple[Ref, str]]:
-    for ref, obj in picture.objects(VIRTUAL_SERVICE):
-        for gateway in spec_of(obj).get("gateways") or ():
+def _list_istio_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
+    for ref, obj in context.list_objects(VIRTUAL_SERVICE):
+        for gateway in get_spec(obj).get("gateways") or ():
             if gateway != istio.MESH:
-                yield ref, istio.full_name(str(gateway), ref.namespace)
+                yield ref, istio.qualify_gateway(str(gateway), ref.namespace)
 
 
-def _gateway_parents(picture: Picture) -> Iterator[tuple[Ref, str]]:
-    for ref, obj in picture.objects(HTTP_ROUTE):
-        for parent in spec_of(obj).get("parentRefs") or ():
+def _list_gateway_api_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
+    for ref, obj in context.list_objects(HTTP_ROUTE):
+        for parent in get_spec(obj).get("parentRefs") or ():
             if parent.get("kind", "Gateway") == "Gateway":
                 yield ref, f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
 
 
-def _missing(parents: Iterable[tuple[Ref, str]], kind: Kind, picture: Picture) -> Iterator[Finding]:
-    """An error a route where gateways are known, else one note a gateway."""
-    known = bool(picture.world.list(kind))
+def _check_parents_exist(
+    parents: Iterable[tuple[Ref, str]], kind: Kind, context: CheckContext
+) -> Iterator[Finding]:
+    """Report an error per route, or a note per gateway if the input has no gateways."""
+    known = bool(context.world.list(kind))
     absent: dict[Ref, dict[Ref, None]] = {}
     for route, gateway in parents:
         namespace, _, name = gateway.rpartition("/")
         ref = Ref(*kind, namespace, name)
-        if picture.world.get(ref) is None:
+        if context.world.get(ref) is None:
             absent.setdefault(ref, {})[route] = None
     for ref, routes in absent.items():
         gateway = f"{ref.namespace}/{ref.name}"
@@ -75,31 +78,31 @@ def _missing(parents: Iterable[tuple[Ref, str]], kind: Kind, picture: Picture) -
             yield Finding.of("IC5002", ref, gateway=gateway)
             continue
         for route in routes:
-            owner = picture.owner(route)
+            owner = context.get_owner(route)
             yield Finding.of("IC5001", route, owner, kind=kind[1], gateway=gateway)
 
 
-def _classes(picture: Picture) -> Iterator[Finding]:
-    """Ingress classes that the cluster does not have, where it has any."""
-    if not picture.world.list(INGRESS_CLASS):
+def _check_ingress_classes(context: CheckContext) -> Iterator[Finding]:
+    """Report missing IngressClasses, unless the snapshot has none at all."""
+    if not context.world.list(INGRESS_CLASS):
         return
-    for ref, obj in picture.objects(INGRESS):
-        name = str(spec_of(obj).get("ingressClassName") or "")
-        if name and picture.world.get(Ref(*INGRESS_CLASS, "", name)) is None:
-            yield Finding.of("IC5003", ref, picture.owner(ref), name=name)
+    for ref, obj in context.list_objects(INGRESS):
+        name = str(get_spec(obj).get("ingressClassName") or "")
+        if name and context.world.get(Ref(*INGRESS_CLASS, "", name)) is None:
+            yield Finding.of("IC5003", ref, context.get_owner(ref), name=name)
 
 
-def _gateway_classes(picture: Picture) -> Iterator[Finding]:
-    """Gateways of our routes whose class is not there, or that say they are not programmed."""
-    for gateway in dict.fromkeys(name for _, name in _gateway_parents(picture)):
+def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
+    """Report referenced Gateways that lack a class or are not accepted or programmed."""
+    for gateway in dict.fromkeys(name for _, name in _list_gateway_api_parents(context)):
         namespace, _, name = gateway.rpartition("/")
         ref = Ref(*GATEWAY, namespace, name)
-        obj = picture.world.get(ref)
+        obj = context.world.get(ref)
         if obj is None:
             continue
-        class_name = str(spec_of(obj).get("gatewayClassName") or "")
-        missing = picture.world.get(Ref(*GATEWAY_CLASS, "", class_name)) is None
-        if picture.world.list(GATEWAY_CLASS) and missing:
+        class_name = str(get_spec(obj).get("gatewayClassName") or "")
+        missing = context.world.get(Ref(*GATEWAY_CLASS, "", class_name)) is None
+        if context.world.list(GATEWAY_CLASS) and missing:
             yield Finding.of("IC5004", ref, gateway=gateway, name=class_name)
         for condition in (obj.get("status") or {}).get("conditions") or ():
             if condition.get("type") in ("Accepted", "Programmed") and (
@@ -114,114 +117,128 @@ def _gateway_classes(picture: Picture) -> Iterator[Finding]:
                 )
 
 
-def _chosen(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """Gateways of the annotation that the configuration does not offer (F55)."""
+def _check_gateway_annotation(
+    service: InferenceService, context: CheckContext
+) -> Iterator[Finding]:
+    """Report annotated gateways that are not listed in `ingressGateways`."""
     chosen = service.annotations.get(GATEWAYS_ANNOTATION, "")
     for name in filter(None, (part.strip() for part in chosen.split(","))):
-        if name not in picture.ingress.ingressGateways:
-            offered = ", ".join(picture.ingress.ingressGateways) or "none"
+        if name not in context.ingress.ingressGateways:
+            offered = ", ".join(context.ingress.ingressGateways) or "none"
             yield Finding.of(
                 "IC5006", service.ref, annotation=GATEWAYS_ANNOTATION, name=name, offered=offered
             )
 
 
-def _istio_class(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """Standard mode makes an Ingress: nobody makes a VirtualService for it (F57)."""
-    if picture.mode(service) != "Standard" or picture.provider(service) != "ingress":
+def _check_istio_class(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report that Standard mode creates an Ingress, not a VirtualService, for Istio."""
+    if context.get_mode(service) != "Standard" or context.get_provider(service) != "ingress":
         return
-    if picture.ingress.ingressClassName != "istio" or not _has_ingress(service, picture):
+    if context.ingress.ingressClassName != "istio" or not _has_ingress(service, context):
         return
-    known = picture.world.list(INGRESS_CLASS)
-    if picture.world.get(Ref(*INGRESS_CLASS, "", "istio")) is None and not known:
+    known = context.world.list(INGRESS_CLASS)
+    if context.world.get(Ref(*INGRESS_CLASS, "", "istio")) is None and not known:
         yield Finding.of(
-            "IC5007", service.ref, name="istio", gateway_api=_gateway_api(picture.ingress)
+            "IC5007",
+            service.ref,
+            name="istio",
+            gateway_api=_describe_gateway_api_settings(context.ingress),
         )
 
 
-def _old_class(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """The annotation that named a class before the field did, and names another one (F56)."""
-    given, asked = (
-        picture.ingress.ingressClassName,
+def _check_class_annotation(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report a legacy ingress class annotation that contradicts `ingressClassName`."""
+    configured, annotated = (
+        context.ingress.ingressClassName,
         service.annotations.get(INGRESS_CLASS_ANNOTATION),
     )
-    if not asked or not given or asked == given or picture.provider(service) != "ingress":
+    if (
+        not annotated
+        or not configured
+        or annotated == configured
+        or context.get_provider(service) != "ingress"
+    ):
         return
-    if picture.reads.differs("Q5"):
+    if context.reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
         yield Finding.of(
-            "IC5601", service.ref, annotation=INGRESS_CLASS_ANNOTATION, asked=asked, given=given
+            "IC5601",
+            service.ref,
+            annotation=INGRESS_CLASS_ANNOTATION,
+            asked=annotated,
+            given=configured,
         )
 
 
-def _scheme(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """URLs with http at a Gateway whose listeners all have TLS (F13).
+def _check_scheme(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report http URLs for a Gateway that only has TLS listeners.
 
-    The reverse is no contradiction: TLS may end at a load balancer before the Gateway.
+    The reverse is valid, because a load balancer may terminate TLS in front of the Gateway.
     """
-    namespace, _, name = picture.ingress.kserveIngressGateway.rpartition("/")
+    namespace, _, name = context.ingress.kserveIngressGateway.rpartition("/")
     gateway = Ref(*GATEWAY, namespace, name)
     route = Ref(*HTTP_ROUTE, service.namespace, service.name)
-    wanted = picture.ingress.urlScheme
-    obj = picture.world.get(gateway)
-    if wanted != "http" or obj is None or picture.made.get(route) != service.ref:
+    desired = context.ingress.urlScheme
+    obj = context.world.get(gateway)
+    if desired != "http" or obj is None or context.owners.get(route) != service.ref:
         return
-    protocols = {str(item.get("protocol")) for item in spec_of(obj).get("listeners") or ()}
+    protocols = {str(item.get("protocol")) for item in get_spec(obj).get("listeners") or ()}
     if protocols and protocols <= {"HTTPS", "TLS"}:
         yield Finding.of(
             "IC2610",
             service.ref,
             gateway,
-            wanted=wanted,
+            wanted=desired,
             gateway=f"{namespace}/{name}",
             scheme="https",
         )
 
 
-def _gateway_api(ingress: configmaps.IngressConfig) -> str:
-    """The settings that turn HTTPRoutes on: without a Gateway, KServe refuses the others."""
+def _describe_gateway_api_settings(ingress: configmaps.IngressConfig) -> str:
+    """Name the settings that enable HTTPRoutes. KServe also requires a Gateway."""
     switch = "ingress.enableGatewayApi to true"
     if ingress.kserveIngressGateway:
         return switch
-    return f"{switch} with ingress.kserveIngressGateway to NAMESPACE/NAME of a Gateway"
+    return f"{switch} and ingress.kserveIngressGateway to the NAMESPACE/NAME of a Gateway"
 
 
-def _has_ingress(service: InferenceService, picture: Picture) -> bool:
-    return picture.world.get(Ref(*INGRESS, service.namespace, service.name)) is not None
+def _has_ingress(service: InferenceService, context: CheckContext) -> bool:
+    return context.world.get(Ref(*INGRESS, service.namespace, service.name)) is not None
 
 
-def _path_template(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """A path template that the provider cannot serve, because it cannot cut the path off."""
-    provider = picture.reads.providers.get(picture.provider(service))
-    if not picture.ingress.pathTemplate or provider is None:
+def _check_path_template(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report a path template if the provider cannot strip the path prefix."""
+    provider = context.reads.providers.get(context.get_provider(service))
+    if not context.ingress.pathTemplate or provider is None:
         return
     if "path-rewrite" not in provider.capabilities:
         yield Finding.of("IC4301", service.ref, provider=provider.name)
 
 
-def _two_halves(picture: Picture) -> Iterator[Finding]:
-    """KServe's gateway and the one that Knative's own routes use are set apart (F107)."""
-    external = set(_external_gateways(picture))
-    ours = set(picture.ingress.gateways)
-    if not external or not ours or external & ours:
+def _check_gateway_mismatch(context: CheckContext) -> Iterator[Finding]:
+    """Report that KServe and Knative are configured with different public gateways."""
+    external = set(_list_external_gateways(context))
+    kserve_gateways = set(context.ingress.gateways)
+    if not external or not kserve_gateways or external & kserve_gateways:
         return
-    for service in picture.services:
-        if picture.mode(service) == "Knative" and picture.provider(service) == "istio":
+    for service in context.services:
+        if context.get_mode(service) == "Knative" and context.get_provider(service) == "istio":
             yield Finding.of(
                 "IC5008",
                 service.ref,
-                Ref("", "ConfigMap", picture.settings.knative_namespace, "config-istio"),
-                Ref("", "ConfigMap", picture.settings.config_namespace, configuration.NAME),
-                ours=", ".join(sorted(ours)),
+                Ref("", "ConfigMap", context.settings.knative_namespace, "config-istio"),
+                Ref("", "ConfigMap", context.settings.config_namespace, configuration.NAME),
+                ours=", ".join(sorted(kserve_gateways)),
                 theirs=", ".join(sorted(external)),
             )
 
 
-def _external_gateways(picture: Picture) -> Iterator[str]:
-    """Public gateways of config-istio, in either of its two spellings (net-istio).
+def _list_external_gateways(context: CheckContext) -> Iterator[str]:
+    """Yield the public gateways in net-istio's config-istio.
 
-    Keys `gateway.NAMESPACE.NAME`, and the YAML list under `external-gateways`.
+    Both formats are read: `gateway.NAMESPACE.NAME` keys and the `external-gateways` YAML list.
     """
-    name = Ref("", "ConfigMap", picture.settings.knative_namespace, "config-istio")
-    data = (picture.world.get(name) or {}).get("data") or {}
+    name = Ref("", "ConfigMap", context.settings.knative_namespace, "config-istio")
+    data = (context.world.get(name) or {}).get("data") or {}
     for key in data:
         prefix, _, rest = str(key).partition(".")
         if prefix == "gateway" and "." in rest:

@@ -1,48 +1,50 @@
-"""Steps of graphs whose URL does not lead where it seems to.
+"""Check for InferenceGraph steps with a misleading `serviceUrl`.
 
-A public name of this very cluster leads from inside to the gateway and back at best, and
-resolves to nothing at worst; an InferenceService by its name is called at its address in the
-cluster (F75). The in-cluster name of a graph is its router's, whatever the path says: a model
-of that name is somewhere else.
+A public host of this cluster either hairpins through the gateway or does not resolve, whereas
+`serviceName` uses the in-cluster address. A graph's in-cluster host always reaches its router, even
+if the path names a model.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from ingressctl.api import inferencegraphs, urls
-from ingressctl.api.admission.graphs import across, places
-from ingressctl.api.inferencegraphs import Spec
+from ingressctl.api.admission.graphs import cross_graph, locations
+from ingressctl.api.formats import urls
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
-from ingressctl.core.kserve import configuration
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.picture import Picture
+from ingressctl.plan.checks.snapshot import CheckContext
+from ingressctl.sources.kserve.common import configuration
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Every step with a URL under one of the cluster's own domains."""
-    domains = (picture.ingress.ingressDomain, *configuration.domains(picture.reads))
-    own = tuple(f".{domain}" for domain in domains if domain and not domain.startswith("svc."))
-    routers = across.hosts(obj for _, obj in picture.objects(inferencegraphs.KIND))
-    for ref, obj in picture.objects(inferencegraphs.KIND):
-        spec = inferencegraphs.loose(obj)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report step URLs that use a public domain of the cluster or a router's host."""
+    domains = (context.ingress.ingressDomain, *configuration.list_knative_domains(context.reads))
+    suffixes = tuple(f".{domain}" for domain in domains if domain and not domain.startswith("svc."))
+    routers = cross_graph.index_by_host(
+        obj for _, obj in context.list_objects(inferencegraphs.KIND)
+    )
+    for ref, obj in context.list_objects(inferencegraphs.KIND):
+        spec = inferencegraphs.parse_lenient(obj)
         if spec is None:
             continue
-        for path, host in _public(spec, own):
+        for path, host in _find_public_urls(spec, suffixes):
             yield Finding.of("IC6003", ref, path=path, host=host)
-        for path, host, graph in _of_routers(spec, routers):
+        for path, host, graph in _find_router_urls(spec, routers):
             yield Finding.of("IC6005", ref, path=path, host=host, graph=str(graph))
 
 
-def _of_routers(spec: Spec, routers: Mapping[str, Ref]) -> Iterator[tuple[str, str, Ref]]:
-    for path, target in places.targets(spec):
-        host = urls.host_of(target.serviceUrl)
-        if host in routers and across.is_of_model(target.serviceUrl):
+def _find_router_urls(spec: Spec, routers: Mapping[str, Ref]) -> Iterator[tuple[str, str, Ref]]:
+    for path, target in locations.iter_targets(spec):
+        host = urls.get_host(target.serviceUrl)
+        if host in routers and cross_graph.is_model_url(target.serviceUrl):
             yield f"{path}.serviceUrl", host, routers[host]
 
 
-def _public(spec: Spec, domains: Iterable[str]) -> Iterator[tuple[str, str]]:
-    for path, target in places.targets(spec):
-        host = urls.host_of(target.serviceUrl)
+def _find_public_urls(spec: Spec, domains: Iterable[str]) -> Iterator[tuple[str, str]]:
+    for path, target in locations.iter_targets(spec):
+        host = urls.get_host(target.serviceUrl)
         if host.endswith(tuple(domains)):
             yield f"{path}.serviceUrl", host

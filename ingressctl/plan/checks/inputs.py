@@ -1,46 +1,48 @@
-"""Things that somebody wrote and that nothing reads: misspelt fields and kinds.
+"""Check manifests for misspelled fields and kinds.
 
-An API server drops an unknown field and refuses an unknown kind; files alone would pass in
-silence. A version that is not served is refused (plan/admitting.py).
+The API server drops unknown fields and rejects unknown kinds, but offline they would go unnoticed.
+Unserved API versions are reported by `admission_review`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api import inferencegraphs, unknown_fields
-from ingressctl.api.inferenceservices import KIND
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.outcome import Finding
-from ingressctl.plan import cascade, kinds
-from ingressctl.plan.checks.picture import Picture
+from ingressctl.plan import kinds
+from ingressctl.plan.checks.snapshot import CheckContext
+from ingressctl.plan.simulate import engine
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """What the objects say in vain, as they were written."""
-    return of_objects(picture.base)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report unknown fields and kinds in the base snapshot."""
+    return check_objects(context.base)
 
 
-def of_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
-    """What some objects say in vain."""
+def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
+    """Report unknown fields and kinds in the given objects."""
     for obj in objects:
         ref = ref_of(obj)
-        yield from _kind(ref)
+        yield from _check_kind(ref)
         if (ref.group, ref.kind) in (KIND, inferencegraphs.KIND):
-            yield from _fields(obj)
+            yield from _check_fields(obj)
 
 
-def _kind(ref: Ref) -> Iterator[Finding]:
-    meant = kinds.meant(ref.group, ref.kind)
-    if meant:
+def _check_kind(ref: Ref) -> Iterator[Finding]:
+    suggestion = kinds.suggest_kind(ref.group, ref.kind)
+    if suggestion:
         written = f"{ref.kind} ({ref.group})"
-        yield Finding.of("IC1121", ref, path="kind", written=written, meant=meant)
+        yield Finding.of("IC1121", ref, path="kind", written=written, meant=suggestion)
     identity = (ref.group, ref.kind)
-    if identity in kinds.ROUTELESS and identity not in cascade.SOURCES:
+    if identity in kinds.ROUTELESS and identity not in engine.SOURCES:
         yield Finding.of("IC1123", ref, kind=ref.kind)
 
 
-def _fields(obj: Raw) -> Iterator[Finding]:
+def _check_fields(obj: Raw) -> Iterator[Finding]:
     for path, name, known in unknown_fields.find(obj):
         guess = f" (did you mean {known}?)" if known else ""
         kind = ref_of(obj).kind

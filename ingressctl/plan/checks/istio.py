@@ -1,7 +1,7 @@
-"""VirtualServices as Istio merges them at a gateway, as far as conflicts need it.
+"""Model how Istio merges VirtualServices at a gateway, for conflict detection.
 
-Istio serves a host from the most specific host list of a gateway, and puts the rules of
-VirtualServices with the same host one after the other, the older object first.
+Istio picks the most specific host and concatenates the rules of all VirtualServices for that host,
+oldest first.
 """
 
 from __future__ import annotations
@@ -13,68 +13,68 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import table
-from ingressctl.plan.checks.picture import VIRTUAL_SERVICE, Picture, created, spec_of
+from ingressctl.plan.checks.snapshot import VIRTUAL_SERVICE, CheckContext, get_age_key, get_spec
 
 MESH = "mesh"
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
-    """What one http route says for one host at one gateway: `uris` () means every path."""
+class HostRule:
+    """One HTTP match for a host and gateway. Empty `uris` matches every path."""
 
     uris: tuple[tuple[str, str], ...]
-    limited: bool
-    """Headers, methods or parameters narrow it further."""
+    has_conditions: bool
+    """Whether the match also depends on headers, method, query or port."""
     target: str
 
     @property
-    def takes_all(self) -> bool:
-        """Whether every request of the host matches."""
-        return not self.limited and (not self.uris or ("prefix", "/") in self.uris)
+    def is_catch_all(self) -> bool:
+        """Whether the rule matches every request for the host."""
+        return not self.has_conditions and (not self.uris or ("prefix", "/") in self.uris)
 
 
 @dataclass(frozen=True, slots=True)
-class Listed:
-    """One VirtualService under one host at one gateway, which it names in its own way."""
+class HostBinding:
+    """A VirtualService bound to one host at one gateway."""
 
     ref: Ref
     age: tuple[bool, str, str, str]
     gateway: str
     host: str
-    named: str
+    gateway_as_written: str
     obj: Raw
 
     @property
-    def rules(self) -> tuple[Rule, ...]:
-        """Its rules for this host and gateway; expressions are tried, so ask seldom."""
-        return tuple(_rules(self.obj, self.host, self.named))
+    def rules(self) -> tuple[HostRule, ...]:
+        """The rules for this host and gateway. Each access evaluates regexes, so it is slow."""
+        return tuple(_list_rules(self.obj, self.host, self.gateway_as_written))
 
 
-def listed(picture: Picture) -> Iterator[Listed]:
-    """Every VirtualService under each of its hosts at each of its gateways."""
-    for ref, obj in picture.objects(VIRTUAL_SERVICE):
-        spec = spec_of(obj)
+def list_bindings(context: CheckContext) -> Iterator[HostBinding]:
+    """Yield a binding for every host and gateway of every VirtualService."""
+    for ref, obj in context.list_objects(VIRTUAL_SERVICE):
+        spec = get_spec(obj)
         for gateway in spec.get("gateways") or [MESH]:
-            place = full_name(str(gateway), ref.namespace)
+            qualified = qualify_gateway(str(gateway), ref.namespace)
             for host in spec.get("hosts") or ():
-                yield Listed(ref, created(obj), place, str(host), str(gateway), obj)
+                yield HostBinding(ref, get_age_key(obj), qualified, str(host), str(gateway), obj)
 
 
-def full_name(gateway: str, namespace: str) -> str:
-    """``namespace/name`` of a gateway; mesh stays as it is."""
+def qualify_gateway(gateway: str, namespace: str) -> str:
+    """Return the gateway as ``namespace/name``, leaving ``mesh`` unchanged."""
     return gateway if gateway == MESH or "/" in gateway else f"{namespace}/{gateway}"
 
 
-def _rules(obj: Raw, host: str, gateway: str) -> Iterator[Rule]:
-    for http in spec_of(obj).get("http") or ():
+def _list_rules(obj: Raw, host: str, gateway: str) -> Iterator[HostRule]:
+    for http in get_spec(obj).get("http") or ():
         matches = http.get("match") or [{}]
-        fitting = [match for match in matches if _fits(match, host, gateway)]
-        for match in fitting:
+        applicable = [match for match in matches if _is_applicable(match, host, gateway)]
+        for match in applicable:
             limited = bool({"headers", "method", "queryParams", "port"} & set(match))
-            yield Rule(tuple(_uris(match)), limited, _target(http))
+            yield HostRule(tuple(_list_uri_matches(match)), limited, _build_target_key(http))
 
 
-def _fits(match: Mapping[str, Any], host: str, gateway: str) -> bool:
+def _is_applicable(match: Mapping[str, Any], host: str, gateway: str) -> bool:
     gateways = match.get("gateways")
     if gateways and gateway not in gateways:
         return False
@@ -91,12 +91,12 @@ def _fits(match: Mapping[str, Any], host: str, gateway: str) -> bool:
         return False
 
 
-def _uris(match: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _list_uri_matches(match: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     for kind, value in (match.get("uri") or {}).items():
         yield str(kind), str(value)
 
 
-def _target(http: Mapping[str, Any]) -> str:
+def _build_target_key(http: Mapping[str, Any]) -> str:
     host = ((http.get("headers") or {}).get("request") or {}).get("set") or {}
     routes = [
         str((route.get("destination") or {}).get("host")) for route in http.get("route") or ()
@@ -104,6 +104,6 @@ def _target(http: Mapping[str, Any]) -> str:
     return " ".join([str(host.get("Host") or ""), *routes])
 
 
-def covers(wildcard: str, host: str) -> bool:
-    """Whether a host list entry with a star takes a more specific host."""
+def is_wildcard_for(wildcard: str, host: str) -> bool:
+    """Return whether `wildcard` is a wildcard host that matches the more specific `host`."""
     return "*" in wildcard and wildcard != host and table.host_matches(wildcard, host)

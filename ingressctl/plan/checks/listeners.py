@@ -1,7 +1,7 @@
-"""Routes that no listener of their gateway admits, and what reading back found (F54).
+"""Check for routes that no listener of their gateway admits.
 
-Providers read their objects as gateways attach them; what is refused everywhere at an
-entry is served nowhere there.
+Each provider parses its objects into a route table, attaching them as the gateway would. Problems
+found while parsing are reported too.
 """
 
 from __future__ import annotations
@@ -13,42 +13,46 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind
-from ingressctl.plan.checks.picture import GATEWAY, ISTIO_GATEWAY, Picture
+from ingressctl.plan.checks.snapshot import GATEWAY, ISTIO_GATEWAY, CheckContext
 
-READ = ("istio", "gateway_api", "ingress")
-"""Providers whose objects may be somebody else's as well."""
+CHECKED_PROVIDERS = ("istio", "gateway_api", "ingress")
+"""Providers whose kinds may also be written by users or other controllers."""
 
-NEEDS: Mapping[str, Kind] = {"gateway_api": GATEWAY}
-"""Without one of these in the world nothing is refused, and reading is in vain."""
+REQUIRED_KINDS: Mapping[str, Kind] = {"gateway_api": GATEWAY}
+"""A provider is skipped if the snapshot lacks this kind, since nothing can be rejected."""
 
-GATEWAYS: Mapping[str, tuple[Kind, ...]] = {
+GATEWAY_KINDS: Mapping[str, tuple[Kind, ...]] = {
     "gateway_api": (GATEWAY,),
     "istio": (ISTIO_GATEWAY,),
 }
-"""The kind of a provider's entries."""
+"""The gateway kinds of each provider."""
 
-TOLD_ELSEWHERE = frozenset({"IC5002", "IC3304", "IC3307"})
-"""Of what reading finds: absent gateways and backends are checked with the whole world in
-view, and what is not evaluated matters to explain alone."""
+IGNORED_CODES = frozenset({"IC5002", "IC3304", "IC3307"})
+"""Route table findings to omit.
+
+Other checks cover missing gateways and backends, and unevaluated fields only matter to `explain`.
+"""
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Refused routes, and what could not be read, of every provider."""
-    for name in READ:
-        provider = picture.reads.providers.get(name)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report rejected routes and parse problems for each provider."""
+    for name in CHECKED_PROVIDERS:
+        provider = context.reads.providers.get(name)
         if provider is None:
             continue
-        objects = [obj for kind in provider.kinds for obj in picture.world.list(kind)]
-        if not objects or (name in NEEDS and not picture.world.holds(NEEDS[name])):
+        objects = [obj for kind in provider.kinds for obj in context.world.list(kind)]
+        if not objects or (
+            name in REQUIRED_KINDS and not context.world.holds(REQUIRED_KINDS[name])
+        ):
             continue
-        table = provider.read(objects, reads=picture.reads)
-        yield from _refused(table, picture)
-        yield from (item for item in table.findings if item.code not in TOLD_ELSEWHERE)
-        for rule, text in table.pattern_faults(trusted=picture.made):
+        table = provider.read(objects, reads=context.reads)
+        yield from _report_rejected_routes(table, context)
+        yield from (item for item in table.findings if item.code not in IGNORED_CODES)
+        for rule, text in table.pattern_faults(trusted=context.owners):
             yield Finding.of("IC3305", rule.source, path=rule.name, text=text)
 
 
-def _refused(table: Table, picture: Picture) -> Iterator[Finding]:
+def _report_rejected_routes(table: Table, context: CheckContext) -> Iterator[Finding]:
     served = {
         (rule.source, entry)
         for virtual_host in table.hosts
@@ -59,15 +63,15 @@ def _refused(table: Table, picture: Picture) -> Iterator[Finding]:
     for refusal in table.refusals:
         if (refusal.source, refusal.entry) not in served:
             reasons[refusal.source, refusal.entry][refusal.reason] = None
-    for (source, entry), why in reasons.items():
-        named = (source, picture.owner(source), *_gateway(table.provider, entry, picture))
-        yield Finding.of("IC5009", *named, entry=entry, reasons="; ".join(why))
+    for (source, entry), messages in reasons.items():
+        refs = (source, context.get_owner(source), *_find_gateway(table.provider, entry, context))
+        yield Finding.of("IC5009", *refs, entry=entry, reasons="; ".join(messages))
 
 
-def _gateway(provider: str, entry: str, picture: Picture) -> Iterator[Ref]:
-    """The Gateway that an entry names, where the world has it."""
+def _find_gateway(provider: str, entry: str, context: CheckContext) -> Iterator[Ref]:
+    """Yield the Gateway called `entry` if it exists."""
     namespace, _, name = entry.rpartition("/")
-    for kind in GATEWAYS.get(provider, ()):
+    for kind in GATEWAY_KINDS.get(provider, ()):
         ref = Ref(*kind, namespace, name)
-        if picture.world.get(ref) is not None:
+        if context.world.get(ref) is not None:
             yield ref

@@ -1,5 +1,4 @@
-"""Hosts, labels and names over their limits (F3, F91), names that two services want (Q50),
-and schemes that contradict (F13)."""
+"""Check for invalid or colliding names and hosts, and mismatched URL schemes."""
 
 from __future__ import annotations
 
@@ -7,23 +6,24 @@ from collections.abc import Iterator
 from itertools import combinations
 from urllib.parse import urlsplit
 
-from ingressctl.api import dns, inferencegraphs
-from ingressctl.api.inferenceservices import InferenceService
+from ingressctl.api import dns
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Owner, Ref, owner_of, ref_of
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.picture import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE, Picture
+from ingressctl.plan.checks.snapshot import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE, CheckContext
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Names that DNS or Kubernetes will refuse, as far as no fault tells already."""
-    for service in picture.services:
-        yield from _object_names(service)
-        yield from _hosts(service, picture)
-        yield from _scheme(service, picture)
-    yield from _clashes(picture)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report name problems that did not already fail the reconcile."""
+    for service in context.services:
+        yield from _check_name_lengths(service)
+        yield from _check_hosts(service, context)
+        yield from _check_scheme(service, context)
+    yield from _check_collisions(context)
 
 
-def _object_names(service: InferenceService) -> Iterator[Finding]:
+def _check_name_lengths(service: InferenceService) -> Iterator[Finding]:
     names = [service.object_name(component) for component, _ in service.components]
     names += [service.canary_name(canary) for canary in service.canaries]
     for name in names:
@@ -31,44 +31,44 @@ def _object_names(service: InferenceService) -> Iterator[Finding]:
             yield Finding.of("IC2003", service.ref, name=name, length=len(name))
 
 
-def _hosts(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    step = picture.steps.get(service.ref)
-    if step is None or step.faults:
+def _check_hosts(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    result = context.steps.get(service.ref)
+    if result is None or result.errors:
         return
-    names = {host.name for route in step.outcome.routes for host in route.hosts()}
+    names = {host.name for route in result.outcome.routes for host in route.hosts()}
     for component, _ in service.components:
         status = (service.status.get("components") or {}).get(component) or {}
         names.add(urlsplit(str(status.get("url") or "")).hostname or "")
     for name in sorted(names - {"", "*"}):
-        fault = dns.fqdn_fault(name.removeprefix("*."))
-        if fault:
-            yield Finding.of("IC2001", service.ref, text=f'host "{name}" cannot be: {fault}')
+        error = dns.fqdn_fault(name.removeprefix("*."))
+        if error:
+            yield Finding.of("IC2001", service.ref, text=f'host "{name}" is invalid: {error}')
 
 
-def _scheme(service: InferenceService, picture: Picture) -> Iterator[Finding]:
-    """urlScheme says one thing, the URL that Knative serves another (F13)."""
-    before = picture.cascade.start.get(service.ref) or service.raw
+def _check_scheme(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+    """Report a `urlScheme` that differs from the scheme of the URL Knative serves."""
+    before = context.simulation.start.get(service.ref) or service.raw
     components = (before.get("status") or {}).get("components") or {}
     url = str((components.get(service.entry) or {}).get("url") or "")
     scheme = urlsplit(url).scheme
-    if picture.mode(service) != "Knative" or not scheme:
+    if context.get_mode(service) != "Knative" or not scheme:
         return
-    wanted = picture.ingress.urlScheme
-    if scheme != wanted:
-        yield Finding.of("IC2010", service.ref, wanted=wanted, url=url, scheme=scheme)
+    desired = context.ingress.urlScheme
+    if scheme != desired:
+        yield Finding.of("IC2010", service.ref, wanted=desired, url=url, scheme=scheme)
 
 
-def _clashes(picture: Picture) -> Iterator[Finding]:
-    """Objects of one kind and name that several want; the holder stands first."""
-    wanting: dict[Ref, list[Ref]] = {}
-    for service in picture.services:
-        for ref in _wanted(service, picture):
-            wanting.setdefault(ref, []).append(service.ref)
-    for owner, _ in picture.objects(inferencegraphs.KIND):
-        for ref in _made(owner, picture):
-            wanting.setdefault(ref, []).append(owner)
-    for ref, services in wanting.items():
-        ordered = sorted(services, key=lambda service: _rank(service, ref, picture))
+def _check_collisions(context: CheckContext) -> Iterator[Finding]:
+    """Report objects that more than one owner needs to create."""
+    claimants: dict[Ref, list[Ref]] = {}
+    for service in context.services:
+        for ref in _list_claimed_refs(service, context):
+            claimants.setdefault(ref, []).append(service.ref)
+    for owner, _ in context.list_objects(inferencegraphs.KIND):
+        for ref in _list_desired_refs(owner, context):
+            claimants.setdefault(ref, []).append(owner)
+    for ref, services in claimants.items():
+        ordered = sorted(services, key=lambda service: _rank(service, ref, context))
         for holder, other in combinations(ordered, 2):
             yield Finding.of(
                 "IC2004",
@@ -82,33 +82,31 @@ def _clashes(picture: Picture) -> Iterator[Finding]:
             )
 
 
-def _wanted(service: InferenceService, picture: Picture) -> set[Ref]:
-    """What a service makes, and HTTPRoutes by their names: one that lost its host to the other
-    service is not made.
-    """
-    made = _made(service.ref, picture)
-    routed = not (service.stopped or picture.ingress.disableIngressCreation)
-    standard = picture.mode(service) == "Standard"
-    if routed and standard and picture.provider(service) == "gateway_api":
+def _list_claimed_refs(service: InferenceService, context: CheckContext) -> set[Ref]:
+    """Return a service's desired objects, including HTTPRoutes lost to a host conflict."""
+    refs = _list_desired_refs(service.ref, context)
+    routed = not (service.stopped or context.ingress.disableIngressCreation)
+    standard = context.get_mode(service) == "Standard"
+    if routed and standard and context.get_provider(service) == "gateway_api":
         parts = (f"{service.name}-{component}" for component, _ in service.components)
         names = (service.name, *parts)
-        made |= {Ref(*HTTP_ROUTE, service.namespace, name) for name in names}
-    return made
+        refs |= {Ref(*HTTP_ROUTE, service.namespace, name) for name in names}
+    return refs
 
 
-def _made(owner: Ref, picture: Picture) -> set[Ref]:
-    """What an owner makes, and the Service that Knative makes of a Knative Service."""
-    step = picture.steps.get(owner)
-    if step is None:
+def _list_desired_refs(owner: Ref, context: CheckContext) -> set[Ref]:
+    """Return an owner's desired objects and the Services that Knative creates for them."""
+    result = context.steps.get(owner)
+    if result is None:
         return set()
-    made = {ref_of(obj) for obj in step.emission.objects}
-    made |= {child.ref for child in step.outcome.children}
-    knative = (ref for ref in made if ref[:2] == KNATIVE_SERVICE)
-    return made | {Ref(*SERVICE, ref.namespace, ref.name) for ref in knative}
+    refs = {ref_of(obj) for obj in result.emission.objects}
+    refs |= {child.ref for child in result.outcome.children}
+    knative = (ref for ref in refs if ref[:2] == KNATIVE_SERVICE)
+    return refs | {Ref(*SERVICE, ref.namespace, ref.name) for ref in knative}
 
 
-def _rank(service: Ref, ref: Ref, picture: Picture) -> tuple[bool, bool, str, str]:
-    """Who has the object, then the older one, then the first by name."""
-    owner: Owner = owner_of(picture.world.get(service) or {})
-    has = owner.controls(picture.world.get(ref) or {})
-    return (not has, not owner.created, owner.created, service.name)
+def _rank(service: Ref, ref: Ref, context: CheckContext) -> tuple[bool, bool, str, str]:
+    """Sort the current owner first, then by age, then by name."""
+    owner: Owner = owner_of(context.world.get(service) or {})
+    is_owner = owner.controls(context.world.get(ref) or {})
+    return (not is_owner, not owner.created, owner.created, service.name)

@@ -1,8 +1,7 @@
-"""Two objects on one host: which one answers, and which never does (F4, F8, F9, F101).
+"""Check for routes that shadow each other on the same host.
 
-Istio: a VirtualService that names a host hides those that take it by a star, and of two
-that name it the older one's rules come first. Gateway API: of two equal matches the older
-HTTPRoute wins. Ingress controllers keep the older of two equal paths as well.
+In Istio, an exact host hides a wildcard host, and the older VirtualService's rules come first. With
+Gateway API and Ingress, the older object wins between identical matches.
 """
 
 from __future__ import annotations
@@ -16,99 +15,111 @@ import orjson
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.outcome import Finding
-from ingressctl.plan import normalise
 from ingressctl.plan.checks import istio
-from ingressctl.plan.checks.picture import HTTP_ROUTE, INGRESS, Picture, created, spec_of
+from ingressctl.plan.checks.snapshot import HTTP_ROUTE, INGRESS, CheckContext, get_age_key, get_spec
+from ingressctl.plan.manifests import equality
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Every pair of objects of which one takes the other's requests."""
-    listed = [entry for entry in istio.listed(picture) if entry.gateway != istio.MESH]
-    yield from _hidden_catch_alls(listed)
-    yield from _swallowed(listed, picture)
-    yield from _equal_matches(_http_routes(picture), picture)
-    yield from _equal_matches(_ingresses(picture), picture)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report each pair of routes in which one receives the other's requests."""
+    bindings = [entry for entry in istio.list_bindings(context) if entry.gateway != istio.MESH]
+    yield from _check_hidden_wildcards(bindings)
+    yield from _check_shadowed_rules(bindings, context)
+    yield from _check_duplicate_matches(_list_http_route_matches(context), context)
+    yield from _check_duplicate_matches(_list_ingress_matches(context), context)
 
 
-def _hidden_catch_alls(listed: list[istio.Listed]) -> Iterator[Finding]:
-    """A host with path rules alone takes all its paths away from a catch-all (F8)."""
-    by_host = _by_host(listed)
-    for star in (entry for entry in listed if "*" in entry.host):
+def _check_hidden_wildcards(bindings: list[istio.HostBinding]) -> Iterator[Finding]:
+    """Report hosts with only path rules, whose other paths no longer reach a wildcard."""
+    by_host = _group_by_host(bindings)
+    for wildcard in (entry for entry in bindings if "*" in entry.host):
         for (gateway, host), entries in by_host.items():
-            if gateway != star.gateway or not istio.covers(star.host, host):
+            if gateway != wildcard.gateway or not istio.is_wildcard_for(wildcard.host, host):
                 continue
             rules = [rule for entry in entries for rule in entry.rules]
-            if not rules or any(rule.takes_all for rule in rules):
+            if not rules or any(rule.is_catch_all for rule in rules):
                 continue
-            yield from (_hidden(entry, star) for entry in entries if entry.ref != star.ref)
+            yield from (
+                _report_hidden_wildcard(entry, wildcard)
+                for entry in entries
+                if entry.ref != wildcard.ref
+            )
 
 
-def _hidden(entry: istio.Listed, star: istio.Listed) -> Finding:
+def _report_hidden_wildcard(entry: istio.HostBinding, wildcard: istio.HostBinding) -> Finding:
     return Finding.of(
         "IC2202",
         entry.ref,
-        star.ref,
+        wildcard.ref,
         path="spec.hosts",
         host=entry.host,
         gateway=entry.gateway,
-        star=star.host,
-        hidden=str(star.ref),
+        star=wildcard.host,
+        hidden=str(wildcard.ref),
         by=str(entry.ref),
     )
 
 
-def _by_host(listed: Iterable[istio.Listed]) -> dict[tuple[str, str], list[istio.Listed]]:
-    by_host: dict[tuple[str, str], list[istio.Listed]] = defaultdict(list)
-    for entry in listed:
+def _group_by_host(
+    bindings: Iterable[istio.HostBinding],
+) -> dict[tuple[str, str], list[istio.HostBinding]]:
+    by_host: dict[tuple[str, str], list[istio.HostBinding]] = defaultdict(list)
+    for entry in bindings:
         by_host[entry.gateway, entry.host].append(entry)
     return by_host
 
 
-def _swallowed(listed: list[istio.Listed], picture: Picture) -> Iterator[Finding]:
-    """Rules of a younger VirtualService that an older one's rules match first (F9)."""
+def _check_shadowed_rules(
+    bindings: list[istio.HostBinding], context: CheckContext
+) -> Iterator[Finding]:
+    """Report VirtualServices whose requests an older VirtualService matches first."""
     seen: set[tuple[Ref, Ref, str]] = set()
-    for (gateway, host), entries in _by_host(listed).items():
-        for older, younger in combinations(sorted(entries, key=lambda entry: entry.age), 2):
-            if picture.owner(older.ref) == picture.owner(younger.ref):
+    for (gateway, host), entries in _group_by_host(bindings).items():
+        for older, newer in combinations(sorted(entries, key=lambda entry: entry.age), 2):
+            if context.get_owner(older.ref) == context.get_owner(newer.ref):
                 continue
-            broad = _swallowing(older.rules, younger.rules)
-            if not broad or (older.ref, younger.ref, host) in seen:
+            broad = _describe_shadowing_match(older.rules, newer.rules)
+            if not broad or (older.ref, newer.ref, host) in seen:
                 continue
-            seen.add((older.ref, younger.ref, host))
+            seen.add((older.ref, newer.ref, host))
             yield Finding.of(
                 "IC2203",
-                younger.ref,
+                newer.ref,
                 older.ref,
                 host=host,
                 gateway=gateway,
                 winner=str(older.ref),
-                loser=str(younger.ref),
+                loser=str(newer.ref),
                 broad=broad,
             )
 
 
-def _swallowing(older: Iterable[istio.Rule], younger: Iterable[istio.Rule]) -> str:
-    """What of the older rules takes a request that a younger rule is for; "" if nothing."""
-    mine = list(younger)
+def _describe_shadowing_match(
+    older: Iterable[istio.HostRule], newer: Iterable[istio.HostRule]
+) -> str:
+    """Describe the older match that shadows a newer rule, or return ""."""
+    newer_rules = list(newer)
     for rule in older:
-        if rule.limited:
+        if rule.has_conditions:
             continue
-        if rule.takes_all:
-            return "every path" if mine else ""
+        if rule.is_catch_all:
+            return "every path" if newer_rules else ""
         for kind, value in rule.uris:
-            if kind == "prefix" and any(_below(value, other, rule) for other in mine):
+            if kind == "prefix" and any(
+                _is_shadowed_by_prefix(value, other, rule) for other in newer_rules
+            ):
                 return f"path prefix {value}"
     return ""
 
 
-def _below(prefix: str, other: istio.Rule, rule: istio.Rule) -> bool:
+def _is_shadowed_by_prefix(prefix: str, other: istio.HostRule, rule: istio.HostRule) -> bool:
     return other.target != rule.target and any(
         kind in ("prefix", "exact") and value.startswith(prefix) for kind, value in other.uris
     )
 
 
-class Claimed(NamedTuple):
-    """One match of one object under one host at one entry, in a form to compare."""
+class RouteMatch(NamedTuple):
+    """One match of a route at a host and gateway, serialized for comparison."""
 
     ref: Ref
     age: tuple[bool, str, str, str]
@@ -117,39 +128,43 @@ class Claimed(NamedTuple):
     match: bytes
 
 
-def _http_routes(picture: Picture) -> Iterator[Claimed]:
-    for ref, obj in picture.objects(HTTP_ROUTE):
-        spec = normalise.normal_spec(obj)
+def _list_http_route_matches(context: CheckContext) -> Iterator[RouteMatch]:
+    for ref, obj in context.list_objects(HTTP_ROUTE):
+        spec = equality.normalize_spec(obj)
         for parent in spec.get("parentRefs") or ():
             gateway = f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
             for host in spec.get("hostnames") or ["*"]:
                 for rule in spec.get("rules") or ():
                     for match in rule.get("matches") or ():
-                        yield Claimed(ref, created(obj), gateway, host, _comparable(match))
+                        yield RouteMatch(
+                            ref, get_age_key(obj), gateway, host, _serialize_match(match)
+                        )
 
 
-def _ingresses(picture: Picture) -> Iterator[Claimed]:
-    for ref, obj in picture.objects(INGRESS):
-        spec = spec_of(obj)
-        name = f"ingress class {_class(obj)!r}"
+def _list_ingress_matches(context: CheckContext) -> Iterator[RouteMatch]:
+    for ref, obj in context.list_objects(INGRESS):
+        spec = get_spec(obj)
+        name = f"ingress class {_get_ingress_class(obj)!r}"
         for rule in spec.get("rules") or ():
             for path in (rule.get("http") or {}).get("paths") or ():
                 match = {key: path.get(key) for key in ("path", "pathType")}
                 host = str(rule.get("host") or "*")
-                yield Claimed(ref, created(obj), name, host, _comparable(match))
+                yield RouteMatch(ref, get_age_key(obj), name, host, _serialize_match(match))
 
 
-def _class(obj: Raw) -> str:
-    return str(spec_of(obj).get("ingressClassName") or "")
+def _get_ingress_class(obj: Raw) -> str:
+    return str(get_spec(obj).get("ingressClassName") or "")
 
 
-def _comparable(match: Any) -> bytes:
+def _serialize_match(match: Any) -> bytes:
     return orjson.dumps(match, option=orjson.OPT_SORT_KEYS)
 
 
-def _equal_matches(claims: Iterable[Claimed], picture: Picture) -> Iterator[Finding]:
-    """Of two objects with one match on one host the older one answers (F101, F4)."""
-    by_match: dict[tuple[str, str, bytes], list[Claimed]] = defaultdict(list)
+def _check_duplicate_matches(
+    claims: Iterable[RouteMatch], context: CheckContext
+) -> Iterator[Finding]:
+    """Report routes that lose to an older route with the same host and match."""
+    by_match: dict[tuple[str, str, bytes], list[RouteMatch]] = defaultdict(list)
     for claim in claims:
         by_match[claim.entry, claim.host, claim.match].append(claim)
     seen: set[tuple[Ref, Ref, str, str]] = set()
@@ -157,7 +172,7 @@ def _equal_matches(claims: Iterable[Claimed], picture: Picture) -> Iterator[Find
         winner, *losers = sorted(claimed, key=lambda claim: claim.age)
         for loser in losers:
             key = (winner.ref, loser.ref, entry, host)
-            if key in seen or picture.owner(winner.ref) == picture.owner(loser.ref):
+            if key in seen or context.get_owner(winner.ref) == context.get_owner(loser.ref):
                 continue
             seen.add(key)
             yield Finding.of(

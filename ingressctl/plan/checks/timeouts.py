@@ -1,7 +1,6 @@
-"""Time limits that are smaller than the one asked for (F5).
+"""Check for component timeouts above Knative's maximum.
 
-Knative refuses a revision whose timeout is over `max-revision-timeout-seconds`
-(config-defaults, 600 unless set).
+Knative rejects a revision whose timeout exceeds `max-revision-timeout-seconds` in config-defaults.
 """
 
 from __future__ import annotations
@@ -9,20 +8,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.picture import Picture
+from ingressctl.plan.checks.snapshot import CheckContext
 
 SETTING = "max-revision-timeout-seconds"
-BUILT_IN = 600
+DEFAULT_MAX_SECONDS = 600
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Components whose timeout Knative refuses."""
-    most = _most(picture)
-    for service in picture.services:
-        if picture.mode(service) != "Knative":
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report components whose timeout Knative would reject."""
+    maximum = _get_max_timeout(context)
+    for service in context.services:
+        if context.get_mode(service) != "Knative":
             continue
         for component, spec in service.components:
-            if spec.timeout is not None and spec.timeout > most:
+            if spec.timeout is not None and spec.timeout > maximum:
                 yield Finding.of(
                     "IC3210",
                     service.ref,
@@ -30,10 +29,10 @@ def find(picture: Picture) -> Iterator[Finding]:
                     component=component,
                     wanted=spec.timeout,
                     setting=SETTING,
-                    most=most,
+                    most=maximum,
                 )
 
 
-def _most(picture: Picture) -> int:
-    text = picture.setting("config-defaults", SETTING, str(BUILT_IN)).strip()
-    return int(text) if text.isdecimal() else BUILT_IN
+def _get_max_timeout(context: CheckContext) -> int:
+    text = context.get_knative_setting("config-defaults", SETTING, str(DEFAULT_MAX_SECONDS)).strip()
+    return int(text) if text.isdecimal() else DEFAULT_MAX_SECONDS

@@ -1,7 +1,7 @@
-"""Somebody asked for a private object and got a public one (F23, F1).
+"""Check for objects that were meant to be private but are exposed publicly.
 
-Three label keys over time, each read in one place only; other values than cluster-local
-are ignored by all of them, and so is the same key among the annotations.
+There are three visibility label keys, and each applies in a different context. All of them ignore
+values other than `cluster-local`, and none works as an annotation.
 """
 
 from __future__ import annotations
@@ -10,32 +10,33 @@ import difflib
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from ingressctl.api import configmaps, inferencegraphs
-from ingressctl.api.inferenceservices import (
+from ingressctl.api.kserve import configmaps, inferencegraphs
+from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
     RETIRED_VISIBILITY,
+    FieldTypeError,
     InferenceService,
-    ViewFault,
 )
 from ingressctl.api.refs import Ref, annotations_of, labels_of
-from ingressctl.core.kserve import configuration
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import Value
-from ingressctl.plan import internal
-from ingressctl.plan.checks.picture import KNATIVE_SERVICE, Picture
-from ingressctl.sources.graph import reconcile as graphs
-from ingressctl.sources.graph import view
+from ingressctl.plan.checks import internal_domain
+from ingressctl.plan.checks.snapshot import KNATIVE_SERVICE, CheckContext
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
+from ingressctl.sources.kserve.inferencegraph import view
 
 KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
 ALL_KEYS = (*KEYS, RETIRED_VISIBILITY)
-PUBLIC = frozenset({"public", "external", "externalip", "cluster-external", "false"})
-"""Values that ask for nothing but what the object is anyway."""
+PUBLIC_VALUES = frozenset({"public", "external", "externalip", "cluster-external", "false"})
+"""Values that ask for public visibility, which is the default."""
 
 
-class Labelled(Value, frozen=True):
-    """What has labels; `right` is the key that is read there, `both` whether the other is too."""
+class LabeledObject(Value, frozen=True):
+    """An object's metadata. `right` is the effective key; with `both`, either key works."""
 
     ref: Ref
     labels: Mapping[str, str]
@@ -44,86 +45,97 @@ class Labelled(Value, frozen=True):
     both: bool
 
 
-def find(picture: Picture) -> Iterator[Finding]:
-    """Visibility labels that are not read, and domains that make everything internal."""
-    for one in (*_services(picture), *_graphs(picture), *_plain(picture)):
-        yield from _labels(one)
-    for service in picture.services:
-        if picture.mode(service) not in ("", "Standard"):
-            found = internal.by_domain(service, picture.reads)
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report ignored visibility labels and services made internal by their domain."""
+    for subject in (
+        *_list_services(context),
+        *_list_graphs(context),
+        *_list_standalone_services(context),
+    ):
+        yield from _check_labels(subject)
+    for service in context.services:
+        if context.get_mode(service) not in ("", "Standard"):
+            found = internal_domain.check_service(service, context.reads)
             if found is not None:
                 yield found
 
 
-def _services(picture: Picture) -> Iterator[Labelled]:
-    for service in picture.services:
-        mode = picture.mode(service)
+def _list_services(context: CheckContext) -> Iterator[LabeledObject]:
+    for service in context.services:
+        mode = context.get_mode(service)
         if mode:
-            yield _served(service, mode, both=picture.reads.differs("Q46"))
+            yield _to_labeled(
+                service, mode, both=context.reads.differs(Switch.BOTH_VISIBILITY_LABELS)
+            )
 
 
-def _graphs(picture: Picture) -> Iterator[Labelled]:
-    """Graphs that somebody can reach from outside: in Standard mode only by a route of ours."""
-    reads = picture.reads
-    for obj in picture.world.list(inferencegraphs.KIND):
+def _list_graphs(context: CheckContext) -> Iterator[LabeledObject]:
+    """Yield graphs that can be public. In Standard mode this needs a generated route."""
+    reads = context.reads
+    for obj in context.world.list(inferencegraphs.KIND):
         try:
-            graph = view.of(obj, picture.world)
+            graph = view.get_view(obj, context.world)
             mode = graphs.resolve_mode(graph, configuration.load(reads), reads)
-        except (ViewFault, configmaps.ConfigFault):
-            continue  # told elsewhere
-        ours = mode == "Standard" or "workloads" in picture.settings.write
-        if mode != "Standard" or reads.differs("IG-R4"):
-            yield _served(graph, mode, both=ours and reads.differs("Q46"))
+        except (FieldTypeError, configmaps.ConfigError):
+            continue  # reported by the reconciler
+        is_managed = mode == "Standard" or "workloads" in context.settings.write
+        if mode != "Standard" or reads.differs(Switch.GRAPH_CREATE_ROUTE):
+            yield _to_labeled(
+                graph, mode, both=is_managed and reads.differs(Switch.BOTH_VISIBILITY_LABELS)
+            )
 
 
-def _plain(picture: Picture) -> Iterator[Labelled]:
-    """Knative Services of nobody."""
-    for ref, obj in picture.objects(KNATIVE_SERVICE):
-        if ref not in picture.made:
+def _list_standalone_services(context: CheckContext) -> Iterator[LabeledObject]:
+    """Yield the Knative Services that were not generated from a source object."""
+    for ref, obj in context.list_objects(KNATIVE_SERVICE):
+        if ref not in context.owners:
             found = labels_of(obj), annotations_of(obj)
-            yield Labelled(ref, *found, right=KNATIVE_VISIBILITY, both=False)
+            yield LabeledObject(ref, *found, right=KNATIVE_VISIBILITY, both=False)
 
 
-def _served(one: InferenceService | view.Graph, mode: str, *, both: bool) -> Labelled:
-    right = KSERVE_VISIBILITY if mode == "Standard" else KNATIVE_VISIBILITY
-    return Labelled(one.ref, one.labels, one.annotations, right, both)
+def _to_labeled(
+    subject: InferenceService | view.GraphView, mode: str, *, both: bool
+) -> LabeledObject:
+    effective_key = KSERVE_VISIBILITY if mode == "Standard" else KNATIVE_VISIBILITY
+    return LabeledObject(subject.ref, subject.labels, subject.annotations, effective_key, both)
 
 
-def _labels(one: Labelled) -> Iterator[Finding]:
-    right = one.right
-    if one.labels.get(right) == CLUSTER_LOCAL:
+def _check_labels(subject: LabeledObject) -> Iterator[Finding]:
+    effective_key = subject.right
+    if subject.labels.get(effective_key) == CLUSTER_LOCAL:
         return
-    other = next((key for key in KEYS if key != right), "")
-    if one.labels.get(other) == CLUSTER_LOCAL:
-        code = "IC1112" if one.both else "IC1111"
-        yield Finding.of(code, one.ref, path=_path(other), written=other, right=right)
+    other = next((key for key in KEYS if key != effective_key), "")
+    if subject.labels.get(other) == CLUSTER_LOCAL:
+        code = "IC1112" if subject.both else "IC1111"
+        yield Finding.of(
+            code, subject.ref, path=_format_label_path(other), written=other, right=effective_key
+        )
         return
-    for key, value in one.labels.items():
-        if key in ALL_KEYS or _looks_like_a_wish(key, value):
-            yield _unread(one, _path(key), key, value)
+    for key, value in subject.labels.items():
+        if key in ALL_KEYS or _is_misspelled_visibility(key, value):
+            yield _report_ignored(subject, _format_label_path(key), key, value)
     for key in ALL_KEYS:
-        if key in one.annotations:
-            path, name = f'metadata.annotations["{key}"]', f"{key} among the annotations"
-            yield _unread(one, path, name, one.annotations[key])
+        if key in subject.annotations:
+            path, name = f'metadata.annotations["{key}"]', f"{key} (as an annotation)"
+            yield _report_ignored(subject, path, name, subject.annotations[key])
 
 
-def _unread(one: Labelled, path: str, key: str, value: str) -> Finding:
-    """A wish that nobody reads; only a word about it where none is lost."""
-    code = "IC1113" if value.strip().lower() in PUBLIC else "IC1110"
-    return Finding.of(code, one.ref, path=path, key=key, value=value, right=one.right)
+def _report_ignored(subject: LabeledObject, path: str, key: str, value: str) -> Finding:
+    """Report an ignored key, at a lower severity if it asks for public visibility."""
+    code = "IC1113" if value.strip().lower() in PUBLIC_VALUES else "IC1110"
+    return Finding.of(code, subject.ref, path=path, key=key, value=value, right=subject.right)
 
 
-def _path(key: str) -> str:
+def _format_label_path(key: str) -> str:
     return f'metadata.labels["{key}"]'
 
 
-def _looks_like_a_wish(key: str, value: str) -> bool:
-    """Whether a label is nearly one of the known ones."""
-    return _close(value, CLUSTER_LOCAL) and _close(key.rpartition("/")[2], "visibility")
+def _is_misspelled_visibility(key: str, value: str) -> bool:
+    return _is_similar(value, CLUSTER_LOCAL) and _is_similar(key.rpartition("/")[2], "visibility")
 
 
 @lru_cache(maxsize=4096)
-def _close(text: str, wanted: str) -> bool:
-    if abs(len(text) - len(wanted)) > 3:
+def _is_similar(text: str, expected: str) -> bool:
+    if abs(len(text) - len(expected)) > 3:
         return False
-    return difflib.SequenceMatcher(None, text.lower(), wanted).ratio() > 0.8
+    return difflib.SequenceMatcher(None, text.lower(), expected).ratio() > 0.8

@@ -10,11 +10,11 @@ import msgspec
 
 from ingressctl import __version__
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.differences import Compat, UnknownDifference
+from ingressctl.core.differences import Compat, UnknownSwitchError
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import intake
+from ingressctl.plan import cache_filter
 
 _KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")
 _DISABLE_KEYS = ("disableingresscreation", "disableistiovirtualhost")
@@ -38,7 +38,7 @@ class RoutingInputs(Value, frozen=True):
         """Return `settings` with the flags of these inputs."""
         try:
             compat = Compat.parse(self.compat)
-        except UnknownDifference:  # recorded by a newer version
+        except UnknownSwitchError:  # recorded by a newer version
             compat = settings.compat
         return dataclasses.replace(settings, provider=self.provider, compat=compat)
 
@@ -76,7 +76,7 @@ def list_config_maps(settings: Settings) -> tuple[Ref, ...]:
     """Return the ConfigMaps that determine hosts, KServe's first."""
     namespace = settings.knative_namespace
     knative = (Ref("", "ConfigMap", namespace, name) for name in _KNATIVE_CONFIG_MAPS)
-    return (intake.config_map(settings), *knative)
+    return (cache_filter.get_config_map_ref(settings), *knative)
 
 
 def read_inputs(world: World, settings: Settings, scope: str) -> RoutingInputs:

@@ -6,15 +6,16 @@ from collections.abc import Iterable, Mapping
 
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core.model import Route
-from ingressctl.core.pausing import is_paused
+from ingressctl.core.pause_annotation import is_paused
 from ingressctl.core.ports import Provider
 from ingressctl.core.route_status import URL_ANNOTATION
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry, settle
-from ingressctl.plan.cascade import Step
-from ingressctl.providers.template.sandbox import TemplateFault
+from ingressctl.plan import registry
+from ingressctl.plan.simulate import sync_and_prune
+from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.providers.template.sandbox import ProviderTemplateError
 
 PROVISIONAL = "ingressctl.dev/provisional-hosts"
 """Route annotation that lists the hosts added by a held change. They are not protected, so that
@@ -37,7 +38,7 @@ class HostReader:
         self._cache = cache
         self._settings = settings
         self._providers = providers
-        self._kinds = registry.routing_kinds(providers)
+        self._kinds = registry.list_routing_kinds(providers)
 
     def read_stored(self, obj: Raw) -> dict[Ref, set[str]]:
         """Return the protected hosts of each route object that the controller may change."""
@@ -52,9 +53,11 @@ class HostReader:
     def read(self, objects: Iterable[Raw]) -> dict[Ref, set[str]]:
         """Return the hosts of each route among one owner's objects."""
         routes = [
-            obj for obj in objects if settle.is_routing(obj, self._kinds) and not is_alias(obj)
+            obj
+            for obj in objects
+            if sync_and_prune.is_routing(obj, self._kinds) and not is_alias(obj)
         ]
-        hosts = {ref_of(route): set(settle.hosts(route)) for route in routes}
+        hosts = {ref_of(route): set(sync_and_prune.list_hosts(route)) for route in routes}
         custom_kinds = {ref[:2] for ref, names in hosts.items() if not names}
         for provider in self._providers.values():
             if custom_kinds.intersection(provider.kinds):
@@ -69,11 +72,11 @@ class HostReader:
         reads = Reads(self._cache, self._settings, providers=self._providers)
         try:
             table = provider.read(routes, reads=reads)
-        except TemplateFault:  # broken routes serve nothing, and must remain repairable
+        except ProviderTemplateError:  # broken routes serve nothing, and must remain repairable
             return []
         return [(rule.source, entry.hosts) for entry in table.hosts for rule in entry.rules]
 
-    def find_removed(self, served: Served, step: Step) -> set[str]:
+    def find_removed(self, served: Served, step: ReconcileResult) -> set[str]:
         """Return the served hosts that are gone once `step` and its grace periods are over."""
         settlement, keep = step.settlement, step.outcome.keep
         after = {

@@ -9,26 +9,27 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
-from ingressctl.api.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
-from ingressctl.core.kserve import visibility
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Keep
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.plan.cascade import Reconcile, Step
 from ingressctl.plan.guard import hosts, provisional
 from ingressctl.plan.guard.baseline import RoutingInputs
 from ingressctl.plan.guard.hosts import HostReader, Served
 from ingressctl.plan.guard.replay import Replay
+from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
+from ingressctl.sources.kserve.common import visibility
 
 
 class Protection(Value, frozen=True):
     """The step to carry out instead, and the hosts that it is known to save."""
 
-    step: Step
+    step: ReconcileResult
     hosts: frozenset[str]
 
 
@@ -47,7 +48,7 @@ class Protector:
         self._settings = settings
         self._providers = providers
         self._reader = HostReader(cache, settings, providers)
-        self._xds_providers = {name for name, one in providers.items() if not one.kinds}
+        self._xds_providers = {name for name, item in providers.items() if not item.kinds}
         self._has_baseline = accepted is not None
         self._is_upgrade = accepted is None or accepted.version != current.version
         # Without a baseline, routes that exist were written before routing was disabled.
@@ -58,7 +59,7 @@ class Protector:
         self._after = Replay(cache, settings, current, predict_urls=True) if predict else None
 
     def protect(
-        self, obj: Raw, step: Step, reconcile: Reconcile, now: datetime
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
         """Return what to do instead of `step`, or None if it removes no protected host."""
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
@@ -67,7 +68,7 @@ class Protector:
         served = self._find_served(obj, step, old)
         final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
         removed = self._reader.find_removed(served, final)
-        if visibility.asks_to_be_private(obj) and self._has_public_hosts(step, served, old):
+        if visibility.is_marked_private(obj) and self._has_public_hosts(step, served, old):
             return self._protect_private(step, old, served, removed)
         removed -= _find_hosts_of_dropped_components(obj, removed)
         unexplained = removed & self._reader.find_removed(served, old) if old else removed
@@ -78,7 +79,7 @@ class Protector:
             held = _freeze(obj, held, served, unexplained)
         return None if held is step else Protection(held, frozenset(removed))
 
-    def _may_remove_hosts(self, step: Step) -> bool:
+    def _may_remove_hosts(self, step: ReconcileResult) -> bool:
         """The fast path of an ordinary start: most services need no second reconcile."""
         if self._after or (self._xds_providers and (self._before or self._is_upgrade)):
             return True
@@ -88,14 +89,14 @@ class Protector:
             hosts.list_hosts(step.outcome.routes, expiring=True)
         )
 
-    def _replay(self, obj: Raw, reconcile: Reconcile, now: datetime) -> Step | None:
+    def _replay(self, obj: Raw, reconcile: Reconcile, now: datetime) -> ReconcileResult | None:
         if self._before is None:
             return None
         old = self._before.reconcile(obj, reconcile, self._providers, now)
         # No object shows that these xDS routes were served, and a guess must not publish them.
         return None if old.emission.routes and not self._has_baseline else old
 
-    def _find_served(self, obj: Raw, step: Step, old: Step | None) -> Served:
+    def _find_served(self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None) -> Served:
         served = Served(self._reader.read_stored(obj), old.emission.routes if old else ())
         upgraded = self._is_upgrade and not served.objects and self._may_use_xds(step)
         if not (upgraded or (old and self._keeps_unknown_routes(old))):
@@ -103,25 +104,27 @@ class Protector:
         reported = hosts.read_reported_host(obj)
         return replace(served, reported=frozenset(self._select_public(step, set(reported))))
 
-    def _may_use_xds(self, step: Step) -> bool:
+    def _may_use_xds(self, step: ReconcileResult) -> bool:
         return (step.outcome.provider or self._settings.provider) in self._xds_providers
 
-    def _keeps_unknown_routes(self, old: Step) -> bool:
+    def _keeps_unknown_routes(self, old: ReconcileResult) -> bool:
         """Whether Envoy may have routes that cannot be built now, as for an unready service."""
         return old.outcome.keep.holds_any and self._may_use_xds(old)
 
-    def _select_public(self, step: Step, names: set[str]) -> set[str]:
+    def _select_public(self, step: ReconcileResult, names: set[str]) -> set[str]:
         domain = self._settings.cluster_domain
         return {name for name in names if not hosts.is_cluster_local(name, step.ref, domain)}
 
-    def _has_public_hosts(self, step: Step, served: Served, old: Step | None) -> bool:
+    def _has_public_hosts(
+        self, step: ReconcileResult, served: Served, old: ReconcileResult | None
+    ) -> bool:
         names = hosts.list_hosts(old.outcome.routes if old else ())
         return bool(
             self._select_public(step, names.union(served.reported, *served.objects.values()))
         )
 
     def _protect_private(
-        self, step: Step, old: Step | None, served: Served, removed: set[str]
+        self, step: ReconcileResult, old: ReconcileResult | None, served: Served, removed: set[str]
     ) -> Protection | None:
         """Keep the in-cluster hosts of a service that is becoming private, but only if the
         baseline removes its public hosts as well."""
@@ -130,16 +133,23 @@ class Protector:
             return Protection(old, frozenset(local))
         return None
 
-    def _add_new_hosts(self, obj: Raw, old: Step, new: Step, now: datetime) -> Step:
+    def _add_new_hosts(
+        self, obj: Raw, old: ReconcileResult, new: ReconcileResult, now: datetime
+    ) -> ReconcileResult:
         """Serve the new hosts too, provided that a revert can remove them again."""
         before = self._before
-        prunes = all(map(self._settings.compat.differs, ("Q4", "Q7")))
+        prunes = all(
+            map(
+                self._settings.compat.differs,
+                (Switch.EXACT_ROUTE_UPDATES, Switch.PRUNE_STALE_ROUTES),
+            )
+        )
         if before is None or not prunes or before.settings != self._settings:
             return old
         names = {
             name
             for name in hosts.list_hosts(new.outcome.routes) - hosts.list_hosts(old.outcome.routes)
-            if not before.claims(name, settings=before.settings, claimants=cascade.CLAIMANTS)
+            if not before.claims(name, settings=before.settings, claimants=engine.CLAIMANTS)
         }
         if not names or old.outcome.provider != new.outcome.provider:
             return old
@@ -147,7 +157,9 @@ class Protector:
         outcome = replace(old.outcome, routes=routes)
         both = before.reconcile(obj, lambda *_, **__: outcome, self._providers, now)
         served = self._reader.read(both.emission.objects)
-        written = (one for one in both.emission.objects if names & served.get(ref_of(one), set()))
+        written = (
+            item for item in both.emission.objects if names & served.get(ref_of(item), set())
+        )
         is_marked = all(hosts.PROVISIONAL in annotations_of(route) for route in written)
         if both.emission.failure or both.settlement.blocked or not is_marked:
             return old
@@ -166,12 +178,12 @@ def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:
     return {name for name in names if any(component in name for component in dropped)}
 
 
-def _freeze(obj: Raw, step: Step, served: Served, names: set[str]) -> Step:
+def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) -> ReconcileResult:
     """Leave the routes with these hosts and the URL unchanged, and delete no backend."""
     frozen = {ref for ref, stored in served.objects.items() if stored & names}
     changed = tuple(new for new in step.settlement.changed if ref_of(new) not in frozen)
     kept_names = step.outcome.keep.names | {ref.name for ref in frozen}
-    hidden = step.outcome.keep.hidden and visibility.asks_to_be_private(obj)
+    hidden = step.outcome.keep.hidden and visibility.is_marked_private(obj)
     keep = Keep(everything=True, names=kept_names, hidden=hidden, frozen=step.outcome.keep.frozen)
     status = step.outcome.status
     if status is not None and hosts.read_reported_host(obj) & names:

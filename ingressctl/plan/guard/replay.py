@@ -6,16 +6,16 @@ import contextlib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
-from ingressctl.api.configmaps import ConfigFault
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import knative_hosts
 from ingressctl.core.naming import NameFault
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Claim, Claimant, Reads, World, precedence
-from ingressctl.plan import cascade
-from ingressctl.plan.cascade import Reconcile, Step
 from ingressctl.plan.guard.baseline import RoutingInputs
+from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
 from ingressctl.sources.knative.traffic import KNATIVE_SERVICE
 
 
@@ -37,10 +37,10 @@ class Replay(World):
 
     def reconcile(
         self, obj: Raw, reconcile: Reconcile, providers: Mapping[str, Provider], now: datetime
-    ) -> Step:
+    ) -> ReconcileResult:
         """Reconcile one object. Derived values are discarded, because the cache keeps changing."""
         try:
-            return cascade.reconcile_one(
+            return engine.reconcile_one(
                 obj, reconcile, self, self.settings, now=now, providers=providers
             )
         finally:
@@ -62,7 +62,7 @@ class Replay(World):
         """Decode one object at a time, to keep the memory of a large cluster flat."""
         reads = Reads(self, self.settings, providers={})
         for claimant in claimants:
-            for ref in self.index.refs(claimant.kind, None):
+            for ref in self.index.list_refs(claimant.kind, None):
                 with contextlib.suppress(Exception):  # the object's own reconcile reports it
                     yield from claimant.of(self._objects[ref], reads)
                 self.memo.clear()
@@ -101,13 +101,13 @@ class _Overlay(Mapping[Ref, Raw]):
         status = service.get("status") or {}
         scheme = str(status.get("url") or "").partition("://")[0]
         try:
-            host = knative_hosts.route_host(
+            host = knative_hosts.render_host(
                 ref.name,
                 ref.namespace,
                 labels=labels_of(service),
                 annotations=annotations_of(service),
                 reads=self._config,
             )
-        except (ConfigFault, NameFault):  # Knative rejects such a configuration too
+        except (ConfigError, NameFault):  # Knative rejects such a configuration too
             return service
         return {**service, "status": {**status, "url": f"{scheme}://{host}"}} if scheme else service

@@ -1,4 +1,4 @@
-"""Envoy itself: listeners, routes, clusters and endpoints over xDS."""
+"""The Envoy provider: listeners, routes, clusters and endpoints served over xDS."""
 
 from ingressctl.providers.envoy.provider import Envoy
 

@@ -1,7 +1,7 @@
-"""Targets to clusters and their endpoints.
+"""Build Envoy clusters and endpoints for route backends.
 
-Limits that nobody asked for are lifted: Envoy's defaults (1,024 requests, 60 KiB of headers)
-would fail a model server's clients for no reason of theirs.
+Envoy's default limits (1,024 concurrent requests, 60 KiB of headers) are raised, because they would
+reject requests that the model server can handle.
 """
 
 from __future__ import annotations
@@ -17,55 +17,65 @@ from google.protobuf import any_pb2
 
 from ingressctl.core.model import External
 from ingressctl.providers.envoy import load_balancing, names
-from ingressctl.providers.envoy.facts import Address
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.service_discovery import Address
 
 UNLIMITED = 1_000_000_000
 MAX_HEADERS_KB = 8192
-"""The most that Envoy lets one configure."""
+"""The largest header size limit that Envoy accepts."""
 
 CONNECT_SECONDS = 5
 _OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 
 
-def cluster(upstream: names.Upstream, options: GatewayOptions = DEFAULTS) -> cluster_pb2.Cluster:
-    """The cluster of one target's port; a hop through a gateway leads to our own listener."""
-    if is_hop(upstream):
-        result = _cluster(upstream.name, _same_protocol())
+def build_cluster(
+    upstream: names.Upstream, options: GatewayOptions = DEFAULTS
+) -> cluster_pb2.Cluster:
+    """Return an upstream's cluster. A gateway hop points at the internal listener."""
+    if is_gateway_hop(upstream):
+        result = _build_base_cluster(upstream.name, _build_downstream_options())
         result.type = cluster_pb2.Cluster.STATIC
-        result.load_assignment.CopyFrom(_hop(upstream.name))
+        result.load_assignment.CopyFrom(_build_internal_endpoints(upstream.name))
         return result
-    protocol = _http2() if upstream.h2 else _http1(options.upstream_idle_timeout_seconds)
-    result = _cluster(upstream.name, protocol)
+    protocol = (
+        _build_http2_options()
+        if upstream.h2
+        else _build_http1_options(options.upstream_idle_timeout_seconds)
+    )
+    result = _build_base_cluster(upstream.name, protocol)
     load_balancing.configure_cluster(result)
     result.type = cluster_pb2.Cluster.EDS
-    result.eds_cluster_config.eds_config.CopyFrom(ads())
+    result.eds_cluster_config.eds_config.CopyFrom(build_ads_source())
     return result
 
 
-def is_hop(upstream: names.Upstream) -> bool:
-    """Whether the target is a gateway whose routes are ours as well."""
+def is_gateway_hop(upstream: names.Upstream) -> bool:
+    """Return whether the target is a gateway whose routes this Envoy also serves."""
     return isinstance(upstream.target, External) and bool(upstream.target.entry)
 
 
-def endpoints(
+def build_endpoints(
     upstream: names.Upstream, addresses: Iterable[Address]
 ) -> endpoint_pb2.ClusterLoadAssignment:
-    """Where a cluster is served. Without addresses Envoy answers 503 at once."""
+    """Return a cluster's load assignment. If it is empty, Envoy returns 503 at once."""
     return endpoint_pb2.ClusterLoadAssignment(
         cluster_name=upstream.name,
-        endpoints=[_locality(address_pb2.Address(socket_address=_socket(a)) for a in addresses)],
+        endpoints=[
+            _build_locality(
+                address_pb2.Address(socket_address=_build_socket_address(a)) for a in addresses
+            )
+        ],
     )
 
 
-def ads() -> config_source_pb2.ConfigSource:
-    """Delivered over the one aggregated stream."""
+def build_ads_source() -> config_source_pb2.ConfigSource:
+    """Return a config source that uses the aggregated discovery stream."""
     return config_source_pb2.ConfigSource(
         resource_api_version="V3", ads=config_source_pb2.AggregatedConfigSource()
     )
 
 
-def _cluster(
+def _build_base_cluster(
     name: str, options: http_protocol_options_pb2.HttpProtocolOptions
 ) -> cluster_pb2.Cluster:
     packed = any_pb2.Any()
@@ -84,42 +94,50 @@ def _cluster(
     )
 
 
-def _common() -> protocol_pb2.HttpProtocolOptions:
+def _build_common_options() -> protocol_pb2.HttpProtocolOptions:
     return protocol_pb2.HttpProtocolOptions(
         max_headers_count={"value": UNLIMITED},
         max_response_headers_kb={"value": MAX_HEADERS_KB},
     )
 
 
-def _http1(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
-    options = http_protocol_options_pb2.HttpProtocolOptions(common_http_protocol_options=_common())
+def _build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
     options.common_http_protocol_options.idle_timeout.FromTimedelta(timedelta(seconds=idle_seconds))
     http1 = protocol_pb2.Http1ProtocolOptions(allow_chunked_length=True)
     options.explicit_http_config.http_protocol_options.CopyFrom(http1)
     return options
 
 
-def _http2() -> http_protocol_options_pb2.HttpProtocolOptions:
-    options = http_protocol_options_pb2.HttpProtocolOptions(common_http_protocol_options=_common())
+def _build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
     options.explicit_http_config.http2_protocol_options.SetInParent()
     return options
 
 
-def _same_protocol() -> http_protocol_options_pb2.HttpProtocolOptions:
-    """What the client speaks, so that upgrades and gRPC pass a hop unchanged."""
-    options = http_protocol_options_pb2.HttpProtocolOptions(common_http_protocol_options=_common())
+def _build_downstream_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Reuse the client's protocol, so that upgrades and gRPC pass through a hop."""
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
     options.use_downstream_protocol_config.http_protocol_options.SetInParent()
     options.use_downstream_protocol_config.http2_protocol_options.SetInParent()
     return options
 
 
-def _hop(name: str) -> endpoint_pb2.ClusterLoadAssignment:
+def _build_internal_endpoints(name: str) -> endpoint_pb2.ClusterLoadAssignment:
     inside = address_pb2.EnvoyInternalAddress(server_listener_name=names.LOCAL)
     address = address_pb2.Address(envoy_internal_address=inside)
-    return endpoint_pb2.ClusterLoadAssignment(cluster_name=name, endpoints=[_locality([address])])
+    return endpoint_pb2.ClusterLoadAssignment(
+        cluster_name=name, endpoints=[_build_locality([address])]
+    )
 
 
-def _locality(
+def _build_locality(
     addresses: Iterable[address_pb2.Address],
 ) -> endpoint_components_pb2.LocalityLbEndpoints:
     return endpoint_components_pb2.LocalityLbEndpoints(
@@ -133,5 +151,5 @@ def _locality(
     )
 
 
-def _socket(address: Address) -> address_pb2.SocketAddress:
+def _build_socket_address(address: Address) -> address_pb2.SocketAddress:
     return address_pb2.SocketAddress(address=address.host, port_value=address.port)

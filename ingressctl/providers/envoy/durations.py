@@ -1,4 +1,4 @@
-"""Go durations (``1h2m3.5s``, ``300ms``, ``0s``) to nanoseconds and back."""
+"""Convert between Go durations (``1h2m3.5s``, ``300ms``) and nanoseconds."""
 
 from __future__ import annotations
 

@@ -32,10 +32,10 @@ from google.protobuf import any_pb2, message
 from ingressctl.providers.envoy import clusters, downstream, names
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
-EVERYWHERE = "::"
-NOBODY = "255.255.255.255"
+ALL_INTERFACES = "::"
+BROADCAST_ADDRESS = "255.255.255.255"
 
-_SPELLING = r"""
+_LUA_HELPERS = r"""
 local function spelling(sent)
   local host = string.lower(string.match(sent, "^[^:]*"))
   host = string.match(host, "^(.*)%.$") or host
@@ -51,8 +51,8 @@ local function look_up(handle, headers, key)
 end
 """
 
-ANY_SPELLING = (
-    _SPELLING
+CANONICAL_HOST_SCRIPT = (
+    _LUA_HELPERS
     + """
 function envoy_on_request(handle)
   local headers = handle:headers()
@@ -61,8 +61,8 @@ end
 """
 )
 
-WILDCARDS = (
-    _SPELLING
+WILDCARD_SCRIPT = (
+    _LUA_HELPERS
     + f"""
 function envoy_on_request(handle)
   if handle:streamInfo():routeName() ~= "" then return end
@@ -75,7 +75,7 @@ end
 )
 
 
-def public(
+def build_public_listener(
     port: int, address: str = "127.0.0.1", options: GatewayOptions = DEFAULTS
 ) -> listener_pb2.Listener:
     """Build the listener for external clients."""
@@ -96,7 +96,7 @@ def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
     return _build_tcp_listener(names.INTERNAL, address, options.internal_port, chain, options)
 
 
-def local(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
+def build_internal_listener(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
     """Where hops of our own arrive: inside Envoy, out of reach for anybody else."""
     chain = _build_chain(names.LOCAL, options)
     listener = _build_listener(names.LOCAL, chain, options)
@@ -113,7 +113,7 @@ def _build_tcp_listener(
 ) -> listener_pb2.Listener:
     """The port is never shared with another process; `::` accepts IPv4 and IPv6."""
     socket = address_pb2.SocketAddress(
-        address=address, port_value=port, ipv4_compat=address == EVERYWHERE
+        address=address, port_value=port, ipv4_compat=address == ALL_INTERFACES
     )
     listener = _build_listener(name, chain, options)
     listener.address.socket_address.CopyFrom(socket)
@@ -132,7 +132,7 @@ def _build_listener(
 def _build_chain(
     name: str, options: GatewayOptions, *, trusted_hops: int = 0
 ) -> listener_components_pb2.FilterChain:
-    http = _manager(name)
+    http = _build_connection_manager(name)
     http.xff_num_trusted_hops = trusted_hops
     http.http2_protocol_options.initial_stream_window_size.value = options.buffer_mib << 20
     if name == names.LOCAL:
@@ -142,22 +142,24 @@ def _build_chain(
     if options.access_log:
         http.access_log.append(downstream.build_access_log(name))
     return listener_components_pb2.FilterChain(
-        filters=[listener_components_pb2.Filter(name="http", typed_config=_packed(http))]
+        filters=[listener_components_pb2.Filter(name="http", typed_config=_pack_any(http))]
     )
 
 
-def _manager(name: str) -> manager.HttpConnectionManager:
+def _build_connection_manager(name: str) -> manager.HttpConnectionManager:
     http = manager.HttpConnectionManager
     result = http(
         stat_prefix=name,
-        scoped_routes=_scoped_routes(name),
-        http_filters=_filters(),
-        # Only the first hop meets foreign clients.
+        scoped_routes=_build_scoped_routes(name),
+        http_filters=_build_http_filters(),
+        # Only the public listener faces external clients.
         use_remote_address={"value": name != names.LOCAL},
         skip_xff_append=name == names.LOCAL,
-        # An empty list would mean private networks and loopback; this address has no host.
+        # An empty list would trust private networks and loopback; no client has this address.
         internal_address_config=http.InternalAddressConfig(
-            cidr_ranges=[address_pb2.CidrRange(address_prefix=NOBODY, prefix_len={"value": 32})]
+            cidr_ranges=[
+                address_pb2.CidrRange(address_prefix=BROADCAST_ADDRESS, prefix_len={"value": 32})
+            ]
         ),
         normalize_path={"value": True},
         path_with_escaped_slashes_action=http.KEEP_UNCHANGED,
@@ -166,12 +168,12 @@ def _manager(name: str) -> manager.HttpConnectionManager:
         upgrade_configs=[http.UpgradeConfig(upgrade_type="websocket")],
     )
     if name != names.PUBLIC:
-        result.early_header_mutation_extensions.append(_mark(names.LOCAL))
+        result.early_header_mutation_extensions.append(_build_listener_header(names.LOCAL))
     return result
 
 
 def _lift_limits(result: manager.HttpConnectionManager) -> None:
-    """No time limit on streams, no narrow limit on headers."""
+    """Disable stream timeouts and raise the header limits."""
     result.stream_idle_timeout.SetInParent()
     result.request_timeout.SetInParent()
     result.max_request_headers_kb.value = clusters.MAX_HEADERS_KB
@@ -181,7 +183,7 @@ def _lift_limits(result: manager.HttpConnectionManager) -> None:
     result.common_http_protocol_options.idle_timeout.SetInParent()
 
 
-def _scoped_routes(name: str) -> manager.ScopedRoutes:
+def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
     builder = manager.ScopedRoutes.ScopeKeyBuilder
     extractor = builder.FragmentBuilder.HeaderValueExtractor
     parts = [extractor(name=":authority", element_separator=":", index=0)]
@@ -192,32 +194,32 @@ def _scoped_routes(name: str) -> manager.ScopedRoutes:
         scope_key_builder=builder(
             fragments=[builder.FragmentBuilder(header_value_extractor=part) for part in parts]
         ),
-        rds_config_source=clusters.ads(),
-        scoped_rds=manager.ScopedRds(scoped_rds_config_source=clusters.ads()),
+        rds_config_source=clusters.build_ads_source(),
+        scoped_rds=manager.ScopedRds(scoped_rds_config_source=clusters.build_ads_source()),
     )
 
 
-def _filters() -> list[manager.HttpFilter]:
-    scripts = zip(names.FALLBACKS, (ANY_SPELLING, WILDCARDS), strict=True)
+def _build_http_filters() -> list[manager.HttpFilter]:
+    scripts = zip(names.FALLBACKS, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT), strict=True)
     router = router_pb2.Router(suppress_envoy_headers=True)
     return [
         *(
-            manager.HttpFilter(name=name, typed_config=_packed(_lua(code)))
+            manager.HttpFilter(name=name, typed_config=_pack_any(_build_lua_filter(code)))
             for name, code in scripts
         ),
-        manager.HttpFilter(name="router", typed_config=_packed(router)),
+        manager.HttpFilter(name="router", typed_config=_pack_any(router)),
     ]
 
 
-def _lua(code: str) -> lua_pb2.Lua:
-    # The scripts clear the route themselves; clearing it again would undo what they found.
+def _build_lua_filter(code: str) -> lua_pb2.Lua:
+    # The scripts clear the route cache themselves; clearing it again would discard their match.
     return lua_pb2.Lua(
         default_source_code=base_pb2.DataSource(inline_string=code),
         clear_route_cache={"value": False},
     )
 
 
-def _mark(name: str) -> extension_pb2.TypedExtensionConfig:
+def _build_listener_header(name: str) -> extension_pb2.TypedExtensionConfig:
     """All scopes reach all listeners; those of the local one are told apart by this header."""
     option = base_pb2.HeaderValueOption(
         header=base_pb2.HeaderValue(key=names.ENTRY_HEADER, value=name),
@@ -226,10 +228,10 @@ def _mark(name: str) -> extension_pb2.TypedExtensionConfig:
     mutation = header_mutation_pb2.HeaderMutation(
         mutations=[mutation_rules_pb2.HeaderMutation(append=option)]
     )
-    return extension_pb2.TypedExtensionConfig(name="mark", typed_config=_packed(mutation))
+    return extension_pb2.TypedExtensionConfig(name="mark", typed_config=_pack_any(mutation))
 
 
-def _packed(content: message.Message) -> any_pb2.Any:
+def _pack_any(content: message.Message) -> any_pb2.Any:
     result = any_pb2.Any()
     result.Pack(content, deterministic=True)
     return result

@@ -1,4 +1,4 @@
-"""Matches of the model to Envoy's: paths by element, headers in lower case."""
+"""Translate route matches into Envoy RouteMatch messages."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from envoy.type.matcher.v3 import regex_pb2, string_pb2
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
 
 
-def make(match: Match) -> components.RouteMatch:
-    """What must hold of a request, all of it."""
-    matcher = _path(match.path)
-    matcher.headers.extend(_header(header) for header in match.headers)
+def build_route_match(match: Match) -> components.RouteMatch:
+    """Return a matcher that requires the match's path, headers and method."""
+    matcher = _build_path_match(match.path)
+    matcher.headers.extend(_build_header_matcher(header) for header in match.headers)
     if match.method:
-        matcher.headers.append(_header(HeaderMatch(":method", "exact", match.method)))
+        matcher.headers.append(_build_header_matcher(HeaderMatch(":method", "exact", match.method)))
     return matcher
 
 
-def _path(path: PathMatch | None) -> components.RouteMatch:
+def _build_path_match(path: PathMatch | None) -> components.RouteMatch:
     if path is None:
         return components.RouteMatch(prefix="/")
     if path.kind == "exact":
@@ -30,7 +30,7 @@ def _path(path: PathMatch | None) -> components.RouteMatch:
     return components.RouteMatch(path_separated_prefix=bare)
 
 
-def _header(header: HeaderMatch) -> components.HeaderMatcher:
+def _build_header_matcher(header: HeaderMatch) -> components.HeaderMatcher:
     name = header.name.lower()
     if header.kind == "present":
         return components.HeaderMatcher(name=name, present_match=True)

@@ -1,7 +1,7 @@
-"""Names of xDS resources, and what can be read out of them again.
+"""Format and parse the names of xDS resources.
 
-A name carries what Envoy has no field for: the target of a cluster, the source object of a
-route. So a dump of the proxy tells where everything came from, and `read` needs no side table.
+Names encode a cluster's target and a route's source object. A config dump therefore shows where
+each resource came from, and `read` needs no extra state.
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from ingressctl.core.model import External, Service, Target
 
 PUBLIC = "public"
 LOCAL = "local"
-"""The two listeners: what clients reach, and what only other hops reach."""
+"""Listener names: PUBLIC faces clients, and LOCAL receives only gateway hops."""
 
 INTERNAL = "internal"
 """The listener for in-cluster clients. It serves the route tables of LOCAL on a TCP port."""
 
 WILDCARDS = "*"
-"""The scope that holds every host with a wildcard."""
+"""The scope that contains all wildcard hosts."""
 
 FALLBACKS = ("ingressctl.any-spelling", "ingressctl.wildcards")
-"""The filters for requests whose Host is in no scope as it is written."""
+"""Names of the filters that handle a Host with no exactly matching scope."""
 
 HOST_HEADER = "x-ingressctl-host"
 ENTRY_HEADER = "x-ingressctl-entry"
-"""Headers that exist only inside Envoy, between two filters."""
+"""Internal headers that pass data between Envoy's filters."""
 
 NO_RULE = "no-rule"
-"""The last route of a host: a host without a matching rule answers 404 by itself."""
+"""Name of a host's final route, which returns 404 if no rule matches."""
 
 TYPES = "type.googleapis.com/"
 CLUSTER = TYPES + "envoy.config.cluster.v3.Cluster"
@@ -41,14 +41,14 @@ SCOPE = TYPES + "envoy.config.route.v3.ScopedRouteConfiguration"
 ROUTES = TYPES + "envoy.config.route.v3.RouteConfiguration"
 
 ORDER = (CLUSTER, ENDPOINTS, LISTENER, SCOPE, ROUTES)
-"""What must be there before what leads to it."""
+"""Delivery order of resource types, so that clusters exist before routes refer to them."""
 
 _EXTERNAL = "external"
 _H2 = "h2"
 
 
 class Upstream(NamedTuple):
-    """One cluster: a target's port, and whether it is spoken to in HTTP/2."""
+    """The identity of a cluster: a target, a port and whether it uses HTTP/2."""
 
     target: Target
     port: int
@@ -64,40 +64,40 @@ class Upstream(NamedTuple):
         return f"{self.target.namespace}/{self.target.name}:{self.port}{protocol}"
 
 
-def upstream(name: str) -> Upstream:
-    """The upstream that a cluster is named after. Raises ValueError for foreign names."""
-    place, _, rest = name.partition("/")
+def parse_upstream(name: str) -> Upstream:
+    """Parse a cluster name. Raises ValueError if it is not in ingressctl's format."""
+    namespace, _, rest = name.partition("/")
     host, _, tail = rest.partition(":")
     if not tail:
         raise ValueError(f"cluster {name!r} is not named NAMESPACE/NAME:PORT")
-    if place == _EXTERNAL:
+    if namespace == _EXTERNAL:
         port, _, entry = tail.partition("@")
         return Upstream(External(host, entry), int(port), h2=False)
     port, _, protocol = tail.partition("/")
-    return Upstream(Service(place, host), int(port), h2=protocol == _H2)
+    return Upstream(Service(namespace, host), int(port), h2=protocol == _H2)
 
 
-def upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:
-    """The upstreams of those clusters whose names are ours."""
+def parse_upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:
+    """Parse cluster names, skipping those that are not in ingressctl's format."""
     found: list[Upstream] = []
     for name in clusters:
         with suppress(ValueError):
-            found.append(upstream(name))
+            found.append(parse_upstream(name))
     return tuple(found)
 
 
-def route_configuration(listener: str, host: str) -> str:
-    """The table of one host at one listener."""
+def format_route_configuration(listener: str, host: str) -> str:
+    """Return the name of the RouteConfiguration for a host on a listener."""
     return f"{listener}/{host}"
 
 
-def route(source: Ref, rule: str) -> str:
-    """``GROUP/KIND/NAMESPACE/NAME#RULE``"""
+def format_route(source: Ref, rule: str) -> str:
+    """Return ``GROUP/KIND/NAMESPACE/NAME#RULE``."""
     return f"{source.group}/{source.kind}/{source.namespace}/{source.name}#{rule}"
 
 
 def parse_route(name: str) -> tuple[Ref, str]:
-    """Source and rule of a route's name; foreign names are a rule of no source."""
+    """Return a route name's source and rule. Other formats yield an empty Ref."""
     path, mark, rule = name.partition("#")
     parts = path.split("/")
     if not mark or len(parts) != 4:

@@ -1,7 +1,7 @@
-"""The envoy provider: the five functions of core.ports.Provider.
+"""The `envoy` provider.
 
-The modules that build protobufs are imported when they are first needed: they take 0.1 s,
-and every command loads every provider, `ingressctl --help` included.
+The protobuf modules are imported on first use. They take 0.1 s to load, and every command loads
+every provider, even `ingressctl --help`.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.envoy import places
+from ingressctl.providers.envoy import host_bindings
 
 
-def _lazily(name: str) -> Any:
+def _import_lazily(name: str) -> Any:
     return import_module(f"ingressctl.providers.envoy.{name}")
 
 
@@ -32,37 +32,40 @@ class Envoy:
     capabilities: frozenset[Capability] = EVERYTHING - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """The routes themselves; xDS resources are made when all owners are merged."""
+        """Pass the routes through. xDS resources are built in `merge`."""
         if not routes:
             return nothing()
         aliases = tuple(alias_service.build(route) for route in routes if route.alias)
-        return Emission(routes[0].owner, aliases, routes=routes, findings=tuple(_losses(routes)))
+        return Emission(
+            routes[0].owner, aliases, routes=routes, findings=tuple(_report_ignored_tls(routes))
+        )
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """One set of xDS resources, in their JSON form, of all owners' routes.
+        """Build the xDS resources for all owners, as protobuf JSON.
 
-        Addresses and protocols of targets are not known here; `up` adds them.
+        Backend addresses and protocols are not known here. The xDS server adds them.
         """
         merged = side_by_side(emissions)
         if not merged.routes:
             return merged
-        resources = _lazily("snapshot").resources(merged.routes)
-        found = tuple(places.conflicts(places.tenants(merged.routes)))
-        objects = tuple(_lazily("dumping").objects(resources))
+        resources = _import_lazily("snapshot").build_resources(merged.routes)
+        found = tuple(host_bindings.find_conflicts(host_bindings.group_by_host(merged.routes)))
+        objects = tuple(_import_lazily("config_dump").dump_resources(resources))
         return Emission(merged.owner, objects, merged.routes, (*merged.findings, *found))
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """xDS resources in their JSON form as Envoy evaluates them."""
-        table: Table = _lazily("reading").of_tables(_lazily("dumping").tables(objects))
+        """Build a route table from xDS resources in protobuf JSON."""
+        configurations = _import_lazily("config_dump").parse_route_configurations(objects)
+        table: Table = _import_lazily("table_reader").read_route_configurations(configurations)
         return table
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """Acknowledged configuration serves; what is refused is reported by the proxy."""
+        """Return ready. The xDS server reports rejected configuration separately."""
         return Verdict(True)
 
 
-def _losses(routes: Iterable[Route]) -> Iterable[Finding]:
-    """Certificates are the cluster's: on this machine everything is served in clear text."""
+def _report_ignored_tls(routes: Iterable[Route]) -> Iterable[Finding]:
+    """Yield a finding for each route with TLS, which this provider serves as plain HTTP."""
     for route in routes:
         if route.tls:
             hosts = ", ".join(host for tls in route.tls for host in tls.hosts)

@@ -1,8 +1,7 @@
-"""Rules to Envoy routes, and hosts to route configurations.
+"""Translate rules into Envoy routes, and hosts into route configurations.
 
-A table a host: a change of one among thousands is one small message, and Envoy swaps one
-small table (a single big table costs it a rebuild of everything). Tables are found by scope,
-that is by the exact Host; see listeners.py for every other spelling of it.
+Each host has its own configuration, so a change is one small message and Envoy does not rebuild the
+others. Configurations are selected by exact Host; `listeners` handles the fallbacks.
 """
 
 from __future__ import annotations
@@ -27,14 +26,14 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.providers.envoy import durations, load_balancing, matches, names, rewrites
-from ingressctl.providers.envoy.facts import Facts
-from ingressctl.providers.envoy.places import Place, Tenant
+from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
+from ingressctl.providers.envoy.service_discovery import BackendResolver
 
 SAFE_RETRIES = "connect-failure,refused-stream,reset-before-request"
-"""Failures before the model saw anything of the request: repeating cannot do harm."""
+"""Failures that occur before the backend receives the request, so retrying is safe."""
 
 NO_BACKEND = 500
-"""What a rule without a backend answers, as Gateway API demands."""
+"""HTTP status for a rule without a backend, as required by Gateway API."""
 
 METADATA = "ingressctl"
 _GRPC = re.compile(r"application/grpc")
@@ -42,28 +41,33 @@ _DISABLED = any_pb2.Any()
 _DISABLED.Pack(components.FilterConfig(disabled=True), deterministic=True)
 
 
-def route_configuration(
-    place: Place, hosts: Iterable[tuple[str, tuple[Tenant, ...]]], facts: Facts
+def build_route_configuration(
+    host_key: HostKey,
+    hosts: Iterable[tuple[str, tuple[HostBinding, ...]]],
+    resolver: BackendResolver,
 ) -> route_pb2.RouteConfiguration:
-    """The table of one host, or of all wildcard hosts of a listener."""
-    wild = place.wildcard
+    """Return the configuration for one host, or for a listener's wildcard hosts."""
+    is_wildcard = host_key.wildcard
     return route_pb2.RouteConfiguration(
-        name=names.route_configuration(place.listener, place.host),
+        name=names.format_route_configuration(host_key.listener, host_key.host),
         virtual_hosts=[
-            _virtual_host(host, host if wild else "*", tenants, facts) for host, tenants in hosts
+            _build_virtual_host(host, host if is_wildcard else "*", bindings, resolver)
+            for host, bindings in hosts
         ],
-        vhost_header=names.HOST_HEADER if wild else "",
-        request_headers_to_remove=[names.ENTRY_HEADER] if place.listener == names.LOCAL else [],
-        # Only requests that found no table by their Host run through these filters.
+        vhost_header=names.HOST_HEADER if is_wildcard else "",
+        request_headers_to_remove=[names.ENTRY_HEADER] if host_key.listener == names.LOCAL else [],
+        # The fallback filters run only for requests whose Host matched no scope.
         typed_per_filter_config=dict.fromkeys(names.FALLBACKS, _DISABLED),
     )
 
 
-def scope(place: Place) -> scoped_route_pb2.ScopedRouteConfiguration:
-    """What leads from a Host to its table."""
-    name = names.route_configuration(place.listener, place.host)
+def build_scope(host_key: HostKey) -> scoped_route_pb2.ScopedRouteConfiguration:
+    """Return the scope that maps a Host to its route configuration."""
+    name = names.format_route_configuration(host_key.listener, host_key.host)
     key = scoped_route_pb2.ScopedRouteConfiguration.Key
-    texts = [place.host] if place.listener == names.PUBLIC else [place.host, place.listener]
+    texts = (
+        [host_key.host] if host_key.listener == names.PUBLIC else [host_key.host, host_key.listener]
+    )
     return scoped_route_pb2.ScopedRouteConfiguration(
         name=name,
         route_configuration_name=name,
@@ -71,48 +75,55 @@ def scope(place: Place) -> scoped_route_pb2.ScopedRouteConfiguration:
     )
 
 
-def _virtual_host(
-    name: str, domain: str, tenants: tuple[Tenant, ...], facts: Facts
+def _build_virtual_host(
+    name: str, domain: str, bindings: tuple[HostBinding, ...], resolver: BackendResolver
 ) -> components.VirtualHost:
     entries = dict.fromkeys(
-        entry.name for tenant in tenants for entry in tenant.group.entries if entry.kind != "mesh"
+        entry.name
+        for binding in bindings
+        for entry in binding.group.entries
+        if entry.kind != "mesh"
     )
     host = components.VirtualHost(
         name=name,
         domains=[domain],
-        routes=[route for tenant in tenants for route in _routes(tenant, facts)],
+        routes=[route for binding in bindings for route in _build_routes(binding, resolver)],
     )
     host.metadata.filter_metadata[METADATA]["entries"] = ",".join(entries)
-    if not (host.routes and _takes_all(host.routes[-1].match)):
-        host.routes.append(_direct(names.NO_RULE, components.RouteMatch(prefix="/"), 404))
+    if not (host.routes and _is_catch_all(host.routes[-1].match)):
+        host.routes.append(
+            _build_direct_response(names.NO_RULE, components.RouteMatch(prefix="/"), 404)
+        )
     return host
 
 
-def _takes_all(match: components.RouteMatch) -> bool:
+def _is_catch_all(match: components.RouteMatch) -> bool:
     return bool(match.prefix == "/" and not match.headers)
 
 
-def _routes(tenant: Tenant, facts: Facts) -> Iterator[components.Route]:
-    source = tenant.route.owner.ref
-    for rule in tenant.group.rules:
+def _build_routes(binding: HostBinding, resolver: BackendResolver) -> Iterator[components.Route]:
+    source = binding.route.owner.ref
+    for rule in binding.group.rules:
         for match in rule.matches:
-            yield _route(rule, match, source, facts)
+            yield _build_route(rule, match, source, resolver)
 
 
-def _route(rule: Rule, match: Match, source: Ref, facts: Facts) -> components.Route:
-    name, matcher = names.route(source, rule.name), matches.make(match)
+def _build_route(
+    rule: Rule, match: Match, source: Ref, resolver: BackendResolver
+) -> components.Route:
+    name, matcher = names.format_route(source, rule.name), matches.build_route_match(match)
     redirect = rule.filter(Redirect)
     if redirect is not None:
-        return components.Route(name=name, match=matcher, redirect=_redirect(redirect))
+        return components.Route(name=name, match=matcher, redirect=_build_redirect(redirect))
     splits = [split for split in rule.splits if split.weight != 0]
     if not splits:
-        return _direct(name, matcher, NO_BACKEND)
+        return _build_direct_response(name, matcher, NO_BACKEND)
     route = components.Route(
         name=name,
         match=matcher,
-        route=_action(rule, match, facts),
-        request_headers_to_add=_set_headers(rule),
-        request_headers_to_remove=_removed(rule),
+        route=_build_action(rule, match, resolver),
+        request_headers_to_add=_build_header_options(rule),
+        request_headers_to_remove=_list_removed_headers(rule),
     )
     roles = [split.role for split in splits]
     if any(role != "stable" for role in roles):
@@ -120,12 +131,14 @@ def _route(rule: Rule, match: Match, source: Ref, facts: Facts) -> components.Ro
     return route
 
 
-def _direct(name: str, match: components.RouteMatch, status: int) -> components.Route:
+def _build_direct_response(
+    name: str, match: components.RouteMatch, status: int
+) -> components.Route:
     response = components.DirectResponseAction(status=status)
     return components.Route(name=name, match=match, direct_response=response)
 
 
-def _redirect(redirect: Redirect) -> components.RedirectAction:
+def _build_redirect(redirect: Redirect) -> components.RedirectAction:
     codes = {302: "FOUND", 303: "SEE_OTHER", 307: "TEMPORARY_REDIRECT", 308: "PERMANENT_REDIRECT"}
     return components.RedirectAction(
         scheme_redirect=redirect.scheme,
@@ -136,52 +149,56 @@ def _redirect(redirect: Redirect) -> components.RedirectAction:
     )
 
 
-def _action(rule: Rule, match: Match, facts: Facts) -> components.RouteAction:
+def _build_action(rule: Rule, match: Match, resolver: BackendResolver) -> components.RouteAction:
     action = components.RouteAction(
-        timeout=duration(rule.timeout),
-        retry_policy=_retries(rule),
-        host_rewrite_literal=_host(rule),
+        timeout=build_duration(rule.timeout),
+        retry_policy=_build_retry_policy(rule),
+        host_rewrite_literal=_get_host_rewrite(rule),
     )
     splits = [split for split in rule.splits if split.weight != 0]
     if len(splits) == 1 and not splits[0].headers:
-        action.cluster = upstream(splits[0], rule, facts).name
+        action.cluster = resolve_upstream(splits[0], rule, resolver).name
     else:
-        action.weighted_clusters.clusters.extend(_weighted(split, rule, facts) for split in splits)
+        action.weighted_clusters.clusters.extend(
+            _build_cluster_weight(split, rule, resolver) for split in splits
+        )
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
-        rewrites.put(action, rewrite, match.path)
+        rewrites.set_rewrite(action, rewrite, match.path)
     return action
 
 
-def duration(text: str) -> duration_pb2.Duration:
-    """A Go duration; none given means no limit, since nobody asked for one."""
+def build_duration(text: str) -> duration_pb2.Duration:
+    """Convert a Go duration. An empty string becomes 0, which disables the timeout."""
     result = duration_pb2.Duration()
     result.FromNanoseconds(durations.nanoseconds(text) if text else 0)
     return result
 
 
-def _retries(rule: Rule) -> components.RetryPolicy:
-    wanted = rule.retries
-    if wanted is None or not wanted.attempts:
+def _build_retry_policy(rule: Rule) -> components.RetryPolicy:
+    policy = rule.retries
+    if policy is None or not policy.attempts:
         return load_balancing.build_retry_policy(SAFE_RETRIES)
-    reasons = ",".join(wanted.on) or SAFE_RETRIES
-    return load_balancing.build_retry_policy(reasons, wanted.attempts)
+    reasons = ",".join(policy.on) or SAFE_RETRIES
+    return load_balancing.build_retry_policy(reasons, policy.attempts)
 
 
-def _weighted(split: Split, rule: Rule, facts: Facts) -> components.WeightedCluster.ClusterWeight:
+def _build_cluster_weight(
+    split: Split, rule: Rule, resolver: BackendResolver
+) -> components.WeightedCluster.ClusterWeight:
     return components.WeightedCluster.ClusterWeight(
-        name=upstream(split, rule, facts).name,
+        name=resolve_upstream(split, rule, resolver).name,
         weight={"value": 1 if split.weight is None else split.weight},
-        request_headers_to_add=[_set(name, value) for name, value in split.headers],
+        request_headers_to_add=[_build_header_option(name, value) for name, value in split.headers],
     )
 
 
-def upstream(split: Split, rule: Rule, facts: Facts) -> names.Upstream:
-    """The cluster of a split. HTTP/2 by the port's protocol, or by a rule for gRPC alone."""
+def resolve_upstream(split: Split, rule: Rule, resolver: BackendResolver) -> names.Upstream:
+    """Return a backend's cluster, using HTTP/2 for an h2c port or a gRPC-only rule."""
     target = split.target
     if isinstance(target, External):
         return names.Upstream(target, split.port, h2=False)
-    return names.Upstream(target, split.port, _is_grpc(rule) or facts.h2(target, split.port))
+    return names.Upstream(target, split.port, _is_grpc(rule) or resolver.h2(target, split.port))
 
 
 def _is_grpc(rule: Rule) -> bool:
@@ -194,29 +211,33 @@ def _is_grpc(rule: Rule) -> bool:
     )
 
 
-def _set(name: str, value: str, *, add: bool = False) -> base_pb2.HeaderValueOption:
+def _build_header_option(name: str, value: str, *, add: bool = False) -> base_pb2.HeaderValueOption:
     option = base_pb2.HeaderValueOption
     action = option.APPEND_IF_EXISTS_OR_ADD if add else option.OVERWRITE_IF_EXISTS_OR_ADD
-    # A percent sign starts a substitution in Envoy; doubled it is itself.
+    # Envoy treats % as the start of a substitution, so escape it.
     header = base_pb2.HeaderValue(key=name, value=value.replace("%", "%%"))
     return base_pb2.HeaderValueOption(header=header, append_action=action, keep_empty_value=True)
 
 
-def _set_headers(rule: Rule) -> list[base_pb2.HeaderValueOption]:
+def _build_header_options(rule: Rule) -> list[base_pb2.HeaderValueOption]:
     added = (item.add for item in rule.filters if isinstance(item, SetHeaders))
     return [
-        *(_set(name, value) for name, value in _headers(rule) if not _is_host(name)),
-        *(_set(name, value, add=True) for pairs in added for name, value in pairs),
+        *(
+            _build_header_option(name, value)
+            for name, value in _iter_set_headers(rule)
+            if not _is_host(name)
+        ),
+        *(_build_header_option(name, value, add=True) for pairs in added for name, value in pairs),
     ]
 
 
-def _headers(rule: Rule) -> Iterator[tuple[str, str]]:
+def _iter_set_headers(rule: Rule) -> Iterator[tuple[str, str]]:
     for item in rule.filters:
         if isinstance(item, SetHeaders):
             yield from item.headers
 
 
-def _removed(rule: Rule) -> list[str]:
+def _list_removed_headers(rule: Rule) -> list[str]:
     return [name for item in rule.filters if isinstance(item, SetHeaders) for name in item.remove]
 
 
@@ -224,8 +245,8 @@ def _is_host(name: str) -> bool:
     return name.lower() in ("host", ":authority")
 
 
-def _host(rule: Rule) -> str:
-    """The rewritten Host, "" to leave the client's."""
+def _get_host_rewrite(rule: Rule) -> str:
+    """Return the rewritten Host, or "" to keep the client's."""
     rewrite = rule.filter(RewriteHost)
-    written = [value for name, value in _headers(rule) if _is_host(name)]
-    return written[-1] if written else rewrite.host if rewrite else ""
+    host_headers = [value for name, value in _iter_set_headers(rule) if _is_host(name)]
+    return host_headers[-1] if host_headers else rewrite.host if rewrite else ""

@@ -1,7 +1,7 @@
-"""All xDS resources of a set of routes, as the bytes that are sent.
+"""Build the serialized xDS resources for a set of routes.
 
-`Book` keeps them between changes: owners come and go one at a time, and only the hosts that
-an owner touches are made again. Of ten thousand hosts one change costs one table.
+`SnapshotBuilder` updates them incrementally. A change to one owner rebuilds only that owner's
+hosts, regardless of the total number.
 """
 
 from __future__ import annotations
@@ -13,120 +13,134 @@ from google.protobuf.message import Message
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
-from ingressctl.providers.envoy import clusters, listeners, names, places, routes
-from ingressctl.providers.envoy.facts import Address, Facts, Unknown
+from ingressctl.providers.envoy import clusters, host_bindings, listeners, names, routes
+from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
-from ingressctl.providers.envoy.places import Place, Tenant
+from ingressctl.providers.envoy.service_discovery import Address, BackendResolver, NullResolver
 
 Key = tuple[str, str]
 """(type URL, name)"""
 
 Changes = Mapping[Key, bytes | None]
-"""New bytes of resources; None removes."""
+"""Updated resources by key. None means that the resource was removed."""
 
 Resources = dict[Key, bytes]
 
 
-def resources(owned: Iterable[Route], *, facts: Facts | None = None, port: int = 0) -> Resources:
-    """Everything for an Envoy that listens on `port`."""
-    book = Book(facts or Unknown(), port=port)
+def build_resources(
+    owned: Iterable[Route], *, facts: BackendResolver | None = None, port: int = 0
+) -> Resources:
+    """Return all resources for an Envoy that listens on `port`."""
+    builder = SnapshotBuilder(facts or NullResolver(), port=port)
     by_owner: dict[Ref, list[Route]] = {}
     for route in owned:
         by_owner.setdefault(route.owner.ref, []).append(route)
-    book.update({ref: tuple(found) for ref, found in by_owner.items()})
-    return book.resources
+    builder.update({ref: tuple(found) for ref, found in by_owner.items()})
+    return builder.resources
 
 
 @dataclass(slots=True)
-class Book:
-    """The resources of all owners so far."""
+class SnapshotBuilder:
+    """The current xDS resources of all owners, updated incrementally."""
 
-    facts: Facts
+    facts: BackendResolver
     port: int
     address: str = "127.0.0.1"
     resources: Resources = field(default_factory=dict)
-    asking: dict[Place, list[Tenant]] = field(default_factory=dict)
+    bindings: dict[HostKey, list[HostBinding]] = field(default_factory=dict)
     options: GatewayOptions = field(default=DEFAULTS, kw_only=True)
-    _owned: dict[Ref, tuple[Route, ...]] = field(default_factory=dict)
-    _uses: dict[Place, tuple[names.Upstream, ...]] = field(default_factory=dict)
-    _users: dict[names.Upstream, int] = field(default_factory=dict)
+    _routes_by_owner: dict[Ref, tuple[Route, ...]] = field(default_factory=dict)
+    _upstreams_by_host: dict[HostKey, tuple[names.Upstream, ...]] = field(default_factory=dict)
+    _ref_counts: dict[names.Upstream, int] = field(default_factory=dict)
     _addresses: dict[names.Upstream, tuple[Address, ...]] = field(default_factory=dict)
-    _behind: dict[Target, dict[Place, None]] = field(default_factory=dict)
+    _hosts_by_target: dict[Target, dict[HostKey, None]] = field(default_factory=dict)
     _pinned: dict[Target, dict[names.Upstream, None]] = field(default_factory=dict)
 
     def update(
         self,
         owned: Mapping[Ref, tuple[Route, ...]],
         *,
-        stale: Iterable[Place] = (),
+        stale: Iterable[HostKey] = (),
         recheck: Iterable[names.Upstream] = (),
     ) -> Changes:
-        """Give owners other routes (none: the owner is gone); what changes on the wire.
+        """Set the given owners' routes and return the changed resources.
 
-        `stale` places are made again although their owners did not change, and the addresses
-        of `recheck` are asked for again.
+        Empty routes remove an owner. Hosts in `stale` are also rebuilt, and the upstreams in
+        `recheck` are resolved again.
         """
-        touched: dict[Place, None] = dict.fromkeys(stale)
+        touched: dict[HostKey, None] = dict.fromkeys(stale)
         for ref, new in owned.items():
-            touched.update(self._forget(ref))
-            touched.update(self._learn(ref, new))
-        moved: dict[names.Upstream, None] = dict.fromkeys(recheck)
+            touched.update(self._remove_owner(ref))
+            touched.update(self._add_owner(ref, new))
+        affected: dict[names.Upstream, None] = dict.fromkeys(recheck)
         changes: dict[Key, bytes | None] = {}
-        for place in _tables(touched):
-            hosts = self._hosts(place)
-            moved.update(self._use(place, tuple(_upstreams(hosts, self.facts))))
-            changes.update(_table(place, hosts, self.facts))
-        for upstream in moved:
-            changes.update(self._upstream(upstream))
-        changes.update(self._listeners(touched, moved))
-        return self._settle(changes)
+        for host_key in _collapse_wildcards(touched):
+            hosts = self._collect_hosts(host_key)
+            affected.update(
+                self._update_ref_counts(host_key, tuple(_iter_upstreams(hosts, self.facts)))
+            )
+            changes.update(_build_host_resources(host_key, hosts, self.facts))
+        for upstream in affected:
+            changes.update(self._sync_upstream(upstream))
+        changes.update(self._sync_listeners(touched, affected))
+        return self._commit(changes)
 
     @property
     def owners(self) -> frozenset[Ref]:
-        """Everybody who has routes here."""
-        return frozenset(self._owned)
+        """The owners that have routes."""
+        return frozenset(self._routes_by_owner)
 
     @property
     def upstreams(self) -> tuple[names.Upstream, ...]:
-        """Every target that some table leads to."""
-        return tuple(self._users)
+        """The upstreams that are routed to or pinned."""
+        return tuple(self._ref_counts)
 
-    def replace(self, owned: Mapping[Ref, tuple[Route, ...]], facts: Facts) -> Changes:
-        """All owners anew, with what is known now; those that are not named are gone."""
+    def replace(self, owned: Mapping[Ref, tuple[Route, ...]], facts: BackendResolver) -> Changes:
+        """Replace all routes and the resolver, removing owners that are not in `owned`."""
         self.facts = facts
-        gone: dict[Ref, tuple[Route, ...]] = {ref: () for ref in self._owned if ref not in owned}
-        new = {ref: found for ref, found in owned.items() if self._owned.get(ref) != found}
+        removed: dict[Ref, tuple[Route, ...]] = {
+            ref: () for ref in self._routes_by_owner if ref not in owned
+        }
+        new = {
+            ref: found for ref, found in owned.items() if self._routes_by_owner.get(ref) != found
+        }
         return self.update(
-            {**gone, **new}, stale=self._stale(_tables(self.asking)), recheck=tuple(self._users)
+            {**removed, **new},
+            stale=self._find_stale_hosts(_collapse_wildcards(self.bindings)),
+            recheck=tuple(self._ref_counts),
         )
 
-    def moved(self, targets: Iterable[Target]) -> Changes:
-        """What is known of these targets may be other now: their protocols and addresses."""
-        used = {place: None for target in targets for place in self._behind.get(target, ())}
+    def refresh_targets(self, targets: Iterable[Target]) -> Changes:
+        """Resolve the targets' protocols and addresses again and return the changes."""
+        used = {
+            host_key: None
+            for target in targets
+            for host_key in self._hosts_by_target.get(target, ())
+        }
         recheck = dict.fromkeys(
             upstream
-            for place in used
-            for upstream in self._uses.get(place, ())
+            for host_key in used
+            for upstream in self._upstreams_by_host.get(host_key, ())
             if upstream.target in targets
         )
         for target in targets:
             recheck.update(self._pinned.get(target, {}))
-        return self.update({}, stale=self._stale(used), recheck=recheck)
+        return self.update({}, stale=self._find_stale_hosts(used), recheck=recheck)
 
-    def routes(self, owner: Ref) -> tuple[Route, ...]:
-        """The routes of an owner."""
-        return self._owned.get(owner, ())
+    def get_routes(self, owner: Ref) -> tuple[Route, ...]:
+        """Return an owner's routes."""
+        return self._routes_by_owner.get(owner, ())
 
-    def leads_to(self, target: Target) -> bool:
-        """Whether some table leads to a target."""
-        return target in self._behind
+    def is_routed(self, target: Target) -> bool:
+        """Return whether any route uses the target."""
+        return target in self._hosts_by_target
 
-    def pins(self, target: Target) -> bool:
-        """Whether something of a target is pinned."""
+    def is_pinned(self, target: Target) -> bool:
+        """Return whether any upstream of the target is pinned."""
         return target in self._pinned
 
     def pin(self, upstreams: Iterable[names.Upstream]) -> Changes:
-        """Serve these too, until `unpin`: tables that are not known here may lead there."""
+        """Serve these upstreams until `unpin`, because Envoy may have older routes to them."""
         new = dict.fromkeys(
             upstream
             for upstream in upstreams
@@ -134,161 +148,183 @@ class Book:
         )
         for upstream in new:
             self._pinned.setdefault(upstream.target, {})[upstream] = None
-            self._users[upstream] = self._users.get(upstream, 0) + 1
+            self._ref_counts[upstream] = self._ref_counts.get(upstream, 0) + 1
         return self.update({}, recheck=new)
 
     def unpin(self, stays: Callable[[Target], bool]) -> Changes:
-        """Of what was pinned only what tables lead to, or what `stays`, is still served."""
+        """Release the pinned targets, except those that the predicate accepts."""
         ended = [target for target in self._pinned if not stays(target)]
         recheck = [upstream for target in ended for upstream in self._pinned.pop(target)]
         for upstream in recheck:
-            self._users[upstream] -= 1
+            self._ref_counts[upstream] -= 1
         return self.update({}, recheck=recheck)
 
-    def _stale(self, tables: Iterable[Place]) -> tuple[Place, ...]:
-        """Tables whose clusters are others by the facts that hold now (another protocol)."""
+    def _find_stale_hosts(self, tables: Iterable[HostKey]) -> tuple[HostKey, ...]:
+        """Return the hosts whose clusters changed because a backend's protocol did."""
         return tuple(
-            place
-            for place in tables
-            if tuple(_upstreams(self._hosts(place), self.facts)) != self._uses.get(place, ())
+            host_key
+            for host_key in tables
+            if tuple(_iter_upstreams(self._collect_hosts(host_key), self.facts))
+            != self._upstreams_by_host.get(host_key, ())
         )
 
-    def _forget(self, ref: Ref) -> Iterator[tuple[Place, None]]:
-        for route in self._owned.pop(ref, ()):
-            for place, tenant in places.of_route(route):
-                left = [other for other in self.asking[place] if other.route is not tenant.route]
-                self.asking[place] = left
-                yield place, None
+    def _remove_owner(self, ref: Ref) -> Iterator[tuple[HostKey, None]]:
+        for route in self._routes_by_owner.pop(ref, ()):
+            for host_key, binding in host_bindings.iter_bindings(route):
+                remaining = [
+                    other for other in self.bindings[host_key] if other.route is not binding.route
+                ]
+                self.bindings[host_key] = remaining
+                yield host_key, None
 
-    def _learn(self, ref: Ref, new: tuple[Route, ...]) -> Iterator[tuple[Place, None]]:
+    def _add_owner(self, ref: Ref, new: tuple[Route, ...]) -> Iterator[tuple[HostKey, None]]:
         if new:
-            self._owned[ref] = new
-        for place, tenant in places.tenants(new).items():
-            self.asking.setdefault(place, []).extend(tenant)
-            yield place, None
+            self._routes_by_owner[ref] = new
+        for host_key, binding in host_bindings.group_by_host(new).items():
+            self.bindings.setdefault(host_key, []).extend(binding)
+            yield host_key, None
 
-    def _hosts(self, place: Place) -> tuple[tuple[str, tuple[Tenant, ...]], ...]:
-        wanted = [place] if not place.wildcard else sorted(self._wildcards(place.listener))
-        for one in wanted:
-            if not self.asking.get(one):
-                self.asking.pop(one, None)
-        present = [one for one in wanted if one in self.asking]
-        return tuple((one.host, places.in_order(self.asking[one])) for one in present)
+    def _collect_hosts(self, host_key: HostKey) -> tuple[tuple[str, tuple[HostBinding, ...]], ...]:
+        keys = (
+            [host_key]
+            if not host_key.wildcard
+            else sorted(self._iter_wildcard_hosts(host_key.listener))
+        )
+        for candidate in keys:
+            if not self.bindings.get(candidate):
+                self.bindings.pop(candidate, None)
+        present = [candidate for candidate in keys if candidate in self.bindings]
+        return tuple(
+            (candidate.host, host_bindings.admit_bindings(self.bindings[candidate]))
+            for candidate in present
+        )
 
-    def _wildcards(self, listener: str) -> Iterable[Place]:
-        return (place for place in self.asking if place.wildcard and place.listener == listener)
+    def _iter_wildcard_hosts(self, listener: str) -> Iterable[HostKey]:
+        return (
+            host_key
+            for host_key in self.bindings
+            if host_key.wildcard and host_key.listener == listener
+        )
 
-    def _use(
-        self, place: Place, found: tuple[names.Upstream, ...]
+    def _update_ref_counts(
+        self, host_key: HostKey, found: tuple[names.Upstream, ...]
     ) -> Iterator[tuple[names.Upstream, None]]:
-        """Count the tables that lead to each upstream; those whose count moved."""
-        for upstream in self._uses.pop(place, ()):
-            self._users[upstream] -= 1
-            self._unlink(upstream.target, place)
+        """Set the upstreams that a host uses, and yield each one affected."""
+        for upstream in self._upstreams_by_host.pop(host_key, ()):
+            self._ref_counts[upstream] -= 1
+            self._unlink(upstream.target, host_key)
             yield upstream, None
         for upstream in found:
-            self._users[upstream] = self._users.get(upstream, 0) + 1
-            self._behind.setdefault(upstream.target, {})[place] = None
+            self._ref_counts[upstream] = self._ref_counts.get(upstream, 0) + 1
+            self._hosts_by_target.setdefault(upstream.target, {})[host_key] = None
             yield upstream, None
         if found:
-            self._uses[place] = found
+            self._upstreams_by_host[host_key] = found
 
-    def _unlink(self, target: Target, place: Place) -> None:
-        tables = self._behind.get(target, {})
-        tables.pop(place, None)
+    def _unlink(self, target: Target, host_key: HostKey) -> None:
+        tables = self._hosts_by_target.get(target, {})
+        tables.pop(host_key, None)
         if not tables:
-            self._behind.pop(target, None)
+            self._hosts_by_target.pop(target, None)
 
-    def _upstream(self, upstream: names.Upstream) -> Iterator[tuple[Key, bytes | None]]:
-        """Cluster and endpoints, or their removal when no table leads there."""
+    def _sync_upstream(self, upstream: names.Upstream) -> Iterator[tuple[Key, bytes | None]]:
+        """Yield an upstream's cluster and endpoints, or their removal if it is unused."""
         cluster, load = (names.CLUSTER, upstream.name), (names.ENDPOINTS, upstream.name)
-        if not self._users.get(upstream):
-            self._users.pop(upstream, None)
+        if not self._ref_counts.get(upstream):
+            self._ref_counts.pop(upstream, None)
             self._addresses.pop(upstream, None)
             yield cluster, None
             yield load, None
             return
         if cluster not in self.resources:
-            yield cluster, _bytes(clusters.cluster(upstream, self.options))
-        if clusters.is_hop(upstream):
+            yield cluster, _serialize(clusters.build_cluster(upstream, self.options))
+        if clusters.is_gateway_hop(upstream):
             return
         addresses = self.facts.addresses(upstream.target, upstream.port)
         if self._addresses.get(upstream) != addresses:
             self._addresses[upstream] = addresses
             yield (
                 load,
-                clusters.endpoints(upstream, addresses).SerializeToString(deterministic=True),
+                clusters.build_endpoints(upstream, addresses).SerializeToString(deterministic=True),
             )
 
-    def _listeners(
-        self, touched: Iterable[Place], moved: Iterable[names.Upstream]
+    def _sync_listeners(
+        self, touched: Iterable[HostKey], affected: Iterable[names.Upstream]
     ) -> Iterator[tuple[Key, bytes | None]]:
         """The TCP listeners always; the local one only while something is served there."""
         key = (names.LISTENER, names.PUBLIC)
         if key not in self.resources:
-            yield key, _bytes(listeners.public(self.port, self.address, self.options))
+            yield (
+                key,
+                _serialize(listeners.build_public_listener(self.port, self.address, self.options)),
+            )
         key = (names.LISTENER, names.INTERNAL)
         if self.options.internal_port and key not in self.resources:
-            yield key, _bytes(listeners.internal(self.address, self.options))
-        if not (any(map(_is_local, touched)) or any(map(clusters.is_hop, moved))):
+            yield key, _serialize(listeners.internal(self.address, self.options))
+        if not (any(map(_is_local, touched)) or any(map(clusters.is_gateway_hop, affected))):
             return
-        wanted = any(map(_is_local, self.asking)) or any(map(clusters.is_hop, self._users))
+        needed = any(map(_is_local, self.bindings)) or any(
+            map(clusters.is_gateway_hop, self._ref_counts)
+        )
         key = (names.LISTENER, names.LOCAL)
-        if not wanted:
+        if not needed:
             yield key, None
         elif key not in self.resources:
-            yield key, _bytes(listeners.local(self.options))
+            yield key, _serialize(listeners.build_internal_listener(self.options))
 
-    def _settle(self, changes: Mapping[Key, bytes | None]) -> Changes:
-        """Only what differs from what there is."""
-        real = {key: new for key, new in changes.items() if self.resources.get(key) != new}
-        for key, new in real.items():
+    def _commit(self, changes: Mapping[Key, bytes | None]) -> Changes:
+        """Apply the changes and return those that had an effect."""
+        effective = {key: new for key, new in changes.items() if self.resources.get(key) != new}
+        for key, new in effective.items():
             if new is None:
                 del self.resources[key]
             else:
                 self.resources[key] = new
-        return real
+        return effective
 
 
-def _tables(touched: Iterable[Place]) -> Iterable[Place]:
-    """The tables that places lie in: all wildcard hosts of a listener share one."""
+def _collapse_wildcards(touched: Iterable[HostKey]) -> Iterable[HostKey]:
+    """Map hosts to route configuration keys. A listener's wildcards share one."""
     return dict.fromkeys(
-        Place(place.listener, names.WILDCARDS) if place.wildcard else place for place in touched
+        HostKey(host_key.listener, names.WILDCARDS) if host_key.wildcard else host_key
+        for host_key in touched
     )
 
 
-def _table(
-    place: Place, hosts: tuple[tuple[str, tuple[Tenant, ...]], ...], facts: Facts
+def _build_host_resources(
+    host_key: HostKey,
+    hosts: tuple[tuple[str, tuple[HostBinding, ...]], ...],
+    facts: BackendResolver,
 ) -> Iterator[tuple[Key, bytes | None]]:
-    """Scope and table of a place, removed when nobody asks for it any longer."""
-    name = _name(place)
+    """Yield a host's scope and route configuration, or their removal if it is unused."""
+    name = _format_name(host_key)
     if not hosts:
         yield (names.SCOPE, name), None
         yield (names.ROUTES, name), None
         return
-    table = routes.route_configuration(place, hosts, facts)
-    yield (names.SCOPE, name), _bytes(routes.scope(place))
-    yield (names.ROUTES, name), _bytes(table)
+    table = routes.build_route_configuration(host_key, hosts, facts)
+    yield (names.SCOPE, name), _serialize(routes.build_scope(host_key))
+    yield (names.ROUTES, name), _serialize(table)
 
 
-def _bytes(resource: Message) -> bytes:
-    """The same bytes for the same content, in every process: versions are made of them."""
-    made: bytes = resource.SerializeToString(deterministic=True)
-    return made
+def _serialize(resource: Message) -> bytes:
+    """Serialize deterministically, because resource versions derive from the bytes."""
+    data: bytes = resource.SerializeToString(deterministic=True)
+    return data
 
 
-def _is_local(place: Place) -> bool:
-    return place.listener == names.LOCAL
+def _is_local(host_key: HostKey) -> bool:
+    return host_key.listener == names.LOCAL
 
 
-def _name(place: Place) -> str:
-    return names.route_configuration(place.listener, place.host)
+def _format_name(host_key: HostKey) -> str:
+    return names.format_route_configuration(host_key.listener, host_key.host)
 
 
-def upstreams_of(owned: Iterable[Route], facts: Facts) -> tuple[names.Upstream, ...]:
-    """Every target that routes lead to."""
+def list_upstreams(owned: Iterable[Route], facts: BackendResolver) -> tuple[names.Upstream, ...]:
+    """Return the distinct upstreams that the routes use."""
     found = (
-        routes.upstream(split, rule, facts)
+        routes.resolve_upstream(split, rule, facts)
         for route in owned
         for group in route.groups
         for rule in group.rules
@@ -297,14 +333,14 @@ def upstreams_of(owned: Iterable[Route], facts: Facts) -> tuple[names.Upstream, 
     return tuple(dict.fromkeys(found))
 
 
-def _upstreams(
-    hosts: Iterable[tuple[str, tuple[Tenant, ...]]], facts: Facts
+def _iter_upstreams(
+    hosts: Iterable[tuple[str, tuple[HostBinding, ...]]], facts: BackendResolver
 ) -> Iterator[names.Upstream]:
     found = (
-        routes.upstream(split, rule, facts)
-        for _, tenants in hosts
-        for tenant in tenants
-        for rule in tenant.group.rules
+        routes.resolve_upstream(split, rule, facts)
+        for _, bindings in hosts
+        for binding in bindings
+        for rule in binding.group.rules
         for split in rule.splits
     )
     yield from dict.fromkeys(found)

@@ -1,4 +1,4 @@
-"""Gateway API HTTPRoutes."""
+"""The Gateway API provider, which writes and reads HTTPRoutes."""
 
 from ingressctl.providers.gateway_api.provider import GatewayAPI
 

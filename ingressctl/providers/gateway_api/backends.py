@@ -1,8 +1,8 @@
-"""The backends of an HTTPRoute rule: references, grants, and what a faulty one answers.
+"""Resolve and validate the backendRefs of an HTTPRoute rule.
 
-A reference into another namespace needs a ReferenceGrant there; without one, and for a
-Service or port that does not exist, its share of the requests is answered with 500. Files
-often hold no Services at all, so one counts as missing only where its namespace has some.
+A backend returns 500 for its share of requests if its Service or port is missing, or if it is in
+another namespace without a ReferenceGrant. Offline input often has no Services, so one counts as
+missing only if its namespace has others.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from ingressctl.core.world import Kind, Reads
 
 REFERENCE_GRANT: Kind = ("gateway.networking.k8s.io", "ReferenceGrant")
 SERVICE: Kind = ("", "Service")
-STATUS = 500
+INVALID_BACKEND_STATUS = 500
 
 
 def read(rule: Mapping[str, Any], ref: Ref, *, reads: Reads) -> Iterator[Split | Refused]:
-    """Every backendRef with its weight (1 unless said): served, or refused."""
+    """Yield each backendRef as valid or rejected. The default weight is 1."""
     for backend in rule.get("backendRefs") or ():
         kind = (backend.get("group") or "", backend.get("kind") or "Service")
         namespace, name = str(backend.get("namespace") or ref.namespace), str(backend.get("name"))
@@ -34,13 +34,13 @@ def read(rule: Mapping[str, Any], ref: Ref, *, reads: Reads) -> Iterator[Split |
             target,
             int(backend.get("port") or 0),
             1 if weight is None else int(weight),
-            _headers(backend),
+            _read_headers(backend),
         )
-        reason = _fault(split, kind, namespace, name, ref, reads)
-        yield Refused(split, STATUS, reason) if reason else split
+        reason = _check_backend(split, kind, namespace, name, ref, reads)
+        yield Refused(split, INVALID_BACKEND_STATUS, reason) if reason else split
 
 
-def _headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
+def _read_headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     return tuple(
         (str(header.get("name")), str(header.get("value")))
         for item in backend.get("filters") or ()
@@ -48,8 +48,10 @@ def _headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     )
 
 
-def _fault(split: Split, kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads) -> str:
-    if namespace != ref.namespace and not granted(kind, namespace, name, ref, reads):
+def _check_backend(
+    split: Split, kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads
+) -> str:
+    if namespace != ref.namespace and not is_granted(kind, namespace, name, ref, reads):
         return (
             f"no ReferenceGrant in namespace {namespace} lets HTTPRoutes of {ref.namespace} "
             f"refer to {kind[1]} {name}"
@@ -59,19 +61,19 @@ def _fault(split: Split, kind: Kind, namespace: str, name: str, ref: Ref, reads:
     obj = reads.get(Ref(*SERVICE, namespace, name))
     if obj is None:
         return f"there is no Service {namespace}/{name}"
-    ports = _ports(obj)
+    ports = _list_ports(obj)
     if ports and split.port not in ports:
         return f"Service {namespace}/{name} has no port {split.port}"
     return ""
 
 
-def _ports(service: Raw) -> tuple[int, ...]:
+def _list_ports(service: Raw) -> tuple[int, ...]:
     listed = (service.get("spec") or {}).get("ports") or ()
     return tuple(int(port.get("port") or 0) for port in listed)
 
 
-def granted(kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads) -> bool:
-    """Whether a ReferenceGrant of that namespace lets the route refer to the object."""
+def is_granted(kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads) -> bool:
+    """Return whether a ReferenceGrant allows the route to reference the object."""
     for grant in reads.list(REFERENCE_GRANT, namespace):
         spec = grant.get("spec") or {}
         source = any(

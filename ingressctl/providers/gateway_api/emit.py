@@ -1,6 +1,6 @@
-"""Routes to HTTPRoutes (shape: spec/kserve-ingress.md 10).
+"""Translate routes into HTTPRoutes.
 
-One HTTPRoute a group of hosts: rules of an HTTPRoute hold for all its hostnames.
+Each host group gets its own HTTPRoute, because rules apply to all hostnames of the object.
 """
 
 from __future__ import annotations
@@ -25,28 +25,30 @@ from ingressctl.core.model import (
 
 API_VERSION = "gateway.networking.k8s.io/v1"
 GROUP = "gateway.networking.k8s.io"
-ANYTHING = "^/.*$"
+CATCH_ALL_REGEX = "^/.*$"
 
 
-def object_name(route: Route, group: Group) -> str:
-    """The HTTPRoute of a group: the route's name, with the group's suffix if it has one."""
+def get_object_name(route: Route, group: Group) -> str:
+    """Return the HTTPRoute's name: the route's name plus any group suffix."""
     if not group.suffix:
         return route.ref.name
     return dns.cut(f"{route.ref.name}-{group.suffix}", dns.SUBDOMAIN_LIMIT)
 
 
-def http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[str, Any]:
-    """The HTTPRoute of one group. Without `regex_paths` no rule uses an expression (F11)."""
-    obj = emitting.frame(API_VERSION, "HTTPRoute", route, name=object_name(route, group))
+def build_http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[str, Any]:
+    """Return a group's HTTPRoute. Without `regex_paths`, catch-alls use PathPrefix."""
+    obj = emitting.frame(API_VERSION, "HTTPRoute", route, name=get_object_name(route, group))
     obj["spec"] = {
-        "parentRefs": [_parent(entry) for entry in group.entries if entry.kind == "gateway"],
+        "parentRefs": [
+            _build_parent_ref(entry) for entry in group.entries if entry.kind == "gateway"
+        ],
         "hostnames": [host.name for host in group.hosts if host.name != "*"],
-        "rules": [_rule(rule, route.ref.namespace, regex_paths) for rule in group.rules],
+        "rules": [_build_rule(rule, route.ref.namespace, regex_paths) for rule in group.rules],
     }
     return obj
 
 
-def _parent(entry: Entry) -> dict[str, Any]:
+def _build_parent_ref(entry: Entry) -> dict[str, Any]:
     namespace, _, name = entry.name.rpartition("/")
     parent: dict[str, Any] = {
         "group": GROUP,
@@ -61,21 +63,21 @@ def _parent(entry: Entry) -> dict[str, Any]:
     return parent
 
 
-def _rule(rule: Rule, namespace: str, regex_paths: bool) -> dict[str, Any]:
+def _build_rule(rule: Rule, namespace: str, regex_paths: bool) -> dict[str, Any]:
     body: dict[str, Any] = {
-        "matches": [_match(match, regex_paths) for match in rule.matches],
-        "filters": _filters(rule),
-        "backendRefs": [_backend(split, namespace) for split in rule.splits],
+        "matches": [_build_match(match, regex_paths) for match in rule.matches],
+        "filters": _build_filters(rule),
+        "backendRefs": [_build_backend_ref(split, namespace) for split in rule.splits],
     }
     if rule.timeout:
         body["timeouts"] = {"request": rule.timeout}
     return body
 
 
-def _match(match: Match, regex_paths: bool) -> dict[str, Any]:
-    body: dict[str, Any] = {"path": _path(match, regex_paths)}
+def _build_match(match: Match, regex_paths: bool) -> dict[str, Any]:
+    body: dict[str, Any] = {"path": _build_path_match(match, regex_paths)}
     if match.headers:
-        body["headers"] = [_header(header) for header in match.headers]
+        body["headers"] = [_build_header_match(header) for header in match.headers]
     if match.method:
         body["method"] = match.method
     return body
@@ -84,15 +86,15 @@ def _match(match: Match, regex_paths: bool) -> dict[str, Any]:
 _PATH_TYPES = {"exact": "Exact", "prefix": "PathPrefix", "regex": "RegularExpression"}
 
 
-def _path(match: Match, regex_paths: bool) -> dict[str, str]:
+def _build_path_match(match: Match, regex_paths: bool) -> dict[str, str]:
     if match.path is not None:
         return {"type": _PATH_TYPES[match.path.kind], "value": match.path.value}
     if regex_paths:
-        return {"type": "RegularExpression", "value": ANYTHING}
+        return {"type": "RegularExpression", "value": CATCH_ALL_REGEX}
     return {"type": "PathPrefix", "value": "/"}
 
 
-def _header(header: HeaderMatch) -> dict[str, str]:
+def _build_header_match(header: HeaderMatch) -> dict[str, str]:
     kinds = {"exact": "Exact", "regex": "RegularExpression"}
     value = {"present": ".*", "prefix": f"{header.value}.*"}.get(header.kind, header.value)
     return {
@@ -102,7 +104,7 @@ def _header(header: HeaderMatch) -> dict[str, str]:
     }
 
 
-def _filters(rule: Rule) -> list[dict[str, Any]]:
+def _build_filters(rule: Rule) -> list[dict[str, Any]]:
     filters: list[dict[str, Any]] = []
     rewrite: dict[str, Any] = {}
     for item in rule.filters:
@@ -116,29 +118,29 @@ def _filters(rule: Rule) -> list[dict[str, Any]]:
         elif isinstance(item, RewriteHost):
             rewrite["hostname"] = item.host
         elif isinstance(item, RewritePath):
-            rewrite["path"] = _rewrite_path(item)
+            rewrite["path"] = _build_path_modifier(item)
     if rewrite:
         filters.append({"type": "URLRewrite", "urlRewrite": rewrite})
     return filters
 
 
-def _rewrite_path(item: RewritePath) -> dict[str, str]:
+def _build_path_modifier(item: RewritePath) -> dict[str, str]:
     if item.kind == "prefix":
         return {"type": "ReplacePrefixMatch", "replacePrefixMatch": item.value}
     return {"type": "ReplaceFullPath", "replaceFullPath": item.value}
 
 
-def _backend(split: Split, namespace: str) -> dict[str, Any]:
-    name, place = backend_name(split, namespace)
-    body: dict[str, Any] = {"kind": "Service", "name": name, "namespace": place}
+def _build_backend_ref(split: Split, namespace: str) -> dict[str, Any]:
+    name, backend_namespace = get_backend_name(split, namespace)
+    body: dict[str, Any] = {"kind": "Service", "name": name, "namespace": backend_namespace}
     body["port"] = split.port
     if split.weight is not None:
         body["weight"] = split.weight
     return body
 
 
-def backend_name(split: Split, namespace: str) -> tuple[str, str]:
-    """Name and namespace of a split's Service; of an external one by its DNS name."""
+def get_backend_name(split: Split, namespace: str) -> tuple[str, str]:
+    """Return the backend Service's name and namespace, parsing an external DNS name."""
     target = split.target
     if not isinstance(target, External):
         return target.name, target.namespace

@@ -1,10 +1,9 @@
-"""HTTPRoutes as their Gateways attach and evaluate them.
+"""Read HTTPRoutes into a route table, with Gateway API's precedence.
 
-Every match of a rule becomes a rule of its own, in Gateway API's order of precedence:
-path (exact, then longest prefix), method, number of headers, number of query parameters,
-then the older route, its name, and the order of its rules. The rank of regular expressions
-is left to implementations: Envoy Gateway asks them before prefixes, Istio after all of them,
-also after /, which takes everything.
+Each match becomes a separate rule. Rules are ordered by path (exact, then longest prefix), method,
+header count, query parameter count, route age, route name and rule position. Regex precedence is
+implementation-specific: Envoy Gateway tries regexes before prefixes, and Istio after all prefixes,
+including the catch-all /.
 """
 
 from __future__ import annotations
@@ -26,73 +25,66 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.outcome import Finding
-from ingressctl.core.table import (
-    Refusal,
-    Refused,
-    Table,
-    TableMatch,
-    TableRule,
-    VirtualHost,
-)
+from ingressctl.core.table import Refusal, Refused, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.core.world import Reads
-from ingressctl.providers.gateway_api import attach, backends
-from ingressctl.providers.gateway_api.attach import GATEWAY, GROUP, Attachment
+from ingressctl.providers.gateway_api import backends, route_attachment
+from ingressctl.providers.gateway_api.route_attachment import GATEWAY, GROUP, Attachment
 
 HTTP_ROUTE = (GROUP, "HTTPRoute")
 
-Place = tuple[str, int, str, str]
-"""Entry, port, scheme, host."""
+ListenerHostKey = tuple[str, int, str, str]
+"""(gateway, port, scheme, host)"""
 
 
 @dataclass(frozen=True, slots=True)
-class Profile:
-    """What an implementation decides by itself. `retries` None: it does not repeat."""
+class ImplementationProfile:
+    """An implementation's path precedence and default retries (None for no retries)."""
 
     ranks: Mapping[str, int]
     retries: int | None = None
 
 
-ENVOY = Profile({"exact": 0, "regex": 1, "prefix": 2})
-ISTIO = Profile({"exact": 0, "prefix": 1, "regex": 2}, retries=2)
+ENVOY = ImplementationProfile({"exact": 0, "regex": 1, "prefix": 2})
+ISTIO = ImplementationProfile({"exact": 0, "prefix": 1, "regex": 2}, retries=2)
 
 
 @dataclass(slots=True)
-class _Draft:
+class _TableBuilder:
     reads: Reads
-    rules: dict[Place, list[TableRule]] = field(default_factory=dict)
-    listeners: dict[Place, dict[str, None]] = field(default_factory=dict)
+    rules: dict[ListenerHostKey, list[TableRule]] = field(default_factory=dict)
+    listeners: dict[ListenerHostKey, dict[str, None]] = field(default_factory=dict)
     refusals: list[Refusal] = field(default_factory=list)
     findings: dict[Finding, None] = field(default_factory=dict)
 
 
-def table(objects: Iterable[Raw], *, reads: Reads) -> Table:
-    """The table of all HTTPRoutes among the objects."""
-    draft = _Draft(reads)
-    ours = [obj for obj in objects if ref_of(obj)[:2] == HTTP_ROUTE]
-    for obj in sorted(ours, key=_age):
-        _add(obj, draft)
-    profiles = {place[0]: profile(place[0], reads) for place in draft.rules}
+def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+    """Build a table from the HTTPRoutes among `objects`."""
+    builder = _TableBuilder(reads)
+    http_routes = [obj for obj in objects if ref_of(obj)[:2] == HTTP_ROUTE]
+    for obj in sorted(http_routes, key=_rank_by_age):
+        _add_route(obj, builder)
+    profiles = {host_key[0]: detect_profile(host_key[0], reads) for host_key in builder.rules}
     hosts = tuple(
         VirtualHost(
-            (place[0],),
-            (place[3],),
-            _sorted(rules, profiles[place[0]]),
-            (place[1],) if place[1] else (),
-            scheme=place[2],  # type: ignore[arg-type]
-            listener=_listener(place, draft),
+            (host_key[0],),
+            (host_key[3],),
+            _sort_rules(rules, profiles[host_key[0]]),
+            (host_key[1],) if host_key[1] else (),
+            scheme=host_key[2],  # type: ignore[arg-type]
+            listener=_describe_listener(host_key, builder),
         )
-        for place, rules in sorted(draft.rules.items(), key=lambda item: item[0][1:3])
+        for host_key, rules in sorted(builder.rules.items(), key=lambda item: item[0][1:3])
     )
     known = tuple(f"{ref.namespace}/{ref.name}" for ref in map(ref_of, reads.list(GATEWAY)))
-    return Table("gateway_api", hosts, tuple(draft.refusals), tuple(draft.findings), known)
+    return Table("gateway_api", hosts, tuple(builder.refusals), tuple(builder.findings), known)
 
 
-def _listener(place: Place, draft: _Draft) -> str:
-    return f"listener {' and '.join(draft.listeners[place])} of Gateway {place[0]}"
+def _describe_listener(host_key: ListenerHostKey, builder: _TableBuilder) -> str:
+    return f"listener {' and '.join(builder.listeners[host_key])} of Gateway {host_key[0]}"
 
 
-def profile(entry: str, reads: Reads) -> Profile:
-    """How the implementation behind a Gateway ranks, by its class's controller name."""
+def detect_profile(entry: str, reads: Reads) -> ImplementationProfile:
+    """Return a Gateway's implementation profile, based on its class's controllerName."""
     namespace, _, name = entry.partition("/")
     gateway = reads.get(Ref(*GATEWAY, namespace, name)) or {}
     class_name = str((gateway.get("spec") or {}).get("gatewayClassName") or "")
@@ -101,44 +93,46 @@ def profile(entry: str, reads: Reads) -> Profile:
     return ISTIO if controller.partition("/")[0] in ("istio", "istio.io") else ENVOY
 
 
-def _age(obj: Raw) -> tuple[bool, str, str, str]:
-    """Older first; an object not yet created is the youngest."""
+def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
+    """Return a sort key with the oldest first and objects not yet created last."""
     meta = obj["metadata"]
     created = str(meta.get("creationTimestamp") or "")
     return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
 
 
-def _add(obj: Raw, draft: _Draft) -> None:
-    rules = tuple(_rules(obj, draft))
-    for attached in attach.attachments(obj, reads=draft.reads):
+def _add_route(obj: Raw, builder: _TableBuilder) -> None:
+    rules = tuple(_read_rules(obj, builder))
+    for attached in route_attachment.attach_route(obj, reads=builder.reads):
         if isinstance(attached, Attachment):
             for host in attached.hosts:
-                place = (attached.entry, attached.port, attached.scheme, host)
-                draft.rules.setdefault(place, []).extend(rules)
-                draft.listeners.setdefault(place, {})[attached.listener] = None
+                host_key = (attached.entry, attached.port, attached.scheme, host)
+                builder.rules.setdefault(host_key, []).extend(rules)
+                builder.listeners.setdefault(host_key, {})[attached.listener] = None
         elif isinstance(attached, Refusal):
-            draft.refusals.append(attached)
+            builder.refusals.append(attached)
         else:
-            draft.findings[attached] = None
+            builder.findings[attached] = None
 
 
-def _sorted(rules: list[TableRule], by: Profile) -> tuple[TableRule, ...]:
-    """By precedence; the rules come by age, name and place already, and sorting is stable.
+def _sort_rules(
+    rules: list[TableRule], implementation: ImplementationProfile
+) -> tuple[TableRule, ...]:
+    """Sort rules by match precedence. The stable sort keeps age, name and rule order.
 
-    One route that attaches to several listeners of a port is asked once.
+    Duplicates from attaching to several listeners on one port are removed.
     """
     found = [
-        rule if by.retries is None else replace(rule, retries=by.retries)
+        rule if implementation.retries is None else replace(rule, retries=implementation.retries)
         for rule in dict.fromkeys(rules)
     ]
-    return tuple(sorted(found, key=lambda rule: _precedence(rule.matches[0], by)))
+    return tuple(sorted(found, key=lambda rule: _rank_match(rule.matches[0], implementation)))
 
 
-def _precedence(match: TableMatch, by: Profile) -> tuple[int, ...]:
+def _rank_match(match: TableMatch, implementation: ImplementationProfile) -> tuple[int, ...]:
     path = match.match.path or PathMatch("prefix", "/")
     headers, query = len(match.match.headers), len(match.query)
     return (
-        by.ranks[path.kind],
+        implementation.ranks[path.kind],
         -len(path.value),
         not match.match.method,
         -headers,
@@ -146,31 +140,33 @@ def _precedence(match: TableMatch, by: Profile) -> tuple[int, ...]:
     )
 
 
-def _rules(obj: Raw, draft: _Draft) -> Iterator[TableRule]:
+def _read_rules(obj: Raw, builder: _TableBuilder) -> Iterator[TableRule]:
     ref = ref_of(obj)
-    for place, rule in enumerate((obj.get("spec") or {}).get("rules") or ()):
-        found = tuple(backends.read(rule, ref, reads=draft.reads))
+    for index, rule in enumerate((obj.get("spec") or {}).get("rules") or ()):
+        found = tuple(backends.read(rule, ref, reads=builder.reads))
         splits = tuple(item for item in found if isinstance(item, Split))
         refused = tuple(item for item in found if isinstance(item, Refused))
-        filters = tuple(_filters(rule))
-        served = any(split.weight for split in splits) or any(bad.split.weight for bad in refused)
-        name = str(rule.get("name") or f"rules[{place}]")
+        filters = tuple(_read_filters(rule))
+        served = any(split.weight for split in splits) or any(
+            invalid.split.weight for invalid in refused
+        )
+        name = str(rule.get("name") or f"rules[{index}]")
         matches = rule.get("matches") or [{}]
         for position, raw in enumerate(matches):
             yield TableRule(
                 source=ref,
                 name=f"{name}.matches[{position}]" if len(matches) > 1 else name,
-                matches=(_match(raw),),
+                matches=(_read_match(raw),),
                 splits=splits,
                 filters=filters,
-                timeout=_timeout(rule),
-                direct_status=0 if served else backends.STATUS,
+                timeout=_read_timeout(rule),
+                direct_status=0 if served else backends.INVALID_BACKEND_STATUS,
                 refused=refused,
-                note=", ".join(_not_evaluated(rule)),
+                note=", ".join(_iter_unevaluated_features(rule)),
             )
 
 
-def _timeout(rule: Mapping[str, Any]) -> str:
+def _read_timeout(rule: Mapping[str, Any]) -> str:
     timeouts = rule.get("timeouts") or {}
     return str(timeouts.get("request") or timeouts.get("backendRequest") or "")
 
@@ -178,16 +174,16 @@ def _timeout(rule: Mapping[str, Any]) -> str:
 _PATHS = {"Exact": "exact", "PathPrefix": "prefix", "RegularExpression": "regex"}
 
 
-def _match(raw: Mapping[str, Any]) -> TableMatch:
+def _read_match(raw: Mapping[str, Any]) -> TableMatch:
     path = raw.get("path") or {}
     kind = _PATHS.get(path.get("type") or "PathPrefix", "prefix")
-    headers = tuple(_value(item) for item in raw.get("headers") or ())
-    query = tuple(_value(item) for item in raw.get("queryParams") or ())
+    headers = tuple(_read_value_match(item) for item in raw.get("headers") or ())
+    query = tuple(_read_value_match(item) for item in raw.get("queryParams") or ())
     value = str(path.get("value") or "/")
-    everything = kind == "prefix" and value == "/"
+    is_catch_all = kind == "prefix" and value == "/"
     return TableMatch(
         match=Match(
-            None if everything else PathMatch(kind, value),  # type: ignore[arg-type]
+            None if is_catch_all else PathMatch(kind, value),  # type: ignore[arg-type]
             headers,
             str(raw.get("method") or ""),
         ),
@@ -195,40 +191,40 @@ def _match(raw: Mapping[str, Any]) -> TableMatch:
     )
 
 
-def _value(item: Mapping[str, Any]) -> HeaderMatch:
+def _read_value_match(item: Mapping[str, Any]) -> HeaderMatch:
     regex = item.get("type") == "RegularExpression"
     return HeaderMatch(str(item.get("name")), "regex" if regex else "exact", str(item.get("value")))
 
 
-def _filters(rule: Mapping[str, Any]) -> Iterator[Filter]:
+def _read_filters(rule: Mapping[str, Any]) -> Iterator[Filter]:
     for item in rule.get("filters") or ():
         modifier = item.get("requestHeaderModifier")
         rewrite = item.get("urlRewrite") or {}
         if modifier:
             yield SetHeaders(
-                _pairs(modifier.get("set")),
+                _read_header_pairs(modifier.get("set")),
                 tuple(modifier.get("remove") or ()),
-                _pairs(modifier.get("add")),
+                _read_header_pairs(modifier.get("add")),
             )
         if rewrite.get("hostname"):
             yield RewriteHost(str(rewrite["hostname"]))
         if rewrite.get("path"):
-            yield _rewrite(rewrite["path"])
+            yield _read_rewrite(rewrite["path"])
         if item.get("requestRedirect") is not None:
-            yield _redirect(item["requestRedirect"])
+            yield _read_redirect(item["requestRedirect"])
 
 
-def _pairs(items: Iterable[Mapping[str, Any]] | None) -> tuple[tuple[str, str], ...]:
+def _read_header_pairs(items: Iterable[Mapping[str, Any]] | None) -> tuple[tuple[str, str], ...]:
     return tuple((str(item.get("name")), str(item.get("value"))) for item in items or ())
 
 
-def _rewrite(path: Mapping[str, Any]) -> RewritePath:
+def _read_rewrite(path: Mapping[str, Any]) -> RewritePath:
     if path.get("type") == "ReplacePrefixMatch":
         return RewritePath("prefix", str(path.get("replacePrefixMatch") or "/"))
     return RewritePath("full", str(path.get("replaceFullPath") or "/"))
 
 
-def _redirect(raw: Mapping[str, Any]) -> Redirect:
+def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
     path = raw.get("path") or {}
     return Redirect(
         scheme=str(raw.get("scheme") or ""),
@@ -244,7 +240,7 @@ _KNOWN_FILTERS = frozenset(
 )
 
 
-def _not_evaluated(rule: Mapping[str, Any]) -> Iterator[str]:
+def _iter_unevaluated_features(rule: Mapping[str, Any]) -> Iterator[str]:
     kinds = (str(item.get("type")) for item in rule.get("filters") or ())
     yield from sorted({kind for kind in kinds if kind not in _KNOWN_FILTERS})
     if rule.get("sessionPersistence"):

@@ -1,4 +1,4 @@
-"""What HTTPRoute status says (spec/kserve-ingress.md 10.6; honest reading: Q21, F53)."""
+"""Derive readiness from an HTTPRoute's status."""
 
 from __future__ import annotations
 
@@ -6,80 +6,83 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
 from ingressctl.core.model import Route
 from ingressctl.core.ports import Verdict
 from ingressctl.core.world import Reads
 
 NO_PARENT = Verdict(False, "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0)
-NEEDED = ("Accepted", "ResolvedRefs")
+REQUIRED_CONDITIONS = ("Accepted", "ResolvedRefs")
 
 
-def verdict(route: Route, name: str, *, reads: Reads) -> Verdict:
-    """Whether the HTTPRoute of that name is accepted by its Gateway."""
+def check_readiness(route: Route, name: str, *, reads: Reads) -> Verdict:
+    """Return whether the named HTTPRoute is accepted by its Gateways."""
     obj = reads.get(Ref("gateway.networking.k8s.io", "HTTPRoute", route.ref.namespace, name))
     if obj is None or "status" not in obj:
         return Verdict(True) if reads.assumes_ready(route.owner.ref) else NO_PARENT
     parents = (obj.get("status") or {}).get("parents") or ()
     if not parents:
         return NO_PARENT
-    if reads.differs("Q21"):
-        return _of_our_parents(obj, route, parents)
-    return _first_false(condition for parent in parents for condition in _conditions(parent))
+    if reads.differs(Switch.CURRENT_PARENT_STATUS):
+        return _check_parents(obj, route, parents)
+    return _check_any_false(
+        condition for parent in parents for condition in _get_conditions(parent)
+    )
 
 
-def _first_false(conditions: Iterable[Mapping[str, Any]]) -> Verdict:
-    """KServe's reading: any condition that is False, whoever wrote it and when."""
+def _check_any_false(conditions: Iterable[Mapping[str, Any]]) -> Verdict:
+    """Fail on any False condition, as KServe does, whatever its parent or generation."""
     for condition in conditions:
         if condition.get("status") == "False":
-            return _refused(condition)
+            return _build_rejection(condition)
     return Verdict(True)
 
 
-def _of_our_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Verdict:
-    """Only entries of our Gateways at the present generation, Accepted and ResolvedRefs."""
+def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Verdict:
+    """Require current Accepted and ResolvedRefs conditions from the route's Gateways."""
     generation = (obj.get("metadata") or {}).get("generation")
-    wanted = {
+    gateways = {
         entry.name for group in route.groups for entry in group.entries if entry.kind == "gateway"
     }
-    ours = {_parent_name(parent, route): parent for parent in parents}
-    for name in sorted(wanted):
-        if name not in ours:
+    by_name = {_format_parent_name(parent, route): parent for parent in parents}
+    for name in sorted(gateways):
+        if name not in by_name:
             return NO_PARENT
-        found = _of_parent(ours[name], generation)
+        found = _check_parent(by_name[name], generation)
         if found.ready is not True:
             return found
     return Verdict(True)
 
 
-def _of_parent(parent: Mapping[str, Any], generation: object) -> Verdict:
-    by_type = {str(item.get("type")): item for item in _conditions(parent)}
-    for kind in NEEDED:
+def _check_parent(parent: Mapping[str, Any], generation: object) -> Verdict:
+    by_type = {str(item.get("type")): item for item in _get_conditions(parent)}
+    for kind in REQUIRED_CONDITIONS:
         condition = by_type.get(kind)
         if condition is None:
-            return Verdict(False, f"{kind}NotReported", "HTTPRoute has no such condition", 1.0)
+            return Verdict(False, f"{kind}NotReported", f"HTTPRoute has no {kind} condition", 1.0)
         observed = condition.get("observedGeneration")
         if observed is not None and generation is not None and observed != generation:
-            message = f"status speaks of generation {observed}, the route is at {generation}"
+            message = f"status is for generation {observed}, but the route is at {generation}"
             return Verdict(None, "StatusOutdated", message, 1.0)
         if condition.get("status") == "False":
-            return _refused(condition)
+            return _build_rejection(condition)
         if condition.get("status") != "True":
-            return Verdict(None, str(condition.get("reason") or kind), _message(condition), 1.0)
+            return Verdict(None, str(condition.get("reason") or kind), _get_message(condition), 1.0)
     return Verdict(True)
 
 
-def _parent_name(parent: Mapping[str, Any], route: Route) -> str:
+def _format_parent_name(parent: Mapping[str, Any], route: Route) -> str:
     ref = parent.get("parentRef") or {}
     return f"{ref.get('namespace') or route.ref.namespace}/{ref.get('name')}"
 
 
-def _conditions(parent: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
+def _get_conditions(parent: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
     return parent.get("conditions") or ()
 
 
-def _refused(condition: Mapping[str, Any]) -> Verdict:
-    return Verdict(False, str(condition.get("reason") or ""), _message(condition), 1.0)
+def _build_rejection(condition: Mapping[str, Any]) -> Verdict:
+    return Verdict(False, str(condition.get("reason") or ""), _get_message(condition), 1.0)
 
 
-def _message(condition: Mapping[str, Any]) -> str:
+def _get_message(condition: Mapping[str, Any]) -> str:
     return str(condition.get("message") or "")

@@ -1,4 +1,4 @@
-"""Kubernetes Ingress: hosts and paths to Services, and little else."""
+"""The Kubernetes Ingress provider, which supports only host and path routing."""
 
 from ingressctl.providers.ingress.provider import Ingress
 

@@ -1,4 +1,4 @@
-"""The ingress provider: the five functions of core.ports.Provider."""
+"""The `ingress` provider."""
 
 from __future__ import annotations
 
@@ -14,45 +14,45 @@ from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.ingress import emit, read
 
 INGRESS: Kind = ("networking.k8s.io", "Ingress")
-LOOK_AGAIN = 30.0
-"""Seconds until a class that was missing is looked for once more."""
+REQUEUE_SECONDS = 30.0
+"""Requeue delay while the IngressClass is missing."""
 
 
 class Ingress:
-    """One Ingress an owner."""
+    """A provider that writes one Ingress per owner."""
 
     name = "ingress"
     kinds: tuple[Kind, ...] = (INGRESS,)
     capabilities: frozenset[Capability] = frozenset({"exact-path", "wildcard-host"})
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """One Ingress for all routes of the owner, and what it loses."""
+        """Return one Ingress for all of the owner's routes, and report dropped features."""
         limits = lowering.Limits(self.name, self.capabilities, backends=1)
         lowered, losses = lowering.lower(routes, limits)
-        told = emit.together(losses)
+        findings = emit.merge_findings(losses)
         if not any(route.groups for route in lowered):
-            return replace(nothing(), findings=told)
-        return Emission(routes[0].owner, (emit.ingress(lowered),), findings=told)
+            return replace(nothing(), findings=findings)
+        return Emission(routes[0].owner, (emit.build_ingress(lowered),), findings=findings)
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """Nothing is shared: all objects side by side."""
+        """Concatenate the emissions, since owners share no objects."""
         return side_by_side(emissions)
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """Ingresses as controllers evaluate them: exact before the longest prefix."""
-        return read.table(objects, reads=reads)
+        """Build a route table from Ingresses: exact paths first, then the longest prefix."""
+        return read.build_table(objects, reads=reads)
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """Refused when classes are known and the Ingress's is none of them (F57).
+        """Return not ready if IngressClasses exist but the route's is not among them.
 
-        Beyond that Ingresses tell too little: accepted as written.
+        An Ingress has no acceptance condition, so it is otherwise considered ready.
         """
         known = {ref_of(obj).name for obj in reads.list(read.INGRESS_CLASS)}
-        asked = {
+        required = {
             entry.name for group in route.groups for entry in group.entries if entry.kind == "class"
         }
-        absent = sorted(name for name in asked if name and name not in known)
+        absent = sorted(name for name in required if name and name not in known)
         if not known or not absent:
             return Verdict(True)
-        message = f"there is no IngressClass {absent[0]}: no controller serves the Ingress"
-        return Verdict(False, "IngressClassNotFound", message, LOOK_AGAIN)
+        message = f"IngressClass {absent[0]} does not exist, so no controller serves the Ingress"
+        return Verdict(False, "IngressClassNotFound", message, REQUEUE_SECONDS)

@@ -1,8 +1,8 @@
-"""Ingresses as their controller evaluates them.
+"""Read Ingresses into a route table.
 
-By the rules of the kind: class, host (``*.x`` is one label), exact paths before longer
-prefixes, prefixes by path element, then the default backend. Ties go to the older object.
-What annotations change (canaries, rewrites) is not evaluated, and said so.
+Requests are matched by class, host (``*.x`` covers one label), exact path, longest prefix by path
+element, and finally the default backend. Ties go to the older object. Controller-specific
+annotations (canaries, rewrites) are reported but not evaluated.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ingressctl.core.world import Reads
 INGRESS = ("networking.k8s.io", "Ingress")
 INGRESS_CLASS = ("networking.k8s.io", "IngressClass")
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
-STEERING = (
+ROUTING_ANNOTATIONS = (
     "nginx.ingress.kubernetes.io/canary",
     "nginx.ingress.kubernetes.io/rewrite-target",
     "nginx.ingress.kubernetes.io/use-regex",
@@ -28,45 +28,45 @@ STEERING = (
     "nginx.ingress.kubernetes.io/app-root",
     "nginx.ingress.kubernetes.io/upstream-vhost",
 )
-"""Annotations that change where a request goes."""
+"""Annotations that affect routing but are not evaluated."""
 
 
 @dataclass(slots=True)
-class _Draft:
+class _TableBuilder:
     reads: Reads
     rules: dict[tuple[str, str], list[TableRule]] = field(default_factory=dict)
     defaults: dict[tuple[str, str], list[TableRule]] = field(default_factory=dict)
     findings: dict[Finding, None] = field(default_factory=dict)
 
 
-def table(objects: Iterable[Raw], *, reads: Reads) -> Table:
-    """The table of all Ingresses among the objects."""
-    draft = _Draft(reads)
-    ours = [obj for obj in objects if ref_of(obj)[:2] == INGRESS]
-    for obj in sorted(ours, key=_age):
-        _add(obj, draft)
+def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+    """Build a table from the Ingresses among `objects`."""
+    builder = _TableBuilder(reads)
+    ingresses = [obj for obj in objects if ref_of(obj)[:2] == INGRESS]
+    for obj in sorted(ingresses, key=_rank_by_age):
+        _add_ingress(obj, builder)
     hosts = tuple(
         VirtualHost(
-            (place[0],) if place[0] else (),
-            (place[1],),
-            (*sorted(rules, key=_precedence), *draft.defaults.get(place, ())),
+            (host_key[0],) if host_key[0] else (),
+            (host_key[1],),
+            (*sorted(rules, key=_rank_rule), *builder.defaults.get(host_key, ())),
             one_label=True,
         )
-        for place, rules in draft.rules.items()
+        for host_key, rules in builder.rules.items()
     )
     known = tuple(ref_of(obj).name for obj in reads.list(INGRESS_CLASS))
-    return Table("ingress", hosts, findings=tuple(draft.findings), known=known)
+    return Table("ingress", hosts, findings=tuple(builder.findings), known=known)
 
 
-def _age(obj: Raw) -> tuple[bool, str, str, str]:
-    """Older first; an object not yet created is the youngest."""
+def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
+    """Return a sort key with the oldest first and objects not yet created last."""
     meta = obj["metadata"]
     created = str(meta.get("creationTimestamp") or "")
     return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
 
 
-def class_of(obj: Raw, reads: Reads) -> str:
-    """The class of an Ingress: field, old annotation, default class; "" if none is known."""
+def resolve_class(obj: Raw, reads: Reads) -> str:
+    """Return the class from the spec, the legacy annotation or the default, or ""."""
     named = (obj.get("spec") or {}).get("ingressClassName")
     named = named or annotations_of(obj).get(INGRESS_CLASS_ANNOTATION)
     if named:
@@ -76,61 +76,65 @@ def class_of(obj: Raw, reads: Reads) -> str:
     return next((ref_of(item).name for item in default), "")
 
 
-def _add(obj: Raw, draft: _Draft) -> None:
+def _add_ingress(obj: Raw, builder: _TableBuilder) -> None:
     ref, spec = ref_of(obj), obj.get("spec") or {}
-    entry = class_of(obj, draft.reads)
-    default = _default(spec, ref, draft.reads)
+    entry = resolve_class(obj, builder.reads)
+    default = _read_default_backend(spec, ref, builder.reads)
     if default:
-        draft.rules.setdefault((entry, "*"), [])
-        draft.defaults.setdefault((entry, "*"), []).append(default)
-    for place, rule in enumerate(spec.get("rules") or ()):
+        builder.rules.setdefault((entry, "*"), [])
+        builder.defaults.setdefault((entry, "*"), []).append(default)
+    for index, rule in enumerate(spec.get("rules") or ()):
         host = str(rule.get("host") or "*").lower()
-        paths = _paths(rule, f"rules[{place}]", ref, draft.reads)
-        draft.rules.setdefault((entry, host), []).extend(paths)
+        paths = _read_paths(rule, f"rules[{index}]", ref, builder.reads)
+        builder.rules.setdefault((entry, host), []).extend(paths)
         if default:
-            draft.defaults.setdefault((entry, host), []).append(default)
-    for name in STEERING:
+            builder.defaults.setdefault((entry, host), []).append(default)
+    for name in ROUTING_ANNOTATIONS:
         if name in annotations_of(obj):
-            draft.findings[Finding.of("IC3304", ref, what=f"annotation {name}")] = None
+            builder.findings[Finding.of("IC3304", ref, what=f"annotation {name}")] = None
 
 
-def _default(spec: Mapping[str, Any], ref: Ref, reads: Reads) -> TableRule | None:
+def _read_default_backend(spec: Mapping[str, Any], ref: Ref, reads: Reads) -> TableRule | None:
     backend = spec.get("defaultBackend")
     if not backend:
         return None
-    return TableRule(ref, "defaultBackend", (TableMatch(Match()),), _splits(backend, ref, reads))
+    return TableRule(
+        ref, "defaultBackend", (TableMatch(Match()),), _read_backend(backend, ref, reads)
+    )
 
 
-def _paths(rule: Mapping[str, Any], name: str, ref: Ref, reads: Reads) -> Iterator[TableRule]:
-    for place, path in enumerate((rule.get("http") or {}).get("paths") or ()):
+def _read_paths(rule: Mapping[str, Any], name: str, ref: Ref, reads: Reads) -> Iterator[TableRule]:
+    for index, path in enumerate((rule.get("http") or {}).get("paths") or ()):
         kind = "exact" if path.get("pathType") == "Exact" else "prefix"
         match = Match(PathMatch(kind, str(path.get("path") or "/")))  # type: ignore[arg-type]
         yield TableRule(
             source=ref,
-            name=f"{name}.paths[{place}]",
+            name=f"{name}.paths[{index}]",
             matches=(TableMatch(match),),
-            splits=_splits(path.get("backend") or {}, ref, reads),
+            splits=_read_backend(path.get("backend") or {}, ref, reads),
         )
 
 
-def _splits(backend: Mapping[str, Any], ref: Ref, reads: Reads) -> tuple[Split, ...]:
+def _read_backend(backend: Mapping[str, Any], ref: Ref, reads: Reads) -> tuple[Split, ...]:
     service = backend.get("service") or {}
     if not service:
         return ()
     name, port = str(service.get("name")), service.get("port") or {}
     number = int(port.get("number") or 0)
     if not number and port.get("name"):
-        number = _port_number(Ref("", "Service", ref.namespace, name), str(port["name"]), reads)
+        number = _resolve_port_name(
+            Ref("", "Service", ref.namespace, name), str(port["name"]), reads
+        )
     return (Split(Service(ref.namespace, name), number),)
 
 
-def _port_number(service: Ref, name: str, reads: Reads) -> int:
+def _resolve_port_name(service: Ref, name: str, reads: Reads) -> int:
     ports = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
     found = (int(port.get("port") or 0) for port in ports if port.get("name") == name)
     return next(found, 0)
 
 
-def _precedence(rule: TableRule) -> tuple[bool, int]:
+def _rank_rule(rule: TableRule) -> tuple[bool, int]:
     path = rule.matches[0].match.path
     assert path is not None
     return (path.kind != "exact", -len(path.value))

@@ -1,4 +1,4 @@
-"""Istio VirtualServices, and the ExternalName Service that gives a service its in-cluster name."""
+"""The Istio provider: VirtualServices and ExternalName aliases for in-cluster hosts."""
 
 from ingressctl.providers.istio.provider import Istio
 

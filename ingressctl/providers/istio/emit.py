@@ -1,7 +1,7 @@
-"""Routes to VirtualServices (shape: spec/kserve-ingress.md 7).
+"""Translate each route into a VirtualService.
 
-One VirtualService a route. Rules that are equal under several groups of hosts become one
-http route whose matches name host and gateways, as KServe writes them.
+As in KServe, a rule shared by several host groups becomes a single HTTP route whose matches specify
+the host and gateways.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ingressctl.api.switches import Switch
 from ingressctl.core import emitting
 from ingressctl.core.model import (
     Entry,
@@ -30,28 +31,30 @@ from ingressctl.core.world import Reads
 API_VERSION = "networking.istio.io/v1beta1"
 
 
-def virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
-    """The VirtualService of a route with at least one group."""
+def build_virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
+    """Return the VirtualService for a route that has at least one group."""
     obj = emitting.frame(API_VERSION, "VirtualService", route)
     obj["spec"] = {
         "hosts": list(dict.fromkeys(host.name for host in route.hosts())),
-        "gateways": list(dict.fromkeys(_gateways(route.groups))),
-        "http": [_http(rule, groups, reads) for rule, groups in _rules(route.groups)],
+        "gateways": list(dict.fromkeys(_list_gateways(route.groups))),
+        "http": [
+            _build_http_route(rule, groups, reads) for rule, groups in _group_by_rule(route.groups)
+        ],
     }
     return obj
 
 
-def _gateways(groups: tuple[Group, ...]) -> list[str]:
-    return [gateway(entry) for group in groups if not group.dead for entry in group.entries]
+def _list_gateways(groups: tuple[Group, ...]) -> list[str]:
+    return [format_gateway(entry) for group in groups if not group.dead for entry in group.entries]
 
 
-def gateway(entry: Entry) -> str:
-    """How VirtualService names an entry."""
+def format_gateway(entry: Entry) -> str:
+    """Return the gateway's name as written in a VirtualService."""
     return "mesh" if entry.kind == "mesh" else entry.name
 
 
-def _rules(groups: tuple[Group, ...]) -> list[tuple[Rule, list[Group]]]:
-    """Each distinct rule with the groups it is under, in order of first appearance."""
+def _group_by_rule(groups: tuple[Group, ...]) -> list[tuple[Rule, list[Group]]]:
+    """Return each distinct rule with its groups, in order of first appearance."""
     merged: dict[Rule, list[Group]] = {}
     for group in groups:
         for rule in group.rules:
@@ -59,23 +62,23 @@ def _rules(groups: tuple[Group, ...]) -> list[tuple[Rule, list[Group]]]:
     return list(merged.items())
 
 
-def _http(rule: Rule, groups: list[Group], reads: Reads) -> dict[str, Any]:
+def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str, Any]:
     http: dict[str, Any] = {
         "match": [
             entry
             for group in groups
             for host in group.hosts
             for match in rule.matches
-            for entry in _matches(group, host, match, reads)
+            for entry in _build_matches(group, host, match, reads)
         ],
-        "route": [_destination(split, reads) for split in rule.splits],
+        "route": [_build_destination(split, reads) for split in rule.splits],
     }
-    headers = _headers(rule)
+    headers = _build_headers(rule)
     if headers:
         http["headers"] = {"request": {"set": headers}}
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
-        http["rewrite"] = _rewrite(rewrite)
+        http["rewrite"] = _build_rewrite(rewrite)
     if rule.timeout:
         http["timeout"] = rule.timeout
     if rule.retries is not None:
@@ -83,10 +86,14 @@ def _http(rule: Rule, groups: list[Group], reads: Reads) -> dict[str, Any]:
     return http
 
 
-def _matches(group: Group, host: Host, match: Match, reads: Reads) -> list[dict[str, Any]]:
-    base: dict[str, Any] = {"gateways": [gateway(entry) for entry in group.entries]}
+def _build_matches(group: Group, host: Host, match: Match, reads: Reads) -> list[dict[str, Any]]:
+    base: dict[str, Any] = {"gateways": [format_gateway(entry) for entry in group.entries]}
     if host.kind != "wildcard":
-        base["authority"] = {"regex": authority(host.name, any_case=reads.differs("Q2"))}
+        base["authority"] = {
+            "regex": build_authority_regex(
+                host.name, any_case=reads.differs(Switch.SHORT_CLUSTER_HOSTS)
+            )
+        }
     if match.headers:
         base["headers"] = {
             header.name: {} if header.kind == "present" else {header.kind: header.value}
@@ -96,17 +103,17 @@ def _matches(group: Group, host: Host, match: Match, reads: Reads) -> list[dict[
         base["method"] = {"exact": match.method}
     if match.path is None:
         return [base]
-    return [{**base, "uri": uri} for uri in _uris(match.path)]
+    return [{**base, "uri": uri} for uri in _build_uri_matches(match.path)]
 
 
-def authority(host: str, *, any_case: bool) -> str:
-    """The expression for a Host header with or without port (spec 4)."""
+def build_authority_regex(host: str, *, any_case: bool) -> str:
+    """Return a regex that matches the host with an optional port."""
     flag = "(?i)" if any_case else ""
     return rf"{flag}^{re.escape(host).replace(chr(92) + '-', '-')}(?::\d{{1,5}})?$"
 
 
-def _uris(path: PathMatch) -> list[dict[str, str]]:
-    """A prefix by element is a prefix with a slash, and the bare path."""
+def _build_uri_matches(path: PathMatch) -> list[dict[str, str]]:
+    """Translate a path match. Prefix /a becomes prefix /a/ plus exact /a."""
     if path.kind != "prefix":
         return [{path.kind: path.value}]
     bare = path.value.rstrip("/")
@@ -115,13 +122,13 @@ def _uris(path: PathMatch) -> list[dict[str, str]]:
     return [{"prefix": bare + "/"}, {"exact": bare}]
 
 
-def _rewrite(rewrite: RewritePath) -> dict[str, Any]:
+def _build_rewrite(rewrite: RewritePath) -> dict[str, Any]:
     if rewrite.kind == "regex":
         return {"uriRegexRewrite": {"match": rewrite.pattern, "rewrite": rewrite.value}}
     return {"uri": rewrite.value}
 
 
-def _headers(rule: Rule) -> dict[str, str]:
+def _build_headers(rule: Rule) -> dict[str, str]:
     values: dict[str, str] = {}
     host = rule.filter(RewriteHost)
     if host is not None:
@@ -132,7 +139,7 @@ def _headers(rule: Rule) -> dict[str, str]:
     return values
 
 
-def _destination(split: Split, reads: Reads) -> dict[str, Any]:
+def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
     target = split.target
     host = (
         target.host

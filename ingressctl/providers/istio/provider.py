@@ -1,4 +1,4 @@
-"""The istio provider: the five functions of core.ports.Provider."""
+"""The `istio` provider."""
 
 from __future__ import annotations
 
@@ -16,30 +16,30 @@ VIRTUAL_SERVICE: Kind = ("networking.istio.io", "VirtualService")
 
 
 class Istio:
-    """VirtualServices for Istio's gateways and sidecars."""
+    """A provider that writes VirtualServices for Istio gateways and sidecars."""
 
     name = "istio"
     kinds: tuple[Kind, ...] = (VIRTUAL_SERVICE, ("", "Service"))
     capabilities: frozenset[Capability] = EVERYTHING
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """VirtualServices, and the alias Service where a route has one."""
+        """Return each route's VirtualService and, if it has an alias, its Service."""
         objects: list[Raw] = []
         for route in routes:
             if route.groups and VIRTUAL_SERVICE not in reads.settings.absent:
-                objects.append(emit.virtual_service(route, reads=reads))
+                objects.append(emit.build_virtual_service(route, reads=reads))
             if route.alias:
                 objects.append(alias_service.build(route))
         return Emission(routes[0].owner, tuple(objects)) if routes else nothing()
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """Nothing is shared: all objects side by side."""
+        """Concatenate the emissions, since owners share no objects."""
         return side_by_side(emissions)
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """VirtualServices as Istio evaluates them."""
-        return read.table(objects, reads=reads)
+        """Build a route table from VirtualServices."""
+        return read.build_table(objects, reads=reads)
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """VirtualServices tell nothing of themselves: accepted as written."""
+        """Return ready, because VirtualServices report no acceptance status."""
         return Verdict(True)

@@ -1,4 +1,4 @@
-"""The http routes of one VirtualService as rules, one a match."""
+"""Convert a VirtualService's HTTP routes into table rules, one per match."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways
 
 DEFAULT_RETRIES = 2
-"""Istio retries twice unless a route says otherwise."""
+"""Istio's default number of retries."""
 
 _KINDS = ("exact", "prefix", "regex")
 _NOT_EVALUATED = ("fault", "mirror", "mirrors", "corsPolicy")
@@ -34,33 +34,35 @@ _NOT_EVALUATED = ("fault", "mirror", "mirrors", "corsPolicy")
 Findings = dict[Finding, None]
 
 
-def rules(obj: Raw, *, reads: Reads, findings: Findings) -> tuple[TableRule, ...]:
-    """Every match of every http route, in order; what cannot be judged goes to `findings`."""
+def read_rules(obj: Raw, *, reads: Reads, findings: Findings) -> tuple[TableRule, ...]:
+    """Return a rule for each match, adding unevaluated features to `findings`."""
     ref = ref_of(obj)
     http = (obj.get("spec") or {}).get("http") or ()
     return tuple(
         rule
-        for place, route in enumerate(http)
-        for rule in _route(route, str(route.get("name") or f"http[{place}]"), ref, reads, findings)
+        for index, route in enumerate(http)
+        for rule in _read_route(
+            route, str(route.get("name") or f"http[{index}]"), ref, reads, findings
+        )
     )
 
 
-def _route(
+def _read_route(
     route: Mapping[str, Any], name: str, ref: Ref, reads: Reads, findings: Findings
 ) -> Iterator[TableRule]:
-    splits = tuple(_splits(route, ref, reads, findings))
-    filters = tuple(_filters(route))
+    splits = tuple(_read_splits(route, ref, reads, findings))
+    filters = tuple(_read_filters(route))
     retries = route.get("retries")
     matches = route.get("match") or [{}]
-    for place, raw in enumerate(matches):
-        match = _match(raw, bool(route.get("rewrite")), ref.namespace)
+    for index, raw in enumerate(matches):
+        match = _read_match(raw, bool(route.get("rewrite")), ref.namespace)
         if route.get("delegate"):
-            match = _never(match, "hands over to a delegate, which is not followed")
+            match = _mark_unreachable(match, "uses a delegate, which is not evaluated")
             what = f"the delegate of {name}"
             findings[Finding.of("IC3304", ref, path=f"spec.{name}.delegate", what=what)] = None
         yield TableRule(
             source=ref,
-            name=f"{name}.match[{place}]" if len(matches) > 1 else name,
+            name=f"{name}.match[{index}]" if len(matches) > 1 else name,
             matches=(match,),
             splits=splits,
             filters=filters,
@@ -71,21 +73,21 @@ def _route(
         )
 
 
-def _never(match: TableMatch, reason: str) -> TableMatch:
+def _mark_unreachable(match: TableMatch, reason: str) -> TableMatch:
     return TableMatch(match.match, match.prefix, never=reason)
 
 
-def _match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> TableMatch:
+def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> TableMatch:
     headers = [
-        *_pseudo(raw, "authority"),
-        *_pseudo(raw, "method"),
-        *_pseudo(raw, "scheme"),
-        *_headers(raw.get("headers")),
+        *_read_pseudo_header(raw, "authority"),
+        *_read_pseudo_header(raw, "method"),
+        *_read_pseudo_header(raw, "scheme"),
+        *_read_headers(raw.get("headers")),
     ]
-    path = _path(raw.get("uri"))
+    path = _read_path(raw.get("uri"))
     if path is None and rewrites:
         path = PathMatch("prefix", "/")
-    without, query = _headers(raw.get("withoutHeaders")), _headers(raw.get("queryParams"))
+    without, query = _read_headers(raw.get("withoutHeaders")), _read_headers(raw.get("queryParams"))
     clients = [key for key in ("sourceLabels", "sourceNamespace") if raw.get(key)]
     named = raw.get("gateways") or ()
     return TableMatch(
@@ -94,26 +96,26 @@ def _match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> TableMatch
         ignore_case=bool(raw.get("ignoreUriCase")),
         without=without,
         query=query,
-        entries=tuple(gateways.full_name(str(name), namespace) for name in named),
+        entries=tuple(gateways.qualify_name(str(name), namespace) for name in named),
         port=int(raw.get("port") or 0),
-        never=f"is for clients by {' and '.join(clients)} only" if clients else "",
+        never=f"applies only to clients matching {' and '.join(clients)}" if clients else "",
     )
 
 
-def _path(uri: Mapping[str, Any] | None) -> PathMatch | None:
+def _read_path(uri: Mapping[str, Any] | None) -> PathMatch | None:
     kind = next((kind for kind in _KINDS if (uri or {}).get(kind) is not None), None)
     return None if uri is None or kind is None else PathMatch(kind, str(uri[kind]))  # type: ignore[arg-type]
 
 
-def _pseudo(raw: Mapping[str, Any], part: str) -> tuple[HeaderMatch, ...]:
-    return _headers({f":{part}": raw[part]}) if raw.get(part) else ()
+def _read_pseudo_header(raw: Mapping[str, Any], part: str) -> tuple[HeaderMatch, ...]:
+    return _read_headers({f":{part}": raw[part]}) if raw.get(part) else ()
 
 
-def _headers(raw: Mapping[str, Any] | None) -> tuple[HeaderMatch, ...]:
-    return tuple(_value(name, value or {}) for name, value in (raw or {}).items())
+def _read_headers(raw: Mapping[str, Any] | None) -> tuple[HeaderMatch, ...]:
+    return tuple(_read_string_match(name, value or {}) for name, value in (raw or {}).items())
 
 
-def _value(name: str, value: Mapping[str, Any]) -> HeaderMatch:
+def _read_string_match(name: str, value: Mapping[str, Any]) -> HeaderMatch:
     if value.get("exact") is not None:
         return HeaderMatch(name, "exact", str(value["exact"]))
     if value.get("prefix") is not None:
@@ -123,13 +125,13 @@ def _value(name: str, value: Mapping[str, Any]) -> HeaderMatch:
     return HeaderMatch(name, "present")
 
 
-def _filters(route: Mapping[str, Any]) -> Iterator[Filter]:
+def _read_filters(route: Mapping[str, Any]) -> Iterator[Filter]:
     request = (route.get("headers") or {}).get("request") or {}
     rewrite = route.get("rewrite") or {}
     redirect = route.get("redirect")
     regex = rewrite.get("uriRegexRewrite")
     if redirect:
-        yield _redirect(redirect)
+        yield _read_redirect(redirect)
     if rewrite.get("authority"):
         yield RewriteHost(str(rewrite["authority"]))
     if regex:
@@ -138,17 +140,17 @@ def _filters(route: Mapping[str, Any]) -> Iterator[Filter]:
         yield RewritePath("prefix", str(rewrite["uri"]))
     if request:
         yield SetHeaders(
-            _pairs(request.get("set")),
+            _read_header_pairs(request.get("set")),
             tuple(request.get("remove") or ()),
-            _pairs(request.get("add")),
+            _read_header_pairs(request.get("add")),
         )
 
 
-def _pairs(values: Mapping[str, Any] | None) -> tuple[tuple[str, str], ...]:
+def _read_header_pairs(values: Mapping[str, Any] | None) -> tuple[tuple[str, str], ...]:
     return tuple((str(name), str(value)) for name, value in (values or {}).items())
 
 
-def _redirect(raw: Mapping[str, Any]) -> Redirect:
+def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
     return Redirect(
         scheme=str(raw.get("scheme") or ""),
         host=str(raw.get("authority") or ""),
@@ -158,24 +160,31 @@ def _redirect(raw: Mapping[str, Any]) -> Redirect:
     )
 
 
-def _splits(
+def _read_splits(
     route: Mapping[str, Any], ref: Ref, reads: Reads, findings: Findings
 ) -> Iterator[Split]:
     backends = route.get("route") or ()
     for backend in backends:
         destination = backend.get("destination") or {}
-        target = _target(str(destination.get("host") or ""), ref, reads, findings)
-        port = int((destination.get("port") or {}).get("number") or 0) or _only_port(target, reads)
+        target = _resolve_target(str(destination.get("host") or ""), ref, reads, findings)
+        port = int((destination.get("port") or {}).get("number") or 0) or _get_single_port(
+            target, reads
+        )
         request = (backend.get("headers") or {}).get("request") or {}
         weight = backend.get("weight")
         if weight is None and len(backends) > 1:
             weight = 0
         single = len(backends) == 1
-        yield Split(target, port, None if single else int(weight or 0), _pairs(request.get("set")))
+        yield Split(
+            target,
+            port,
+            None if single else int(weight or 0),
+            _read_header_pairs(request.get("set")),
+        )
 
 
-def _target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Target:
-    """A name without dots is completed by the namespace; other short names are not (F100)."""
+def _resolve_target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Target:
+    """Resolve a destination host. Istio expands only names without dots."""
     suffix = f".svc.{reads.settings.cluster_domain}"
     if host and "." not in host:
         return Service(ref.namespace, host)
@@ -188,8 +197,8 @@ def _target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Target:
     return External(host)
 
 
-def _only_port(target: Target, reads: Reads) -> int:
-    """The port of a Service that has one; 0 where nothing says it."""
+def _get_single_port(target: Target, reads: Reads) -> int:
+    """Return the port of a single-port Service, otherwise 0."""
     if not isinstance(target, Service):
         return 0
     obj = reads.get(Ref("", "Service", target.namespace, target.name)) or {}

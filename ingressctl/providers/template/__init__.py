@@ -1,8 +1,7 @@
-"""Gateways described by a folder of Jinja2 templates, for platform teams without Python.
+"""Providers defined by a folder of Jinja2 templates instead of Python code.
 
-A folder ``templates/providers/NAME/`` has `provider.yaml` (kinds, capabilities, how
-readiness is read), `*.yaml.j2` (rendered for each unit of a route) and `read.yaml.j2`
-(rendered for each object, back into rules). Whoever does the reading hands the texts over
-as a `TemplateSet` (definition.py) and loads it (provider.py); nothing here touches a file.
-Jinja2 takes longer to import than most commands take to answer, so nothing is imported here.
+``templates/providers/NAME/`` contains `provider.yaml` (kinds, capabilities, readiness), `*.yaml.j2`
+files that render routes into objects, and `read.yaml.j2`, which converts objects back into rules.
+This package does no I/O: the caller passes the file contents to `provider.load` as a `TemplateSet`.
+Nothing is imported here, because Jinja2 would dominate most commands' start-up time.
 """

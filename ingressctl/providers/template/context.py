@@ -1,8 +1,8 @@
-"""What a template sees of a route: plain mappings and lists, no Python objects.
+"""Convert routes into template variables made of plain mappings and lists.
 
-The names are those of the route model (core.model). A template gets `route`, and by the
-unit of its provider `group`, `host` and `rule`; the filter `objectName` cuts a name to its
-limit; `targetPort` and `servicePort` cross between a Service's ports and those of its pods.
+Names follow `core.model`. A template receives `route` and, depending on the provider's unit,
+`group`, `host` and `rule`. The `objectName` filter truncates a name to its length limit.
+`targetPort` and `servicePort` convert between Service ports and pod ports.
 """
 
 from __future__ import annotations
@@ -29,37 +29,41 @@ from ingressctl.core.world import Reads
 from ingressctl.providers.template.definition import Unit
 
 
-def units(routes: tuple[Route, ...], unit: Unit) -> Iterator[dict[str, Any]]:
-    """The variables of each rendering, in a fixed order."""
+def iter_contexts(routes: tuple[Route, ...], unit: Unit) -> Iterator[dict[str, Any]]:
+    """Yield the variables for each rendering, in a deterministic order."""
     if unit == "owner":
-        yield {"routes": [_route(route) for route in routes]}
+        yield {"routes": [_convert_route(route) for route in routes]}
         return
     for route in routes:
-        shown = _route(route)
+        variables = _convert_route(route)
         if unit == "route":
-            yield {"route": shown}
+            yield {"route": variables}
             continue
         for index, group in enumerate(route.groups):
-            yield from _below(shown, group, unit, index)
+            yield from _iter_group_contexts(variables, group, unit, index)
 
 
-def _below(
+def _iter_group_contexts(
     route: dict[str, Any], group: Group, unit: Unit, group_index: int
 ) -> Iterator[dict[str, Any]]:
-    shown = _group(group, group_index)
+    variables = _convert_group(group, group_index)
     if unit == "group":
-        yield {"route": route, "group": shown}
+        yield {"route": route, "group": variables}
         return
     for host_index, host in enumerate(group.hosts):
-        values = {"route": route, "group": shown, "host": {**_host(host), "index": host_index}}
+        values = {
+            "route": route,
+            "group": variables,
+            "host": {**_convert_host(host), "index": host_index},
+        }
         if unit == "host":
             yield values
             continue
         for index, rule in enumerate(group.rules):
-            yield {**values, "rule": _rule(rule, index)}
+            yield {**values, "rule": _convert_rule(rule, index)}
 
 
-def _route(route: Route) -> dict[str, Any]:
+def _convert_route(route: Route) -> dict[str, Any]:
     return {
         "name": route.ref.name,
         "namespace": route.ref.namespace,
@@ -68,36 +72,36 @@ def _route(route: Route) -> dict[str, Any]:
         "annotations": dict(route.annotations),
         "alias": route.alias,
         "tls": [{"hosts": list(item.hosts), "secret": item.secret} for item in route.tls],
-        "groups": [_group(group, index) for index, group in enumerate(route.groups)],
+        "groups": [_convert_group(group, index) for index, group in enumerate(route.groups)],
     }
 
 
-def _group(group: Group, index: int) -> dict[str, Any]:
+def _convert_group(group: Group, index: int) -> dict[str, Any]:
     return {
         "index": index,
         "suffix": group.suffix,
-        "hosts": [_host(host) for host in group.hosts],
+        "hosts": [_convert_host(host) for host in group.hosts],
         "entries": [
             {"kind": entry.kind, "name": entry.name, "reach": entry.reach}
             for entry in group.entries
         ],
-        "rules": [_rule(rule, place) for place, rule in enumerate(group.rules)],
+        "rules": [_convert_rule(rule, position) for position, rule in enumerate(group.rules)],
     }
 
 
-def _host(host: Host) -> dict[str, Any]:
+def _convert_host(host: Host) -> dict[str, Any]:
     return {"name": host.name, "kind": host.kind, "reach": host.reach, "origin": host.origin}
 
 
-def _rule(rule: Rule, index: int) -> dict[str, Any]:
+def _convert_rule(rule: Rule, index: int) -> dict[str, Any]:
     filters: dict[str, Any] = {"headers": [], "host": "", "path": None, "redirect": None}
     for item in rule.filters:
         _add_filter(filters, item)
     return {
         "index": index,
         "name": rule.name,
-        "matches": [_match(match) for match in rule.matches],
-        "splits": [_split(split) for split in rule.splits],
+        "matches": [_convert_match(match) for match in rule.matches],
+        "splits": [_convert_split(split) for split in rule.splits],
         "timeout": rule.timeout,
         "retries": None if rule.retries is None else rule.retries.attempts,
         "reason": rule.reason,
@@ -121,7 +125,7 @@ def _add_filter(filters: dict[str, Any], item: Filter) -> None:
         }
 
 
-def _match(match: Match) -> dict[str, Any]:
+def _convert_match(match: Match) -> dict[str, Any]:
     path = None if match.path is None else {"kind": match.path.kind, "value": match.path.value}
     headers = [
         {"name": header.name, "kind": header.kind, "value": header.value}
@@ -130,36 +134,38 @@ def _match(match: Match) -> dict[str, Any]:
     return {"path": path, "headers": headers, "method": match.method}
 
 
-def target_port(reads: Reads, namespace: str, service: str, port: int) -> int | str:
-    """The pod's port behind a Service's port: its name if it has one, else its number.
+def resolve_target_port(reads: Reads, namespace: str, service: str, port: int) -> int | str:
+    """Return a Service port's name, or else its targetPort.
 
-    Gateways that go to endpoints by themselves (OpenShift) want it; the Service's own port
-    comes back while the Service does not exist.
+    Gateways that connect directly to endpoints (OpenShift) need this. If the Service does not
+    exist, `port` is returned unchanged.
     """
-    for item in _ports(reads, namespace, service):
+    for item in _get_ports(reads, namespace, service):
         if item.get("port") == port:
             return str(item.get("name") or "") or item.get("targetPort") or port
     return port
 
 
-def service_port(reads: Reads, namespace: str, service: str, target: int | str) -> int | str:
-    """The Service's port in front of a pod's port: what `target_port` turns back."""
-    for item in _ports(reads, namespace, service):
+def resolve_service_port(
+    reads: Reads, namespace: str, service: str, target: int | str
+) -> int | str:
+    """Return the Service port for a pod port. The inverse of `resolve_target_port`."""
+    for item in _get_ports(reads, namespace, service):
         if target in (item.get("name"), item.get("targetPort")):
             return int(item.get("port") or 0)
     return target
 
 
-def _ports(reads: Reads, namespace: str, service: str) -> Iterable[Mapping[str, Any]]:
+def _get_ports(reads: Reads, namespace: str, service: str) -> Iterable[Mapping[str, Any]]:
     obj = reads.get(Ref("", "Service", namespace, service)) or {}
     return (obj.get("spec") or {}).get("ports") or ()
 
 
-def _split(split: Split) -> dict[str, Any]:
+def _convert_split(split: Split) -> dict[str, Any]:
     target = split.target
     if isinstance(target, External):
         name, _, rest = target.host.partition(".")
-        place = {"service": name, "namespace": rest.partition(".")[0], "external": True}
+        backend = {"service": name, "namespace": rest.partition(".")[0], "external": True}
     else:
-        place = {"service": target.name, "namespace": target.namespace, "external": False}
-    return {**place, "port": split.port, "weight": split.weight, "role": split.role}
+        backend = {"service": target.name, "namespace": target.namespace, "external": False}
+    return {**backend, "port": split.port, "weight": split.weight, "role": split.role}

@@ -1,4 +1,4 @@
-"""`provider.yaml`: what a templated gateway is, checked once when it is loaded."""
+"""The schema and validation of a template provider's `provider.yaml`."""
 
 from __future__ import annotations
 
@@ -8,19 +8,19 @@ from typing import Any, Literal, get_args
 import pydantic
 import yaml
 
-from ingressctl.api import wording
+from ingressctl.api.formats import pydantic_errors
 from ingressctl.core.ports import Capability
 
 Unit = Literal["owner", "route", "group", "host", "rule"]
 
 
-class DefinitionFault(ValueError):
-    """A provider folder that cannot be used; one sentence with file and field path."""
+class ProviderDefinitionError(ValueError):
+    """A provider folder is invalid. The message names the file and field."""
 
 
 @dataclass(frozen=True, slots=True)
 class TemplateSet:
-    """A provider folder as texts: `files` are (name, text) pairs without provider.yaml."""
+    """A provider folder's contents. `files` has (name, text) for all but provider.yaml."""
 
     folder: str
     definition: str
@@ -28,7 +28,7 @@ class TemplateSet:
 
 
 class Kind(pydantic.BaseModel):
-    """A kind that the templates write."""
+    """A kind of object that the templates generate."""
 
     model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
 
@@ -37,10 +37,10 @@ class Kind(pydantic.BaseModel):
 
 
 class Readiness(pydantic.BaseModel):
-    """Where an object of `kind` says that the gateway serves it.
+    """The location of the readiness condition in objects of `kind`.
 
-    `list` is a path to a list of statuses (one a router), `condition` a condition type in
-    each; `""` as condition means that the kind tells nothing.
+    `list` is the path to a list of statuses, one per router. `condition` is the type to check in
+    each, or "" if the kind reports no readiness.
     """
 
     model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
@@ -53,8 +53,8 @@ class Readiness(pydantic.BaseModel):
 class Definition(pydantic.BaseModel):
     """The fields of provider.yaml.
 
-    `unit` tells for what a template is rendered: each owner, route, group of hosts, host,
-    or rule under a host. `maxBackends` is how many splits a rule may have (0: any).
+    Templates are rendered once per `unit`: owner, route, host group, host, or rule of a host.
+    `maxBackends` limits the backends per rule (0 for no limit).
     """
 
     model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
@@ -67,23 +67,25 @@ class Definition(pydantic.BaseModel):
     readiness: tuple[Readiness, ...] = ()
 
 
-def parse(given: TemplateSet) -> Definition:
-    """The checked definition. Raises DefinitionFault."""
-    file = f"{given.folder}/provider.yaml"
+def parse_definition(template_set: TemplateSet) -> Definition:
+    """Parse and validate provider.yaml. Raises ProviderDefinitionError."""
+    file = f"{template_set.folder}/provider.yaml"
     try:
-        values: Any = yaml.load(given.definition, yaml.CSafeLoader)
-    except yaml.YAMLError as fault:
-        raise DefinitionFault(f"{file}: no YAML: {_first_line(fault)}") from None
+        values: Any = yaml.load(template_set.definition, yaml.CSafeLoader)
+    except yaml.YAMLError as error:
+        raise ProviderDefinitionError(f"{file}: invalid YAML: {_get_first_line(error)}") from None
     try:
         return Definition.model_validate(values)
-    except pydantic.ValidationError as fault:
-        first = fault.errors()[0]
+    except pydantic.ValidationError as error:
+        first = error.errors()[0]
         path = ".".join(str(part) for part in first["loc"]) or "."
         hint = ""
         if first["type"] == "literal_error" and "capabilities" in path:
             hint = f"; the capabilities are {', '.join(sorted(get_args(Capability)))}"
-        raise DefinitionFault(f"{file}: {path}: {wording.said(first)}{hint}") from None
+        raise ProviderDefinitionError(
+            f"{file}: {path}: {pydantic_errors.get_message(first)}{hint}"
+        ) from None
 
 
-def _first_line(fault: BaseException) -> str:
-    return str(fault).splitlines()[0]
+def _get_first_line(error: BaseException) -> str:
+    return str(error).splitlines()[0]

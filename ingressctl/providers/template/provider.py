@@ -1,4 +1,4 @@
-"""A provider made of a `TemplateSet`: the five functions of core.ports.Provider."""
+"""A provider built from a `TemplateSet`."""
 
 from __future__ import annotations
 
@@ -17,48 +17,54 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import Capability, Emission, Verdict, nothing, side_by_side
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.template import context, definition, reading, sandbox
-from ingressctl.providers.template.definition import Definition, DefinitionFault, TemplateSet
+from ingressctl.providers.template import context, definition, sandbox, table_reader
+from ingressctl.providers.template.definition import (
+    Definition,
+    ProviderDefinitionError,
+    TemplateSet,
+)
 
 READ = "read.yaml.j2"
 
 
-def _object_name(name: str, suffix: str = "") -> str:
-    """A name that fits 63 characters; the suffix tells objects of one route apart.
+def _format_object_name(name: str, suffix: str = "") -> str:
+    """Join a name and suffix, truncated to 63 characters.
 
-    Two dashes, because with one the second object of route `a` could be called like the
-    route of component `a-transformer`.
+    The separator is two dashes, so a suffixed object of route `a` cannot collide with the route
+    `a-transformer`.
     """
     return dns.cut(f"{name}--{suffix}" if suffix else name)
 
 
 _FILTERS: Mapping[str, Callable[..., Any]] = {
-    "objectName": _object_name,
-    "regex_groups": reading.regex_groups,
+    "objectName": _format_object_name,
+    "regex_groups": table_reader.find_regex_groups,
 }
 
 
 @lru_cache(maxsize=32)
 def load(given: TemplateSet) -> TemplateProvider:
-    """The provider of a folder. Raises DefinitionFault or sandbox.TemplateFault."""
-    parsed = definition.parse(given)
-    environment = sandbox.environment(_FILTERS)
+    """Compile a provider. Raises ProviderDefinitionError or ProviderTemplateError."""
+    parsed = definition.parse_definition(given)
+    environment = sandbox.create_environment(_FILTERS)
     compiled = {
         name: sandbox.compile_template(environment, text, f"{given.folder}/{name}")
         for name, text in given.files
         if name.endswith(".yaml.j2")
     }
     if READ not in compiled:
-        raise DefinitionFault(
-            f"{given.folder}: {READ} is missing: explain could not see the routes"
+        raise ProviderDefinitionError(
+            f"{given.folder}: {READ} is missing; add it so that explain can read the routes"
         )
     if len(compiled) == 1:
-        raise DefinitionFault(f"{given.folder}: no template beside {READ}")
+        raise ProviderDefinitionError(
+            f"{given.folder}: no template besides {READ}; add a *.yaml.j2 file"
+        )
     return TemplateProvider(parsed, given.folder, compiled)
 
 
 class TemplateProvider:
-    """One templated gateway."""
+    """A provider that renders Jinja2 templates in a sandbox."""
 
     def __init__(
         self, parsed: Definition, folder: str, templates: Mapping[str, jinja2.Template]
@@ -72,17 +78,17 @@ class TemplateProvider:
         self._read = templates[READ]
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
-        """The rendered objects of one owner; a template that fails is an error finding."""
+        """Render one owner's objects. A template failure becomes an error finding."""
         if not routes:
             return nothing()
         limits = lowering.Limits(self.name, self.capabilities, self._definition.maxBackends)
         lowered, findings = lowering.lower(routes, limits)
         owner = routes[0].owner
         try:
-            objects = tuple(self._render(lowered, _globals(reads)))
-        except sandbox.TemplateFault as fault:
-            failed = Finding.of("IC4101", owner.ref, provider=self.name, text=str(fault))
-            return Emission(owner, findings=(*findings, failed), failure=str(fault))
+            objects = tuple(self._render(lowered, _build_globals(reads)))
+        except sandbox.ProviderTemplateError as error:
+            failed = Finding.of("IC4101", owner.ref, provider=self.name, text=str(error))
+            return Emission(owner, findings=(*findings, failed), failure=str(error))
         return Emission(owner, objects, findings=findings)
 
     def _render(
@@ -90,52 +96,56 @@ class TemplateProvider:
     ) -> Iterator[dict[str, Any]]:
         seen: set[Ref] = set()
         namespace, owner = routes[0].ref.namespace, routes[0].owner
-        for values in context.units(routes, self._definition.unit):
+        for values in context.iter_contexts(routes, self._definition.unit):
             for name, template in self._templates.items():
                 file = f"{self._folder}/{name}"
                 text = sandbox.render(template, file, {**values, **shared})
-                for obj in _documents(text, file):
+                for obj in _parse_documents(text, file):
                     self._check(obj, namespace, file, seen)
                     obj["metadata"]["ownerReferences"] = [owner.reference()]
                     yield obj
 
     def _check(self, obj: dict[str, Any], namespace: str, file: str, seen: set[Ref]) -> None:
-        """A rendered object is of a declared kind, in the route's namespace, and alone."""
+        """Require a declared kind, a valid and unique name, and the route's namespace."""
         ref = ref_of(obj)
         if ref[:2] not in self.kinds:
-            raise sandbox.TemplateFault(f"{file}: {ref} is not among the kinds of provider.yaml")
+            raise sandbox.ProviderTemplateError(
+                f"{file}: {ref} is not among the kinds of provider.yaml"
+            )
         if not ref.name or dns.subdomain_fault(ref.name):
-            raise sandbox.TemplateFault(f"{file}: metadata.name {ref.name!r} cannot be")
+            raise sandbox.ProviderTemplateError(
+                f"{file}: metadata.name {ref.name!r} is not a valid name"
+            )
         if ref.namespace != namespace:
-            raise sandbox.TemplateFault(
+            raise sandbox.ProviderTemplateError(
                 f"{file}: {ref} must be in the namespace {namespace} of its route"
             )
         if ref in seen:
-            raise sandbox.TemplateFault(f"{file}: {ref} is rendered twice")
+            raise sandbox.ProviderTemplateError(f"{file}: {ref} is rendered twice")
         seen.add(ref)
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
-        """Nothing is shared: all objects side by side."""
+        """Concatenate the emissions, since owners share no objects."""
         return side_by_side(emissions)
 
     def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
-        """The objects of the provider's kinds, as read.yaml.j2 describes them."""
-        mine = sorted((obj for obj in objects if ref_of(obj)[:2] in self.kinds), key=ref_of)
+        """Build a route table by rendering read.yaml.j2 for each of the provider's objects."""
+        matching = sorted((obj for obj in objects if ref_of(obj)[:2] in self.kinds), key=ref_of)
         file = f"{self._folder}/{READ}"
         peers = {
             f"{obj['kind']}/{ref.namespace}/{ref.name}": obj
-            for obj in mine
+            for obj in matching
             for ref in [ref_of(obj)]
         }
         described = []
-        for obj in mine:
-            values = {"object": obj, "peers": peers, **_globals(reads)}
+        for obj in matching:
+            values = {"object": obj, "peers": peers, **_build_globals(reads)}
             text = sandbox.render(self._read, file, values)
-            described.append((ref_of(obj), _documents(text, file)))
-        return reading.table(self.name, described, file)
+            described.append((ref_of(obj), _parse_documents(text, file)))
+        return table_reader.build_table(self.name, described, file)
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
-        """By the conditions that provider.yaml names, of every object of the route."""
+        """Check the conditions named in provider.yaml on each of the owner's objects."""
         for rule in self._definition.readiness:
             if not rule.condition:
                 continue
@@ -143,28 +153,30 @@ class TemplateProvider:
             for obj in reads.list((group, rule.kind), route.ref.namespace):
                 if not route.owner.controls(obj):
                     continue
-                verdict = reading.verdict(obj, rule)
+                verdict = table_reader.check_readiness(obj, rule)
                 if verdict.ready is not True:
                     return verdict
         return Verdict(True)
 
 
-def _globals(reads: Reads) -> dict[str, Any]:
-    """What every template sees besides its unit or object."""
+def _build_globals(reads: Reads) -> dict[str, Any]:
+    """Return the variables that are available in every template."""
     return {
         "settings": {"clusterDomain": reads.settings.cluster_domain},
-        "targetPort": partial(context.target_port, reads),
-        "servicePort": partial(context.service_port, reads),
+        "targetPort": partial(context.resolve_target_port, reads),
+        "servicePort": partial(context.resolve_service_port, reads),
     }
 
 
-def _documents(text: str, file: str) -> list[dict[str, Any]]:
+def _parse_documents(text: str, file: str) -> list[dict[str, Any]]:
     try:
         found = [item for item in yaml.load_all(text, yaml.CSafeLoader) if item is not None]
-    except yaml.YAMLError as fault:
-        line = str(fault).splitlines()[0]
-        raise sandbox.TemplateFault(f"{file}: the rendered text is no YAML: {line}") from None
+    except yaml.YAMLError as error:
+        line = str(error).splitlines()[0]
+        raise sandbox.ProviderTemplateError(
+            f"{file}: the output is not valid YAML: {line}"
+        ) from None
     for item in found:
         if not isinstance(item, dict) or not isinstance(item.get("metadata", {}), dict):
-            raise sandbox.TemplateFault(f"{file}: the rendered text is no object")
+            raise sandbox.ProviderTemplateError(f"{file}: the output is not an object")
     return found

@@ -1,9 +1,8 @@
-"""A Jinja2 environment for templates of people one does not know.
+"""A Jinja2 environment for untrusted templates.
 
-It reads no files (there is no loader), and it cannot loop for ever or fill memory: every
-loop and call draws on one budget, and every text or list that grows is measured. Jinja2's
-own sandbox bars attributes of Python; the rest is done on the syntax tree before it is
-compiled, because Jinja2 has no hook for loops and concatenation.
+There is no loader, so templates cannot read files. Loops and calls share a step budget, and strings
+and lists have size limits. Jinja2's sandbox blocks access to Python internals. It has no hooks for
+loops or concatenation, so those are instrumented in the syntax tree before compilation.
 """
 
 from __future__ import annotations
@@ -36,12 +35,12 @@ _TESTS = frozenset(
 )
 
 
-class TemplateFault(ValueError):
-    """A template that cannot be parsed or rendered; one sentence with file and line."""
+class ProviderTemplateError(ValueError):
+    """A template failed to parse or render. The message names the file and line."""
 
 
-class _Exceeded(jinja2.TemplateRuntimeError):
-    """A limit was reached."""
+class _SandboxLimitError(jinja2.TemplateRuntimeError):
+    """A template exceeded a sandbox limit."""
 
 
 class _Environment(ImmutableSandboxedEnvironment):
@@ -54,25 +53,25 @@ class _Environment(ImmutableSandboxedEnvironment):
 
     def call_binop(self, context: Any, operator: str, left: Any, right: Any) -> Any:
         if operator == "**" or (operator == "%" and isinstance(left, str)):
-            raise _Exceeded(f"operator {operator} is not available")
-        if operator == "*" and not (_number(left) and _number(right)):
-            raise _Exceeded("only numbers can be multiplied")
-        return _bounded(super().call_binop(context, operator, left, right))
+            raise _SandboxLimitError(f"operator {operator} is not available")
+        if operator == "*" and not (_is_small_number(left) and _is_small_number(right)):
+            raise _SandboxLimitError("only numbers can be multiplied")
+        return _check_size(super().call_binop(context, operator, left, right))
 
     def call(self, context: Any, obj: Any, *args: Any, **kwargs: Any) -> Any:
         _spend(1)
-        return _bounded(super().call(context, obj, *args, **kwargs))
+        return _check_size(super().call(context, obj, *args, **kwargs))
 
 
-def _number(value: Any) -> bool:
+def _is_small_number(value: Any) -> bool:
     return isinstance(value, int | float) and abs(value) < 10**9
 
 
-def _bounded(value: Any) -> Any:
+def _check_size(value: Any) -> Any:
     if isinstance(value, str) and len(value) > MAX_TEXT:
-        raise _Exceeded(f"a text has more than {MAX_TEXT} characters")
+        raise _SandboxLimitError(f"a string has more than {MAX_TEXT} characters")
     if isinstance(value, list | tuple | dict) and len(value) > MAX_ITEMS:
-        raise _Exceeded(f"a list has more than {MAX_ITEMS} entries")
+        raise _SandboxLimitError(f"a list has more than {MAX_ITEMS} entries")
     return value
 
 
@@ -80,60 +79,64 @@ def _spend(steps: int) -> None:
     budget = _STEPS.get()
     budget[0] -= steps
     if budget[0] < 0:
-        raise _Exceeded(f"more than {MAX_STEPS} steps")
+        raise _SandboxLimitError(f"more than {MAX_STEPS} steps")
 
 
-def _metered(items: Iterable[Any]) -> Iterator[Any]:
+def _count_iterations(items: Iterable[Any]) -> Iterator[Any]:
     for item in items:
         _spend(1)
         yield item
 
 
-def environment(filters: Mapping[str, Callable[..., Any]]) -> jinja2.Environment:
-    """An environment with the allowed filters and tests and these of the provider."""
-    made = _Environment(
+def create_environment(filters: Mapping[str, Callable[..., Any]]) -> jinja2.Environment:
+    """Return a sandbox with the allowed filters and tests, plus `filters`."""
+    env = _Environment(
         autoescape=False,
         undefined=jinja2.StrictUndefined,
         trim_blocks=True,
         lstrip_blocks=True,
         keep_trailing_newline=True,
     )
-    made.filters = {name: made.filters[name] for name in _FILTERS}
-    made.tests = {name: test for name, test in made.tests.items() if name in _TESTS}
-    made.filters.update(filters)
-    made.filters["_metered"] = _metered
-    made.filters["_bounded"] = _bounded
-    made.globals = {"range": _range, "dict": dict, "namespace": made.globals["namespace"]}
-    return made
+    env.filters = {name: env.filters[name] for name in _FILTERS}
+    env.tests = {name: test for name, test in env.tests.items() if name in _TESTS}
+    env.filters.update(filters)
+    env.filters["_metered"] = _count_iterations
+    env.filters["_bounded"] = _check_size
+    env.globals = {
+        "range": _build_bounded_range,
+        "dict": dict,
+        "namespace": env.globals["namespace"],
+    }
+    return env
 
 
-def _range(*bounds: int) -> range:
-    made = range(*bounds)
-    if len(made) > MAX_ITEMS:
-        raise _Exceeded(f"a range has more than {MAX_ITEMS} entries")
-    return made
+def _build_bounded_range(*bounds: int) -> range:
+    result = range(*bounds)
+    if len(result) > MAX_ITEMS:
+        raise _SandboxLimitError(f"a range has more than {MAX_ITEMS} entries")
+    return result
 
 
 def compile_template(made: jinja2.Environment, source: str, file: str) -> jinja2.Template:
-    """A template whose loops, calls and joins are metered. Raises TemplateFault."""
+    """Compile a template with resource limits. Raises ProviderTemplateError."""
     if len(source) > MAX_TEXT:
-        raise TemplateFault(f"{file}: the template has more than {MAX_TEXT} characters")
+        raise ProviderTemplateError(f"{file}: the template has more than {MAX_TEXT} characters")
     try:
         tree = made.parse(source, filename=file)
-        code = made.compile(_guarded(tree), filename=file)
+        code = made.compile(_instrument(tree), filename=file)
         return jinja2.Template.from_code(made, code, dict(made.globals))
-    except (jinja2.TemplateError, RecursionError, MemoryError) as fault:
-        raise TemplateFault(_sentence(fault, file)) from None
+    except (jinja2.TemplateError, RecursionError, MemoryError) as error:
+        raise ProviderTemplateError(_format_error(error, file)) from None
 
 
-def _guarded(tree: nodes.Template) -> nodes.Template:
-    barred = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends, nodes.AssignBlock)
-    for node in tree.find_all(barred):
+def _instrument(tree: nodes.Template) -> nodes.Template:
+    forbidden = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends, nodes.AssignBlock)
+    for node in tree.find_all(forbidden):
         raise jinja2.TemplateSyntaxError(
             f"{type(node).__name__.lower()} is not available here", node.lineno
         )
     for loop in list(tree.find_all(nodes.For)):
-        loop.iter = _through(loop.iter, "_metered")
+        loop.iter = _wrap_in_filter(loop.iter, "_metered")
     _wrap_concats(tree)
     return tree
 
@@ -141,10 +144,10 @@ def _guarded(tree: nodes.Template) -> nodes.Template:
 def _wrap_concats(node: nodes.Node) -> None:
     for name, value in node.iter_fields():
         if isinstance(value, nodes.Concat):
-            setattr(node, name, _through(value, "_bounded"))
+            setattr(node, name, _wrap_in_filter(value, "_bounded"))
         elif isinstance(value, list):
             value[:] = [
-                _through(item, "_bounded") if isinstance(item, nodes.Concat) else item
+                _wrap_in_filter(item, "_bounded") if isinstance(item, nodes.Concat) else item
                 for item in value
             ]
     for child in node.iter_child_nodes():
@@ -155,13 +158,13 @@ def _wrap_concats(node: nodes.Node) -> None:
             _wrap_concats(child)
 
 
-def _through(node: nodes.Node, name: str) -> nodes.Filter:
+def _wrap_in_filter(node: nodes.Node, name: str) -> nodes.Filter:
     assert isinstance(node, nodes.Expr)
     return nodes.Filter(node, name, [], [], None, None, lineno=node.lineno)
 
 
 def render(template: jinja2.Template, file: str, values: Mapping[str, Any]) -> str:
-    """The text for these values, within the limits. Raises TemplateFault."""
+    """Render a template within the sandbox limits. Raises ProviderTemplateError."""
     token = _STEPS.set([MAX_STEPS])
     try:
         parts: list[str] = []
@@ -169,19 +172,19 @@ def render(template: jinja2.Template, file: str, values: Mapping[str, Any]) -> s
         for part in template.generate(**values):
             size += len(part)
             if size > MAX_TEXT:
-                raise _Exceeded(f"the output has more than {MAX_TEXT} characters")
+                raise _SandboxLimitError(f"the output has more than {MAX_TEXT} characters")
             parts.append(part)
         return "".join(parts)
-    except jinja2.TemplateError as fault:
-        raise TemplateFault(_sentence(fault, file)) from None
-    except (TypeError, ValueError, ArithmeticError, LookupError, RecursionError) as fault:
-        raise TemplateFault(f"{file}: {fault}") from None
+    except jinja2.TemplateError as error:
+        raise ProviderTemplateError(_format_error(error, file)) from None
+    except (TypeError, ValueError, ArithmeticError, LookupError, RecursionError) as error:
+        raise ProviderTemplateError(f"{file}: {error}") from None
     finally:
         _STEPS.reset(token)
 
 
-def _sentence(fault: BaseException, file: str) -> str:
-    line = getattr(fault, "lineno", None)
-    place = f"{file}:{line}" if line else file
-    text = getattr(fault, "message", None) or str(fault) or type(fault).__name__
-    return f"{place}: {str(text).splitlines()[0]}"
+def _format_error(error: BaseException, file: str) -> str:
+    line = getattr(error, "lineno", None)
+    location = f"{file}:{line}" if line else file
+    text = getattr(error, "message", None) or str(error) or type(error).__name__
+    return f"{location}: {str(text).splitlines()[0]}"

@@ -1,1 +1,1 @@
-"""Knative Services: the second hop of whatever KServe runs on Knative."""
+"""Routes from Knative Services to revisions: the second hop in Knative mode."""

@@ -1,7 +1,7 @@
-"""The gateways that Knative's networking layer serves Routes at, and their Services.
+"""Find the gateways of Knative's networking layer and their Services.
 
-net-istio's config-istio in both formats (spec/knative-routing.md 11.1), net-gateway-api's
-config-gateway (12); every other layer is taken as net-istio with its defaults.
+Both formats of net-istio's config-istio are supported, as is net-gateway-api's config-gateway. Any
+other networking layer is treated as net-istio.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from ingressctl.api import knative_configmaps
+from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Ref
 from ingressctl.core.world import Reads
 
@@ -21,47 +21,53 @@ GATEWAY_API_CLASS = "gateway-api.ingress.networking.knative.dev"
 
 
 @dataclass(frozen=True, slots=True)
-class Gateways:
-    """Gateways ``namespace/name`` with the DNS name of the Service before each."""
+class KnativeGateways:
+    """Public and local gateways, as pairs of ``namespace/name`` and Service host."""
 
     public: tuple[tuple[str, str], ...]
     local: tuple[tuple[str, str], ...]
 
 
-def find(reads: Reads) -> Gateways:
-    """The gateways of the class in config-network."""
+def find(reads: Reads) -> KnativeGateways:
+    """Return the gateways for the ingress class in config-network."""
     network = reads.config(reads.settings.knative_namespace, "config-network", "ingress-class")
     if network == GATEWAY_API_CLASS:
-        return _of_gateway_api(_data("config-gateway", reads), reads.settings.cluster_domain)
-    return _of_istio(
-        _data("config-istio", reads),
+        return _parse_gateway_api_config(
+            _read_configmap("config-gateway", reads), reads.settings.cluster_domain
+        )
+    return _parse_istio_config(
+        _read_configmap("config-istio", reads),
         reads.settings.knative_namespace,
         reads.settings.cluster_domain,
     )
 
 
-def _data(name: str, reads: Reads) -> knative_configmaps.Pairs:
+def _read_configmap(name: str, reads: Reads) -> network_config.Pairs:
     obj = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))
-    return knative_configmaps.pairs((obj or {}).get("data"))
+    return network_config.to_pairs((obj or {}).get("data"))
 
 
 @lru_cache(maxsize=16)
-def _of_istio(data: knative_configmaps.Pairs, namespace: str, cluster_domain: str) -> Gateways:
+def _parse_istio_config(
+    data: network_config.Pairs, namespace: str, cluster_domain: str
+) -> KnativeGateways:
     values = dict(data)
     system = f"istio-system.svc.{cluster_domain}"
     public = (f"{namespace}/knative-ingress-gateway", f"istio-ingressgateway.{system}")
     local = (f"{namespace}/knative-local-gateway", f"knative-local-gateway.{system}")
-    return Gateways(
-        tuple(_istio_side(values, "external-gateways", "gateway.", namespace)) or (public,),
-        tuple(_istio_side(values, "local-gateways", "local-gateway.", namespace)) or (local,),
+    return KnativeGateways(
+        tuple(_iter_istio_gateways(values, "external-gateways", "gateway.", namespace))
+        or (public,),
+        tuple(_iter_istio_gateways(values, "local-gateways", "local-gateway.", namespace))
+        or (local,),
     )
 
 
-def _istio_side(
+def _iter_istio_gateways(
     values: Mapping[str, str], key: str, prefix: str, namespace: str
 ) -> Iterator[tuple[str, str]]:
-    """The new list without selector, else the old keys, sorted."""
-    for item in _list(values.get(key, "")):
+    """Yield the listed gateways that have no label selector, then the legacy keys."""
+    for item in _parse_yaml_list(values.get(key, "")):
         if not item.get("labelSelector"):
             yield f"{item.get('namespace')}/{item.get('name')}", str(item.get("service") or "")
     for name in sorted(values):
@@ -72,15 +78,15 @@ def _istio_side(
 
 
 @lru_cache(maxsize=16)
-def _of_gateway_api(data: knative_configmaps.Pairs, cluster_domain: str) -> Gateways:
+def _parse_gateway_api_config(data: network_config.Pairs, cluster_domain: str) -> KnativeGateways:
     values = dict(data)
-    return Gateways(
-        _gateway_api_side(
+    return KnativeGateways(
+        _parse_gateway_list(
             values.get("external-gateways", ""),
             ("istio-system/knative-gateway", "istio-system/istio-ingressgateway"),
             cluster_domain,
         ),
-        _gateway_api_side(
+        _parse_gateway_list(
             values.get("local-gateways", ""),
             ("istio-system/knative-local-gateway", "istio-system/knative-local-gateway"),
             cluster_domain,
@@ -88,23 +94,26 @@ def _of_gateway_api(data: knative_configmaps.Pairs, cluster_domain: str) -> Gate
     )
 
 
-def _gateway_api_side(
+def _parse_gateway_list(
     text: str, default: tuple[str, str], cluster_domain: str
 ) -> tuple[tuple[str, str], ...]:
-    listed = [(str(item.get("gateway")), str(item.get("service") or "")) for item in _list(text)]
+    listed = [
+        (str(item.get("gateway")), str(item.get("service") or ""))
+        for item in _parse_yaml_list(text)
+    ]
     return tuple(
-        (gateway, _service_host(service, cluster_domain))
+        (gateway, _format_service_host(service, cluster_domain))
         for gateway, service in listed or [default]
     )
 
 
-def _service_host(service: str, cluster_domain: str) -> str:
+def _format_service_host(service: str, cluster_domain: str) -> str:
     namespace, slash, name = service.partition("/")
     return f"{name}.{namespace}.svc.{cluster_domain}" if slash else ""
 
 
-def _list(text: str) -> list[Mapping[str, Any]]:
-    """The YAML list of a key; what is no list of mappings counts as absent."""
+def _parse_yaml_list(text: str) -> list[Mapping[str, Any]]:
+    """Parse a YAML list of mappings, ignoring anything else."""
     try:
         value = yaml.load(text, yaml.CSafeLoader)
     except yaml.YAMLError:

@@ -1,13 +1,13 @@
-"""A Knative Service as a source of routes, for proxies that we serve ourselves.
+"""Reconcile a Knative Service into routes for the envoy provider.
 
-Where another provider serves the routes, Knative's own networking layer makes this hop.
+With any other provider, Knative's own networking layer routes this hop.
 """
 
 from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api import configmaps
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.outcome import Fault, Keep, Outcome
@@ -18,9 +18,9 @@ PROVIDER = "envoy"
 
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
-    """The traffic of one Knative Service; nothing of it is written."""
+    """Return the routes of a Knative Service. No objects or status are written."""
     try:
-        route = traffic.route(obj, reads=reads)
-    except (naming.NameFault, configmaps.ConfigFault) as fault:
-        return Outcome(faults=(Fault(str(fault), "routes"),), keep=Keep(everything=True))
+        route = traffic.build_route(obj, reads=reads)
+    except (naming.NameFault, configmaps.ConfigError) as error:
+        return Outcome(faults=(Fault(str(error), "routes"),), keep=Keep(everything=True))
     return Outcome(routes=(route,) if route else (), provider=PROVIDER)

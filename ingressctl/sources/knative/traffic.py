@@ -1,9 +1,8 @@
-"""The traffic table of a Knative Service as a Route: the second hop down to revisions.
+"""Translate a Knative Service's traffic block into a route to its revisions.
 
-What Knative's Route controller and its networking layer serve for the Service
-(spec/knative-routing.md 6.2, 6.4, 6.5, 6.8), so that explain and a local proxy go through
-to the revision without Knative. What Knative reports as served (status.traffic at the
-present generation) wins over what is wanted. Gradual rollouts appear only in that report.
+This reproduces what Knative's Route controller and networking layer would serve, so that `explain`
+and the local proxy can reach a revision without Knative. An up-to-date status.traffic takes
+precedence over spec.traffic, and is the only place where gradual rollouts appear.
 """
 
 from __future__ import annotations
@@ -50,77 +49,76 @@ HTTP1_PORT, H2C_PORT = 80, 81
 
 
 @dataclass(frozen=True, slots=True)
-class Target:
-    """One entry of the traffic table, resolved to a revision."""
+class TrafficTarget:
+    """A traffic target resolved to a revision."""
 
     revision: str
     percent: int
     tag: str = ""
 
 
-def route(obj: Raw, *, reads: Reads) -> Route | None:
-    """The Route of a Knative Service; None while it has no revision to serve.
+def build_route(obj: Raw, *, reads: Reads) -> Route | None:
+    """Return the route of a Knative Service, or None if it has no revision yet.
 
-    Raises naming.NameFault or configmaps.ConfigFault.
+    Raises NameFault or ConfigFault.
     """
-    by_name = by_target_name(targets(obj, reads=reads))
+    by_name = group_by_tag(resolve_targets(obj, reads=reads))
     if not by_name:
         return None
     ref = ref_of(obj)
     groups = tuple(
         group
         for tag in sorted(by_name)
-        for group in _groups(obj, tag, _rules(obj, tag, by_name, reads), reads)
+        for group in _build_groups(obj, tag, _build_rules(obj, tag, by_name, reads), reads)
     )
-    name = object_name(ref)
+    name = get_route_name(ref)
     return Route(Ref(ref.group, ref.kind, ref.namespace, name), owner_of(obj), groups)
 
 
-def object_name(service: Ref) -> str:
-    """What net-istio names the gateway's VirtualService of a Knative Service."""
+def get_route_name(service: Ref) -> str:
+    """Return the name that net-istio gives the Service's ingress VirtualService."""
     return f"{service.name}-ingress"
 
 
-def targets(obj: Raw, *, reads: Reads) -> tuple[Target, ...]:
-    """The traffic table with every revision named; an entry without one is left out."""
+def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
+    """Resolve traffic targets to revisions, skipping those that have none."""
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
-    present = status.get("observedGeneration") == meta.get("generation", object())
-    wanted = (obj.get("spec") or {}).get("traffic") or [{"latestRevision": True, "percent": 100}]
-    latest = latest_ready(obj, reads=reads)
+    is_current = status.get("observedGeneration") == meta.get("generation", object())
+    desired = (obj.get("spec") or {}).get("traffic") or [{"latestRevision": True, "percent": 100}]
+    latest = get_latest_ready_revision(obj, reads=reads)
     found = (
-        Target(
+        TrafficTarget(
             str(entry.get("revisionName") or latest),
             int(entry.get("percent") or 0),
             str(entry.get("tag") or ""),
         )
-        for entry in (served if present and served else wanted)
+        for entry in (served if is_current and served else desired)
     )
     return tuple(target for target in found if target.revision)
 
 
-def latest_ready(obj: Raw, *, reads: Reads) -> str:
-    """The latest ready revision by status, else an assumed one where readiness is assumed."""
+def get_latest_ready_revision(obj: Raw, *, reads: Reads) -> str:
+    """Return the latest ready revision from status, or a predicted one if assumed ready."""
     name = str((obj.get("status") or {}).get("latestReadyRevisionName") or "")
-    if name or not any(reads.assumes_ready(ref) for ref in _makers(obj)):
+    if name or not any(reads.assumes_ready(ref) for ref in _iter_self_and_owner(obj)):
         return name
-    return _assumed_latest(obj)
+    return _predict_latest_revision(obj)
 
 
-def _makers(obj: Raw) -> Iterator[Ref]:
-    """The Service itself, and the object that it was made from."""
+def _iter_self_and_owner(obj: Raw) -> Iterator[Ref]:
     yield ref_of(obj)
     owner = controller_of(obj)
     if owner is not None:
         group = group_of(str(owner.get("apiVersion") or ""))
-        place = ref_of(obj).namespace
-        yield Ref(group, str(owner.get("kind") or ""), place, str(owner.get("name") or ""))
+        namespace = ref_of(obj).namespace
+        yield Ref(group, str(owner.get("kind") or ""), namespace, str(owner.get("name") or ""))
 
 
-def _assumed_latest(obj: Raw) -> str:
-    """``NAME-00001``, or the one after those that the traffic table pins.
+def _predict_latest_revision(obj: Raw) -> str:
+    """Return ``NAME-00001``, or the revision after the highest pinned one.
 
-    A canary is traffic to the latest revision beside a pinned earlier one: they are two.
+    A canary splits traffic between the latest and a pinned revision, so the two must differ.
     """
     name = ref_of(obj).name
     pinned = (
@@ -132,39 +130,44 @@ def _assumed_latest(obj: Raw) -> str:
     return f"{name}-{before + 1:05d}"
 
 
-def by_target_name(table: Iterable[Target]) -> Mapping[str, tuple[Target, ...]]:
-    """Targets under "" and under each tag, one a revision; a single one gets all (6.2)."""
-    lists: dict[str, list[Target]] = {}
+def group_by_tag(table: Iterable[TrafficTarget]) -> Mapping[str, tuple[TrafficTarget, ...]]:
+    """Group targets by tag, with all of them also listed under "".
+
+    Targets for the same revision are merged. A group with one revision sends it 100%.
+    """
+    lists: dict[str, list[TrafficTarget]] = {}
     for target in table:
         lists.setdefault("", []).append(target)
         if target.tag:
             lists.setdefault(target.tag, []).append(target)
-    return {name: _consolidated(found) for name, found in lists.items()}
+    return {name: _merge_by_revision(found) for name, found in lists.items()}
 
 
-def _consolidated(found: Iterable[Target]) -> tuple[Target, ...]:
-    sums: dict[str, Target] = {}
+def _merge_by_revision(found: Iterable[TrafficTarget]) -> tuple[TrafficTarget, ...]:
+    sums: dict[str, TrafficTarget] = {}
     for target in found:
         before = sums.get(target.revision)
         percent = target.percent + (before.percent if before else 0)
-        sums[target.revision] = Target(target.revision, percent, (before or target).tag)
+        sums[target.revision] = TrafficTarget(target.revision, percent, (before or target).tag)
     kept = tuple(sums.values())
-    return (Target(kept[0].revision, 100, kept[0].tag),) if len(kept) == 1 else kept
+    return (TrafficTarget(kept[0].revision, 100, kept[0].tag),) if len(kept) == 1 else kept
 
 
-def _rules(
-    obj: Raw, tag: str, by_name: Mapping[str, tuple[Target, ...]], reads: Reads
+def _build_rules(
+    obj: Raw, tag: str, by_name: Mapping[str, tuple[TrafficTarget, ...]], reads: Reads
 ) -> tuple[Rule, ...]:
-    """The rule of one target name; with tag headers, one before it for each tag (6.8)."""
-    if not _tag_headers(reads):
-        return (_rule(obj, "traffic", by_name[tag], "tag" if tag else "revision", reads),)
+    """Return the rules for one tag's hosts, including tag header rules if enabled."""
+    if not _is_tag_header_routing_enabled(reads):
+        return (_build_rule(obj, "traffic", by_name[tag], "tag" if tag else "revision", reads),)
     if tag:
-        mark = SetHeaders(((TAG_HEADER, tag),))
-        return (_rule(obj, "traffic", by_name[tag], "tag", reads, mark=mark),)
-    mark = SetHeaders((("Knative-Serving-Default-Route", "true"),))
+        header_filter = SetHeaders(((TAG_HEADER, tag),))
+        return (
+            _build_rule(obj, "traffic", by_name[tag], "tag", reads, header_filter=header_filter),
+        )
+    header_filter = SetHeaders((("Knative-Serving-Default-Route", "true"),))
     return (
         *(
-            _rule(
+            _build_rule(
                 obj,
                 f"tag-{name}",
                 by_name[name],
@@ -175,32 +178,32 @@ def _rules(
             for name in sorted(by_name)
             if name
         ),
-        _rule(obj, "traffic", by_name[""], "revision", reads, mark=mark),
+        _build_rule(obj, "traffic", by_name[""], "revision", reads, header_filter=header_filter),
     )
 
 
-def _rule(
+def _build_rule(
     obj: Raw,
     name: str,
-    found: tuple[Target, ...],
+    found: tuple[TrafficTarget, ...],
     role: Role,
     reads: Reads,
     *,
     matches: tuple[Match, ...] = ANY,
-    mark: SetHeaders | None = None,
+    header_filter: SetHeaders | None = None,
 ) -> Rule:
     ref = ref_of(obj)
     return Rule(
         name=name,
         matches=matches,
-        splits=tuple(_split(obj, target, role, reads) for target in found if target.percent),
-        filters=(mark,) if mark else (),
+        splits=tuple(_build_split(obj, target, role, reads) for target in found if target.percent),
+        filters=(header_filter,) if header_filter else (),
         retries=Retries(0),
         reason=f"traffic of {ref}",
     )
 
 
-def _split(obj: Raw, target: Target, role: Role, reads: Reads) -> Split:
+def _build_split(obj: Raw, target: TrafficTarget, role: Role, reads: Reads) -> Split:
     namespace = ref_of(obj).namespace
     return Split(
         Service(namespace, target.revision),
@@ -215,7 +218,7 @@ def _split(obj: Raw, target: Target, role: Role, reads: Reads) -> Split:
 
 
 def _is_h2c(obj: Raw, revision: str, reads: Reads) -> bool:
-    """By the name of the container's port, in the Revision where there is one."""
+    """Check the container port name in the Revision, or else in the Service's template."""
     found = reads.get(Ref(*REVISION, ref_of(obj).namespace, revision))
     spec: Any = (found or {}).get("spec") or ((obj.get("spec") or {}).get("template") or {}).get(
         "spec"
@@ -227,25 +230,25 @@ def _is_h2c(obj: Raw, revision: str, reads: Reads) -> bool:
     )
 
 
-def _tag_headers(reads: Reads) -> bool:
+def _is_tag_header_routing_enabled(reads: Reads) -> bool:
     namespace = reads.settings.knative_namespace
     text = reads.config(namespace, "config-features", "tag-header-based-routing") or ""
     return text.lower() == "enabled"
 
 
-def _groups(obj: Raw, tag: str, rules: tuple[Rule, ...], reads: Reads) -> tuple[Group, ...]:
-    """The internal names at the local gateway, and the public one unless it is private."""
+def _build_groups(obj: Raw, tag: str, rules: tuple[Rule, ...], reads: Reads) -> tuple[Group, ...]:
+    """Return the cluster-local group and, unless the tag is private, the public group."""
     ref, known = ref_of(obj), gateways.find(reads)
-    full, *short = knative_hosts.local_hosts(ref.name, ref.namespace, reads=reads, tag=tag)
-    inside = (
+    full, *short = knative_hosts.list_local_hosts(ref.name, ref.namespace, reads=reads, tag=tag)
+    local_hosts = (
         Host(full, "exact", "local", "internal"),
         *(Host(name, "short", "local", "internal") for name in short),
     )
     local = tuple(Entry("gateway", name, reach="local") for name, _ in known.local)
-    group = Group(inside, (*local, MESH), rules)
+    group = Group(local_hosts, (*local, MESH), rules)
     if is_private(obj, tag, reads=reads):
         return (group,)
-    host = knative_hosts.route_host(
+    host = knative_hosts.render_host(
         ref.name,
         ref.namespace,
         labels=labels_of(obj),
@@ -254,19 +257,19 @@ def _groups(obj: Raw, tag: str, rules: tuple[Rule, ...], reads: Reads) -> tuple[
         tag=tag,
     )
     public = tuple(Entry("gateway", name) for name, _ in known.public)
-    outside = Group((Host(host, origin="tag" if tag else "template"),), public, rules)
-    return (group, outside)
+    public_group = Group((Host(host, origin="tag" if tag else "template"),), public, rules)
+    return (group, public_group)
 
 
 def is_private(obj: Raw, tag: str, *, reads: Reads) -> bool:
-    """By the Service's own label, or by that of its placeholder Service (6.4).
+    """Return whether the Knative Service or its placeholder Service is cluster-local.
 
-    Raises naming.NameFault or configmaps.ConfigFault.
+    Raises NameFault or ConfigFault.
     """
     if knative_hosts.is_local(labels_of(obj), reads=reads):
         return True
     ref = ref_of(obj)
-    name = knative_hosts.sub_name(ref.name, tag, reads=reads)
+    name = knative_hosts.render_tagged_name(ref.name, tag, reads=reads)
     placeholder = labels_of(reads.get(Ref("", "Service", ref.namespace, name)) or {})
     return placeholder.get(ROUTE_LABEL) == ref.name and bool(
         placeholder.get(knative_hosts.VISIBILITY)

@@ -1,1 +1,1 @@
-"""InferenceServices to routes. `reconcile.py` tells the story; each rule has its file."""
+"""Reconcilers for KServe's InferenceService and InferenceGraph."""

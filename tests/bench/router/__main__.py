@@ -1,7 +1,8 @@
-"""The graph router under load, beside a plain aiohttp one: ``python -m tests.bench.router SHAPE``.
+"""Load-test the graph router against a plain aiohttp baseline.
 
-Stub, router and load are a process each. CPU is that of the router's process for a request,
-which other work on the machine changes least. Prints JSON.
+``python -m tests.bench.router SHAPE`` prints JSON. The stub, the router and the load generator are
+separate processes. Router CPU per request is the figure least affected by other work on the
+machine.
 """
 
 from __future__ import annotations
@@ -23,115 +24,115 @@ ROUTERS = ("ours", "ours with 2 workers", "plain")
 SECONDS = 1.5
 
 
-def graph(shape: str, stub: int) -> str:
-    """A graph of three steps that is asked in that way; all steps are one stub."""
+def build_graph(shape: str, stub: int) -> str:
+    """Build a three-step graph of the given router type. All steps call one stub."""
     step: dict[str, Any] = {"serviceUrl": f"http://127.0.0.1:{stub}/v1/models/m:predict"}
     steps = [{**step, "name": f"s{number}"} for number in range(3)]
     if shape == "sequence":
         for later in steps[1:]:
             later["data"] = "$response"
     elif shape == "splitter":
-        for weight, one in zip((50, 30, 20), steps, strict=True):
-            one["weight"] = weight
+        for weight, item in zip((50, 30, 20), steps, strict=True):
+            item["weight"] = weight
     elif shape == "switch":
-        for key, one in zip(("nothing", "instances.99999", "instances.0"), steps, strict=True):
-            one["condition"] = key
+        for key, item in zip(("nothing", "instances.99999", "instances.0"), steps, strict=True):
+            item["condition"] = key
     return json.dumps({"nodes": {"root": {"routerType": shape.title(), "steps": steps}}})
 
 
 @contextmanager
-def process(*words: str, **more: Any) -> Iterator[subprocess.Popen[bytes]]:
-    ran = subprocess.Popen([sys.executable, "-m", *words], **more)
+def run_module(*args: str, **more: Any) -> Iterator[subprocess.Popen[bytes]]:
+    child = subprocess.Popen([sys.executable, "-m", *args], **more)
     try:
-        yield ran
+        yield child
     finally:
-        ran.kill()
-        ran.wait()
+        child.kill()
+        child.wait()
 
 
 @contextmanager
-def router(kind: str, shape: str, stub: int) -> Iterator[tuple[int, int]]:
-    """Process id and port, when it serves."""
+def run_router(kind: str, shape: str, stub: int) -> Iterator[tuple[int, int]]:
+    """Start a router and yield its pid and port once it is listening."""
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
     if kind == "plain":
-        words = ["tests.bench.router.plain", shape, str(port), str(stub)]
+        args = ["tests.bench.router.plain", shape, str(port), str(stub)]
     else:
-        words = ["ingressctl", "router", "--metrics-port", "0", "--port", str(port)]
-        words += ["--log-level", "error", "--graph-json", graph(shape, stub)]
-        words += ["--workers", "2"] if kind != ROUTERS[0] else []
-    with process(*words) as ran:
+        args = ["ingressctl", "router", "--metrics-port", "0", "--port", str(port)]
+        args += ["--log-level", "error", "--graph-json", build_graph(shape, stub)]
+        args += ["--workers", "2"] if kind != ROUTERS[0] else []
+    with run_module(*args) as child:
         while True:
             try:
                 socket.create_connection(("127.0.0.1", port)).close()
                 break
             except ConnectionRefusedError:
                 time.sleep(0.05)
-        yield ran.pid, port
+        yield child.pid, port
 
 
-def family(pid: int) -> list[int]:
-    """A process and those that it has made."""
+def list_pids(pid: int) -> list[int]:
+    """Return the pid of a process and those of its children."""
     with open(f"/proc/{pid}/task/{pid}/children") as file:
         return [pid, *map(int, file.read().split())]
 
 
-def cpu(pid: int) -> float:
-    """Seconds of CPU a process and its children have used."""
-    return sum(map(_ticks, family(pid))) / os.sysconf("SC_CLK_TCK")
+def read_cpu_seconds(pid: int) -> float:
+    """Return the CPU time used by a process and its children."""
+    return sum(map(_read_ticks, list_pids(pid))) / os.sysconf("SC_CLK_TCK")
 
 
-def _ticks(pid: int) -> int:
+def _read_ticks(pid: int) -> int:
     with open(f"/proc/{pid}/stat") as file:
         fields = file.read().rpartition(")")[2].split()
     return int(fields[11]) + int(fields[12])
 
 
-def memory(pid: int) -> float:
-    """In MB: the most that a process has had; of several, their shares of what they have."""
-    pids = family(pid)
+def read_memory_mb(pid: int) -> float:
+    """Return the peak RSS of a single process, or the total PSS with workers."""
+    pids = list_pids(pid)
     if len(pids) == 1:
-        return _kilobytes(f"/proc/{pid}/status", "VmHWM") / 1000
-    return sum(_kilobytes(f"/proc/{one}/smaps_rollup", "Pss:") for one in pids) / 1000
+        return _read_kilobytes(f"/proc/{pid}/status", "VmHWM") / 1000
+    return sum(_read_kilobytes(f"/proc/{item}/smaps_rollup", "Pss:") for item in pids) / 1000
 
 
-def _kilobytes(path: str, name: str) -> int:
+def _read_kilobytes(path: str, name: str) -> int:
     with open(path) as file:
         (line,) = (line for line in file if line.startswith(name))
     return int(line.split()[1])
 
 
-def loaded(pid: int, port: int, connections: int, size: int) -> dict[str, float]:
-    """What the load saw and what it cost."""
-    words = ("tests.bench.router.load", str(port), str(connections), str(SECONDS), str(size))
-    before = cpu(pid)
-    ran = subprocess.run([sys.executable, "-m", *words], stdout=subprocess.PIPE, check=True)
-    seen: dict[str, float] = json.loads(ran.stdout)
-    if seen["errors"]:
-        raise SystemExit(f"{seen['errors']} requests failed")
-    seen["cpu_us"] = (cpu(pid) - before) / seen["requests"] * 1e6
-    return seen
+def run_load(pid: int, port: int, connections: int, size: int) -> dict[str, float]:
+    """Run the load generator and return its statistics with CPU per request."""
+    args = ("tests.bench.router.load", str(port), str(connections), str(SECONDS), str(size))
+    before = read_cpu_seconds(pid)
+    child = subprocess.run([sys.executable, "-m", *args], stdout=subprocess.PIPE, check=True)
+    stats: dict[str, float] = json.loads(child.stdout)
+    if stats["errors"]:
+        raise SystemExit(f"{stats['errors']} requests failed")
+    stats["cpu_us"] = (read_cpu_seconds(pid) - before) / stats["requests"] * 1e6
+    return stats
 
 
-def key(kind: str, size: int, delay: int, connections: int, what: str) -> str:
-    return f"{kind}-{size}-{delay}-{connections}-{what}"
+def key(kind: str, size: int, delay: int, connections: int, metric: str) -> str:
+    return f"{kind}-{size}-{delay}-{connections}-{metric}"
 
 
 def measure(shape: str) -> dict[str, float]:
-    """Every size, delay and number of connections, each router fresh for each size and delay."""
+    """Measure every combination, restarting the router for each size and delay."""
     found: dict[str, float] = {}
     for size, delay in itertools.product(SIZES, DELAYS):
-        words = ("tests.bench.router.stub", str(size), str(delay))
-        with process(*words, stdout=subprocess.PIPE) as stub:
+        args = ("tests.bench.router.stub", str(size), str(delay))
+        with run_module(*args, stdout=subprocess.PIPE) as stub:
             assert stub.stdout is not None
             port = int(stub.stdout.readline())
             for kind in ROUTERS:
-                with router(kind, shape, port) as (pid, at):
+                with run_router(kind, shape, port) as (pid, router_port):
                     for connections in CONNECTIONS:
-                        seen = loaded(pid, at, connections, size)
-                        for what in ("rps", "p50_ms", "p99_ms", "cpu_us"):
-                            found[key(kind, size, delay, connections, what)] = seen[what]
-                    found[key(kind, size, delay, CONNECTIONS[-1], "mb")] = memory(pid)
+                        stats = run_load(pid, router_port, connections, size)
+                        for metric in ("rps", "p50_ms", "p99_ms", "cpu_us"):
+                            found[key(kind, size, delay, connections, metric)] = stats[metric]
+                    found[key(kind, size, delay, CONNECTIONS[-1], "mb")] = read_memory_mb(pid)
     return found
 
 

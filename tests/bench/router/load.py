@@ -1,4 +1,4 @@
-"""Requests over some connections, each as soon as the last is answered; cheap, in its own process.
+"""A lightweight closed-loop HTTP load generator.
 
 ``python -m tests.bench.router.load PORT CONNECTIONS SECONDS BYTES`` prints JSON.
 """
@@ -12,7 +12,7 @@ from time import perf_counter
 
 import uvloop
 
-from tests.bench.router.stub import END, body
+from tests.bench.router.stub import END, build_body
 
 
 class Load:
@@ -66,18 +66,18 @@ class Client(asyncio.Protocol):
 
 
 async def main(port: int, connections: int, seconds: float, size: int) -> dict[str, float]:
-    data = body(size).replace(b"predictions", b"instances", 1)
+    data = build_body(size).replace(b"predictions", b"instances", 1)
     head = b"POST / HTTP/1.1\r\nHost: graph\r\nContent-Type: application/json\r\n"
     load = Load(head + b"Content-Length: %d\r\n\r\n" % len(data) + data, seconds)
     loop, began = asyncio.get_running_loop(), perf_counter()
-    made = [
+    clients = [
         await loop.create_connection(lambda: Client(load), "127.0.0.1", port)
         for _ in range(connections)
     ]
-    await asyncio.gather(*(client.over for _, client in made))
-    took, times = perf_counter() - began, sorted(load.times)
+    await asyncio.gather(*(client.over for _, client in clients))
+    elapsed, times = perf_counter() - began, sorted(load.times)
     return {
-        "rps": len(times) / took,
+        "rps": len(times) / elapsed,
         "requests": len(times),
         "p50_ms": times[len(times) // 2] * 1e3,
         "p99_ms": times[int(len(times) * 0.99)] * 1e3,

@@ -1,6 +1,6 @@
-"""The yardstick: the same graphs as a plain aiohttp program, as one would write it in an hour.
+"""The benchmark baseline: a straightforward aiohttp implementation of the graphs.
 
-``python -m tests.bench.router.plain SHAPE PORT STUB_PORT``.
+Run with ``python -m tests.bench.router.plain SHAPE PORT STUB_PORT``.
 """
 
 from __future__ import annotations
@@ -27,8 +27,10 @@ class Router:
         self.session = aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0))
 
     async def step(self, body: bytes) -> bytes:
-        async with self.session.post(self.url, data=body, headers={"Content-Type": TYPE}) as answer:
-            return await answer.read()
+        async with self.session.post(
+            self.url, data=body, headers={"Content-Type": TYPE}
+        ) as response:
+            return await response.read()
 
     async def handle(self, request: web.Request) -> web.Response:
         body = await request.read()
@@ -40,8 +42,10 @@ class Router:
         return body
 
     async def ensemble(self, body: bytes) -> bytes:
-        answers = await asyncio.gather(*(self.step(body) for _ in range(STEPS)))
-        return orjson.dumps({f"s{at}": orjson.loads(answer) for at, answer in enumerate(answers)})
+        responses = await asyncio.gather(*(self.step(body) for _ in range(STEPS)))
+        return orjson.dumps(
+            {f"s{at}": orjson.loads(response) for at, response in enumerate(responses)}
+        )
 
     async def splitter(self, body: bytes) -> bytes:
         random.randrange(100)

@@ -1,4 +1,4 @@
-"""A model that answers at once, or after a delay, with a fixed body: cheap, in its own process.
+"""A lightweight model server that returns a fixed body after an optional delay.
 
 ``python -m tests.bench.router.stub BYTES DELAY_MS`` prints its port.
 """
@@ -44,13 +44,13 @@ class Stub(asyncio.Protocol):
         self.transport.write(self.answer)
 
 
-def body(size: int) -> bytes:
-    """A prediction of about so many bytes."""
+def build_body(size: int) -> bytes:
+    """Build a prediction of about `size` bytes."""
     return json.dumps({"predictions": ["x" * 96] * max(1, size // 100)}).encode()
 
 
 async def main(size: int, delay: float) -> None:
-    answer = body(size)
+    answer = build_body(size)
     head = b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
     whole = head % len(answer) + answer
     loop = asyncio.get_running_loop()

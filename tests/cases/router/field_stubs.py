@@ -1,4 +1,4 @@
-"""What the steps of a field case answer: servers by host, stubs by URL."""
+"""Stub servers for the steps of a field case, with one response per URL."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit
 
-from tests.cases.router import wires
+from tests.cases.router import http_reader
 
 KEYS = frozenset("status headers body bodyBase64 delaySeconds stream gzipIfAccepted".split())
 Origin = tuple[str, bool]
-"""A host, and whether it is called by TLS."""
+"""A host and whether it uses TLS."""
 
 
 @dataclass
@@ -23,7 +23,7 @@ class StepCall:
     """One call of a step."""
 
     url: str
-    head: wires.Head
+    head: http_reader.MessageHead
     body: bytes
 
     @property
@@ -34,7 +34,7 @@ class StepCall:
 
 @dataclass
 class Stubs:
-    """Servers of all hosts of a case, each on a port of its own."""
+    """One server for each host of a case."""
 
     written: dict[str, Mapping[str, Any]]
     context: ssl.SSLContext | None = None
@@ -45,7 +45,7 @@ class Stubs:
     _servers: list[asyncio.Server] = field(default_factory=list)
 
     async def start(self) -> None:
-        """Listen for every host that a URL names."""
+        """Start a server for each stubbed host."""
         for url, stub in self.written.items():
             unknown = set(stub) - KEYS
             assert not unknown, f"stub {url}: unknown keys {sorted(unknown)}"
@@ -64,7 +64,7 @@ class Stubs:
 
         async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             try:
-                while await self._one(scheme, reader, writer):
+                while await self._handle_request(scheme, reader, writer):
                     pass
             except (ConnectionError, asyncio.IncompleteReadError, asyncio.CancelledError):
                 pass
@@ -77,39 +77,39 @@ class Stubs:
         self._servers.append(server)
         return int(server.sockets[0].getsockname()[1])
 
-    async def _one(
+    async def _handle_request(
         self, scheme: str, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
     ) -> bool:
-        head = await wires.head(reader)
+        head = await http_reader.read_head(reader)
         if head is None:
             return False
-        body = await wires.body(reader, head)
+        body = await http_reader.read_body(reader, head)
         url = f"{scheme}://{head.one('Host')}{head.path}"
         self.calls.append(StepCall(url, head, body))
-        stub = self.written.get(url) or self._by_port(writer, head.path)
+        stub = self.written.get(url) or self._find_by_port(writer, head.path)
         self.open += 1
         watch = asyncio.ensure_future(reader.read(1))
         try:
-            return await self._answer(stub, head, writer, watch)
+            return await self._respond(stub, head, writer, watch)
         finally:
             self.open -= 1
             watch.cancel()
 
-    def _by_port(self, writer: asyncio.StreamWriter, path: str) -> Mapping[str, Any]:
-        """The stub for a caller that knows only where it is, not its name."""
+    def _find_by_port(self, writer: asyncio.StreamWriter, path: str) -> Mapping[str, Any]:
+        """Find the stub for a caller that used its address instead of its host name."""
         port = writer.get_extra_info("sockname")[1]
         host = next(origin[0] for origin, own in self.ports.items() if own == port)
         self.calls[-1].url = f"http://{host}{path}"
         return self.written[self.calls[-1].url]
 
-    async def _answer(
+    async def _respond(
         self,
         stub: Mapping[str, Any],
-        head: wires.Head,
+        head: http_reader.MessageHead,
         writer: asyncio.StreamWriter,
         watch: asyncio.Future[bytes],
     ) -> bool:
-        """Answer, unless the caller leaves before; the connection does not go on after that."""
+        """Respond unless the caller disconnects first. Never reuse the connection."""
         await asyncio.wait([watch], timeout=stub.get("delaySeconds") or 0)
         if watch.done():
             return False
@@ -117,11 +117,11 @@ class Stubs:
         if "stream" in stub:
             await self._stream(stub, headers, writer)
         else:
-            body = payload(stub)
+            body = encode_body(stub)
             if stub.get("gzipIfAccepted") and "gzip" in (head.one("Accept-Encoding") or ""):
                 body = gzip.compress(body)
                 headers["Content-Encoding"] = "gzip"
-            writer.write(_head(stub, {**headers, "Content-Length": str(len(body))}) + body)
+            writer.write(_encode_head(stub, {**headers, "Content-Length": str(len(body))}) + body)
         await writer.drain()
         return False
 
@@ -129,7 +129,7 @@ class Stubs:
         self, stub: Mapping[str, Any], headers: dict[str, str], writer: asyncio.StreamWriter
     ) -> None:
         clock = asyncio.get_running_loop().time
-        writer.write(_head(stub, {**headers, "Transfer-Encoding": "chunked"}))
+        writer.write(_encode_head(stub, {**headers, "Transfer-Encoding": "chunked"}))
         for number in range(stub["stream"]["events"]):
             if number:
                 await asyncio.sleep(stub["stream"]["gapSeconds"])
@@ -140,14 +140,14 @@ class Stubs:
         writer.write(b"0\r\n\r\n")
 
 
-def payload(written: Mapping[str, Any]) -> bytes:
-    """A body as a field case writes it."""
-    if "bodyBase64" in written:
-        return base64.b64decode(written["bodyBase64"])
-    return str(written.get("body", "")).encode()
+def encode_body(spec: Mapping[str, Any]) -> bytes:
+    """Return the bytes of `body` or `bodyBase64`."""
+    if "bodyBase64" in spec:
+        return base64.b64decode(spec["bodyBase64"])
+    return str(spec.get("body", "")).encode()
 
 
-def _head(stub: Mapping[str, Any], headers: Mapping[str, str]) -> bytes:
+def _encode_head(stub: Mapping[str, Any], headers: Mapping[str, str]) -> bytes:
     fields = {**headers, "Connection": "close"}
     lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
     return f"HTTP/1.1 {stub.get('status', 200)} X\r\n{lines}\r\n".encode()

@@ -1,4 +1,4 @@
-"""The router of a case as the process that the command is: for signals and for its end."""
+"""Run the router as a subprocess, for cases that test signals and exit codes."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from typing import Any
 
 from ingressctl.core.differences import Compat
 
-PATIENCE = 20.0
+START_TIMEOUT_SECONDS = 20.0
 
 
 @dataclass
-class Process:
-    """A router that listens."""
+class RouterProcess:
+    """A running router and its port."""
 
     port: int
     process: asyncio.subprocess.Process
@@ -31,11 +31,11 @@ class Process:
 
 
 @asynccontextmanager
-async def router(
+async def run_router(
     graph: dict[str, Any], environment: dict[str, str], compat: Compat
-) -> AsyncIterator[Process]:
-    """A process that serves the graph; killed in the end."""
-    port = _free()
+) -> AsyncIterator[RouterProcess]:
+    """Serve the graph in a subprocess, and kill it on exit."""
+    port = _find_free_port()
     arguments = ["--graph-json", json.dumps(graph), "--port", str(port), "--compat", compat.text]
     arguments += ["--metrics-port", "0"]
     kept = {name: value for name, value in os.environ.items() if name != "PROPAGATE_HEADERS"}
@@ -43,22 +43,22 @@ async def router(
         sys.executable, "-m", "ingressctl", "router", *arguments, env={**kept, **environment}
     )
     try:
-        await _listening(port)
-        yield Process(port, process)
+        await _wait_for_port(port)
+        yield RouterProcess(port, process)
     finally:
         if process.returncode is None:
             process.kill()
         await process.wait()
 
 
-def _free() -> int:
+def _find_free_port() -> int:
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
         return int(sock.getsockname()[1])
 
 
-async def _listening(port: int) -> None:
-    async with asyncio.timeout(PATIENCE):
+async def _wait_for_port(port: int) -> None:
+    async with asyncio.timeout(START_TIMEOUT_SECONDS):
         while True:
             try:
                 _, writer = await asyncio.open_connection("127.0.0.1", port)

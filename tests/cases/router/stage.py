@@ -1,8 +1,7 @@
-"""Cases of graph-router: a graph, services, requests, and what must come of them.
+"""Run cases of the graph-router suite against a real router over sockets.
 
-Each runs a real router over real sockets: in this process, but for those that end it. Our
-own expectation may bring keys of router.yaml in place of the case's, `refused` (a part of
-the sentence with which the router does not start) and `warned` (a part of a warning).
+The router runs in this process unless the case sends signals. A corrected expectation can override
+the case's keys and add `refused` (part of the startup error) or `warned` (part of a warning).
 """
 
 from __future__ import annotations
@@ -13,123 +12,125 @@ from typing import Any
 
 import uvloop
 
-from ingressctl.api import gjson
+from ingressctl.api.formats import gjson
 from ingressctl.core.differences import Compat
-from tests.cases.loading import Run
-from tests.cases.router import asking, expecting, processes, serving
+from tests.cases.case_loader import CaseRun
+from tests.cases.router import assertions, case_client, in_process, processes
 from tests.cases.router.stubs import Services
 
 KEYS = frozenset("graph env services request steps exits expect refused warned".split())
-AT_A_TIME = 8
-SETTLED = 0.05
-HEARD = 0.3
-"""How long a process has to hear a signal."""
+CONCURRENCY = 8
+SETTLE_SECONDS = 0.05
+SIGNAL_DELAY_SECONDS = 0.3
+"""Time allowed for the process to handle a signal."""
 
 
-def judge(run: Run) -> list[str]:
-    """Every reason why the case does not hold."""
+def evaluate(run: CaseRun) -> list[str]:
+    """Run the case and return its failures."""
     compat = Compat.parse(run.compat)
     if "conditions" in run.case:
-        return table(run.case["conditions"], typed=compat.differs("IG-D34"))
+        return check_conditions(run.case["conditions"], typed=compat.differs("IG-D34"))
     plan = {**run.case["router"], **run.expect}
     unknown = set(plan) - KEYS
     assert not unknown, f"router: unknown keys {sorted(unknown)}"
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-        return runner.run(_played(plan, compat))
+        return runner.run(_run_with_stubs(plan, compat))
 
 
-async def _played(plan: dict[str, Any], compat: Compat) -> list[str]:
+async def _run_with_stubs(plan: dict[str, Any], compat: Compat) -> list[str]:
     services = Services()
     await services.start(plan.get("services") or [])
     try:
-        return await _served(services.named(plan), services, compat)
+        return await _run_router(services.named(plan), services, compat)
     finally:
         await services.stop()
 
 
-async def _served(plan: dict[str, Any], services: Services, compat: Compat) -> list[str]:
+async def _run_router(plan: dict[str, Any], services: Services, compat: Compat) -> list[str]:
     graph, environment = plan["graph"], plan.get("env") or {}
-    refused = serving.refusals(graph, compat)
+    refused = in_process.list_errors(graph, compat)
     if "refused" in plan or refused:
-        wanted = plan.get("refused")
-        if wanted and any(wanted in message for message in refused):
+        expected = plan.get("refused")
+        if expected and any(expected in message for message in refused):
             return []
-        return [f"the router should refuse with {wanted!r}; it says {refused}"]
-    faults = _unwarned(plan, graph, compat)
+        return [f"the router should refuse with {expected!r}; it says {refused}"]
+    failures = _check_warning(plan, graph, compat)
     steps = plan.get("steps") or [plan]
     if any("signal" in step for step in steps):
-        async with processes.router(graph, environment, compat) as process:
-            return faults + await _steps(steps, process, services)
-    async with serving.router(graph, environment, compat) as port:
+        async with processes.run_router(graph, environment, compat) as process:
+            return failures + await _run_steps(steps, process, services)
+    async with in_process.run_router(graph, environment, compat) as port:
         for step in steps:
-            faults += await _one(step, port, services)
-    return faults
+            failures += await _run_request(step, port, services)
+    return failures
 
 
-def _unwarned(plan: dict[str, Any], graph: dict[str, Any], compat: Compat) -> list[str]:
-    warnings = serving.warnings(graph, compat)
-    wanted = plan.get("warned", "")
-    if any(wanted in warning for warning in warnings) or "warned" not in plan:
+def _check_warning(plan: dict[str, Any], graph: dict[str, Any], compat: Compat) -> list[str]:
+    warnings = in_process.list_warnings(graph, compat)
+    expected = plan.get("warned", "")
+    if any(expected in warning for warning in warnings) or "warned" not in plan:
         return []
-    return [f"no warning contains {wanted!r}: {warnings}"]
+    return [f"no warning contains {expected!r}: {warnings}"]
 
 
-async def _steps(
-    steps: list[dict[str, Any]], process: processes.Process, services: Services
+async def _run_steps(
+    steps: list[dict[str, Any]], process: processes.RouterProcess, services: Services
 ) -> list[str]:
-    faults = []
+    failures = []
     for step in steps:
         if "signal" in step:
             process.signal(step["signal"])
-            await asyncio.sleep(HEARD)
+            await asyncio.sleep(SIGNAL_DELAY_SECONDS)
         else:
-            faults += await _one(step, process.port, services)
-    return faults
+            failures += await _run_request(step, process.port, services)
+    return failures
 
 
-async def _one(plan: dict[str, Any], port: int, services: Services) -> list[str]:
+async def _run_request(plan: dict[str, Any], port: int, services: Services) -> list[str]:
     expect = plan["expect"]
     services.calls.clear()
     if "distribution" in expect:
-        return await _shared(plan["request"], expect, port, services)
-    answered = await asking.ask(port, plan["request"])
-    await asyncio.sleep(expect.get("settleSeconds", SETTLED if expect.get("noResponse") else 0))
-    return expecting.faults(expect, answered, services)
+        return await _check_distribution(plan["request"], expect, port, services)
+    response = await case_client.send_request(port, plan["request"])
+    await asyncio.sleep(
+        expect.get("settleSeconds", SETTLE_SECONDS if expect.get("noResponse") else 0)
+    )
+    return assertions.evaluate(expect, response, services)
 
 
-async def _shared(
+async def _check_distribution(
     request: dict[str, Any], expect: dict[str, Any], port: int, services: Services
 ) -> list[str]:
-    """Many requests, a few at a time: each is answered, and the shares are right."""
-    gate = asyncio.Semaphore(AT_A_TIME)
+    """Send many requests, checking each response and the traffic split."""
+    semaphore = asyncio.Semaphore(CONCURRENCY)
 
-    async def one() -> list[str]:
-        async with gate:
-            answered = await asking.ask(port, request)
+    async def send_one() -> list[str]:
+        async with semaphore:
+            response = await case_client.send_request(port, request)
         each = {key: value for key, value in expect.items() if key != "distribution"}
-        return expecting.faults(each, answered, services)
+        return assertions.evaluate(each, response, services)
 
     distribution = expect["distribution"]
-    found = await asyncio.gather(*(one() for _ in range(distribution["requests"])))
-    faults = [fault for faults in found for fault in faults]
-    return faults + expecting.shares(distribution, services)
+    found = await asyncio.gather(*(send_one() for _ in range(distribution["requests"])))
+    failures = [failure for failures in found for failure in failures]
+    return failures + assertions.check_distribution(distribution, services)
 
 
-def table(conditions: dict[str, Any], *, typed: bool) -> list[str]:
-    """The rows of the table of conditions that another answer comes of."""
-    faults = []
+def check_conditions(conditions: dict[str, Any], *, typed: bool) -> list[str]:
+    """Evaluate a table of GJSON conditions and describe the rows that mismatch."""
+    failures = []
     for row in conditions["rows"]:
         text = json.dumps(conditions["documents"][row["document"]], ensure_ascii=False)
         document = gjson.Document(text.encode())
         condition = gjson.parse(row["path"], typed=typed, lenient=True)
-        found = {condition.holds(document), condition.looks(document)}
+        found = {condition.matches(document), condition.matches_decoded(document)}
         if found != {row["exists"]}:
-            faults.append(f"{row['path']} of {row['document']}: {found}")
+            failures.append(f"{row['path']} of {row['document']}: {found}")
     for row in conditions["rawDocuments"]:
         try:
             holds = gjson.parse(row["path"], typed=typed).exists(row["text"].encode())
-        except gjson.NotJson:
+        except gjson.InvalidJsonError:
             holds = False
         if holds != row["holds"]:
-            faults.append(f"{row['path']} of {row['text']}: {holds}")
-    return faults
+            failures.append(f"{row['path']} of {row['text']}: {holds}")
+    return failures

@@ -1,4 +1,4 @@
-"""The chart's files, and the one of them that is made: ``make chart`` writes it."""
+"""Read the Helm chart's files, and generate its RBAC table (``make chart``)."""
 
 from __future__ import annotations
 
@@ -8,31 +8,31 @@ from typing import Any
 import yaml
 
 from ingressctl.cli import plugins
-from ingressctl.plan import rights
+from ingressctl.plan import rbac
 
 ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "templates" / "chart"
 RIGHTS = CHART / "rights.yaml"
 HEAD = """\
-# Who may do what: the table of ingressctl/plan/rights.py, written by `make chart`.
+# Who may do what: the table of ingressctl/plan/rbac.py, written by `make chart`.
 # The roles of templates/rbac are chosen from it: `when` are the features of an
 # installation that a role or a block of rules needs.
 """
 
 
-def rights_text() -> str:
-    """What rights.yaml has to be."""
-    roles = rights.roles(plugins.providers().values())
+def render_rbac_table() -> str:
+    """Return the expected content of the chart's generated RBAC table."""
+    roles = rbac.list_roles(plugins.load_providers().values())
     return HEAD + yaml.safe_dump(
-        rights.document(roles), sort_keys=False, default_flow_style=None, width=100
+        rbac.to_chart_data(roles), sort_keys=False, default_flow_style=None, width=100
     )
 
 
 def values() -> dict[str, Any]:
-    """The chart's values as shipped."""
+    """Return the chart's default values."""
     read: dict[str, Any] = yaml.safe_load((CHART / "values.yaml").read_text("utf-8"))
     return read
 
 
 if __name__ == "__main__":
-    RIGHTS.write_text(rights_text(), "utf-8")
+    RIGHTS.write_text(render_rbac_table(), "utf-8")

@@ -14,7 +14,7 @@ import yaml
 from ingressctl import __version__
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Part
-from ingressctl.plan import rights
+from ingressctl.plan import rbac
 from tests.unit.chart import files
 
 SCHEMA: dict[str, Any] = json.loads((files.CHART / "values.schema.json").read_text("utf-8"))
@@ -99,7 +99,7 @@ def test_the_templates_know_no_further_values() -> None:
 
 
 def test_the_schema_knows_the_providers() -> None:
-    names = sorted(plugins.providers())
+    names = sorted(plugins.load_providers())
     assert SCHEMA["properties"]["providers"]["items"]["enum"] == names
     assert SCHEMA["properties"]["provider"]["enum"] == ["", *names]
 
@@ -109,7 +109,7 @@ def test_the_schema_knows_the_parts() -> None:
 
 
 def test_the_names_that_replicas_agree_on_are_those_of_the_rights() -> None:
-    assert f"secretName: {rights.CERTIFICATES}\n" in TEMPLATES
+    assert f"secretName: {rbac.CERTIFICATES}\n" in TEMPLATES
 
 
 def test_the_chart_is_of_the_programs_version() -> None:

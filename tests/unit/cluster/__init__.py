@@ -1,1 +1,1 @@
-"""Of the controller's own parts."""
+"""Tests of `ingressctl.cluster`."""

@@ -1,4 +1,4 @@
-"""An API server of memory, and a client of it."""
+"""Fixtures for an in-memory API server and a client connected to it."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from ingressctl.cluster.client import Client
-from ingressctl.cluster.connection import Choice
-from tests.apiserver import made
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import RestClient
+from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
 
 
 @pytest_asyncio.fixture
 async def server() -> AsyncIterator[ApiServer]:
     async with ApiServer() as running:
-        made.base(running)
+        builders.seed_cluster(running)
         yield running
 
 
@@ -27,6 +27,6 @@ def kubeconfig(server: ApiServer, tmp_path: Path) -> Path:
 
 
 @pytest_asyncio.fixture
-async def client(kubeconfig: Path) -> AsyncIterator[Client]:
-    async with Client(Choice(kubeconfig=str(kubeconfig)), seconds=5.0) as opened:
+async def client(kubeconfig: Path) -> AsyncIterator[RestClient]:
+    async with RestClient(KubeOptions(kubeconfig=str(kubeconfig)), seconds=5.0) as opened:
         yield opened

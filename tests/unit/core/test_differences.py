@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from ingressctl.core import differences
-from ingressctl.core.differences import BETTER, KSERVE, Compat, UnknownDifference
+from ingressctl.core.differences import BETTER, KSERVE, Compat, UnknownSwitchError
 
 
 def test_kserve_is_all_off_and_better_all_on() -> None:
@@ -41,14 +41,14 @@ def test_what_users_report_of_graphs_switches_the_difference_that_answers_it(
 
 @pytest.mark.parametrize("text", ["", "best", "kserve,Q4", "kserve,+Q9999", "better,-", "kserve,*"])
 def test_refuses_what_it_does_not_know(text: str) -> None:
-    with pytest.raises(UnknownDifference):
+    with pytest.raises(UnknownSwitchError):
         Compat.parse(text)
 
 
 def test_what_always_holds_cannot_be_switched_off() -> None:
     assert KSERVE.differs("F110")
     assert Compat.parse("kserve,+F110").on == KSERVE.on
-    with pytest.raises(UnknownDifference, match="cannot be switched off"):
+    with pytest.raises(UnknownSwitchError, match="cannot be switched off"):
         Compat.parse("better,-Q8")
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.api.configmaps import ConfigFault
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core import knative_hosts, naming
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
@@ -26,7 +26,7 @@ def reads(domains: dict[str, str] | None = None, network: dict[str, str] | None 
 
 
 def host(reads: Reads, labels: dict[str, str] | None = None, tag: str = "") -> str:
-    return knative_hosts.route_host(
+    return knative_hosts.render_host(
         "iris-predictor", "team-a", labels=labels or {}, annotations={}, reads=reads, tag=tag
     )
 
@@ -64,14 +64,14 @@ def test_cluster_local_label_uses_the_default_template() -> None:
     assert host(world) == "iris-predictor-team-a.x.org"
     local = {knative_hosts.VISIBILITY: "cluster-local"}
     assert host(world, local) == "iris-predictor.team-a.svc.cluster.local"
-    assert knative_hosts.scheme(local, reads=world) == "http"
+    assert knative_hosts.get_scheme(local, reads=world) == "http"
 
 
 def test_tags_by_template() -> None:
     assert host(reads({"x.org": ""}), tag="prev") == "prev-iris-predictor.team-a.x.org"
     other = reads({"x.org": ""}, {"tag-template": "{{.Name}}--{{.Tag}}"})
     assert host(other, tag="prev") == "iris-predictor--prev.team-a.x.org"
-    assert knative_hosts.local_hosts("m", "ns", reads=other, tag="a") == (
+    assert knative_hosts.list_local_hosts("m", "ns", reads=other, tag="a") == (
         "m--a.ns.svc.cluster.local",
         "m--a.ns.svc",
         "m--a.ns",
@@ -82,7 +82,9 @@ def test_legacy_spelling_of_the_network_map() -> None:
     assert host(reads({"x.org": ""}, {"domainTemplate": "{{.Name}}.{{.Domain}}"})) == (
         "iris-predictor.x.org"
     )
-    assert knative_hosts.scheme({}, reads=reads({"x.org": ""}, {"autoTLS": "Enabled"})) == "https"
+    assert (
+        knative_hosts.get_scheme({}, reads=reads({"x.org": ""}, {"autoTLS": "Enabled"})) == "https"
+    )
 
 
 def test_faults_name_what_is_wrong() -> None:
@@ -90,5 +92,5 @@ def test_faults_name_what_is_wrong() -> None:
         host(reads({"x.org": ""}, {"domain-template": "{{.Nmae}}.{{.Domain}}"}))
     with pytest.raises(naming.NameFault, match="63"):
         host(reads({"x.org": ""}), tag="t" * 60)
-    with pytest.raises(ConfigFault, match=r"x\.org"):
+    with pytest.raises(ConfigError, match=r"x\.org"):
         host(reads({"x.org": "selector: [a]"}))

@@ -11,8 +11,8 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.differences import BETTER, Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade
-from ingressctl.sources.kserve import reconcile as kserve
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.objects import Obj, config, knative, standard
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -23,7 +23,7 @@ OLD, NEW = "2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"
 
 def run(*objects: Obj, compat: Compat = BETTER) -> World:
     settings = Settings(compat=compat, assume="ready")
-    return cascade.run(World.of(objects), settings, now=NOW, sources=SOURCES).world
+    return engine.run(World.of(objects), settings, now=NOW, sources=SOURCES).world
 
 
 def service(world: World, namespace: str, name: str) -> Raw:
@@ -98,7 +98,7 @@ def test_a_transition_keeps_its_time_when_nothing_changes() -> None:
     lost = service(world, "b-c", "a")
     stamped = [{**item, "lastTransitionTime": OLD} for item in lost["status"]["conditions"]]
     lost = {**lost, "status": {**lost["status"], "conditions": stamped}}
-    again = cascade.run(world.overlay([lost]), Settings(assume="ready"), now=NOW, sources=SOURCES)
+    again = engine.run(world.overlay([lost]), Settings(assume="ready"), now=NOW, sources=SOURCES)
     assert service(again.world, "b-c", "a")["status"]["conditions"] == stamped
 
 

@@ -1,1 +1,1 @@
-"""Every code that answers a field report: found where it should be, silent where not."""
+"""Tests that each finding is reported when it applies, and only then."""

@@ -1,7 +1,4 @@
-"""For each code a world in which it is found and one in which it is silent.
-
-The two differ only in what the finding is about.
-"""
+"""For each finding code, objects that trigger it and similar objects that do not."""
 
 from __future__ import annotations
 
@@ -47,7 +44,7 @@ OLD = "2025-01-01T00:00:00Z"
 
 @dataclass(frozen=True)
 class Example:
-    """`finds` and `silent` are worlds; `compat` and `objects` narrow what is found."""
+    """`finds` triggers the code and `silent` does not. `names` are the objects cited."""
 
     code: str
     finds: tuple[Obj, ...]

@@ -1,4 +1,4 @@
-"""Small objects to build the worlds of finding tests from."""
+"""Object builders for the tests of findings."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def obj(api: str, kind: str, name: str, namespace: str = "team-a", **parts: Any)
 
 
 def config(**ingress: Any) -> Obj:
-    """inferenceservice-config with changed keys of `ingress`."""
+    """Build inferenceservice-config, overriding keys of its `ingress` section."""
     data = {
         "ingress": json.dumps(INGRESS | ingress),
         "deploy": json.dumps({"defaultDeploymentMode": "Knative"}),
@@ -44,7 +44,7 @@ def config_map(name: str, data: dict[str, str], namespace: str = "knative-servin
 
 
 def standard(name: str = "iris", namespace: str = "team-a", **parts: Any) -> Obj:
-    """An InferenceService in Standard mode whose parts are ready."""
+    """Build a Standard-mode InferenceService with ready components."""
     annotations = STANDARD | parts.pop("annotations", {})
     return knative(name, namespace, annotations=annotations, url="", **parts)
 
@@ -70,7 +70,7 @@ def knative(name: str = "iris", namespace: str = "team-a", **parts: Any) -> Obj:
 
 
 def graph(*steps: Obj, nodes: Any = None, **parts: Any) -> Obj:
-    """An InferenceGraph in Knative mode; without steps it has one that can be called."""
+    """Build a Knative-mode InferenceGraph, by default with one valid step."""
     listed = list(steps) or [{"serviceUrl": "http://iris.team-a.svc.cluster.local/"}]
     return obj(
         "serving.kserve.io/v1alpha1",
@@ -82,7 +82,7 @@ def graph(*steps: Obj, nodes: Any = None, **parts: Any) -> Obj:
 
 
 def runtime() -> Obj:
-    """A runtime of the cluster that serves sklearn."""
+    """Build a ClusterServingRuntime for sklearn."""
     spec = {
         "supportedModelFormats": [{"name": "sklearn", "autoSelect": True}],
         "containers": [{"name": "kserve-container", "image": "server:1"}],
@@ -95,14 +95,14 @@ def service(name: str = "iris-predictor", port: int = 80, namespace: str = "team
 
 
 def gateway(**listener: Any) -> Obj:
-    """The Gateway of the configuration with one listener for everybody."""
-    one = {
+    """Build the configured Gateway, with one listener open to all namespaces."""
+    defaults = {
         "name": "http",
         "port": 80,
         "protocol": "HTTP",
         "allowedRoutes": {"namespaces": {"from": "All"}},
     }
-    spec = {"gatewayClassName": "envoy", "listeners": [one | listener]}
+    spec = {"gatewayClassName": "envoy", "listeners": [defaults | listener]}
     return obj(
         "gateway.networking.k8s.io/v1", "Gateway", "kserve-ingress-gateway", "kserve", spec=spec
     )
@@ -117,7 +117,7 @@ def istio_gateway(name: str, namespace: str, *hosts: str) -> Obj:
 def virtual_service(
     name: str, namespace: str, host: str, *, match: Any = None, **parts: Any
 ) -> Obj:
-    """A VirtualService of somebody else at the public gateway."""
+    """Build an unmanaged VirtualService on the public gateway."""
     target = parts.pop("target", f"{name}.{namespace}.svc.cluster.local")
     http: Obj = {"route": [{"destination": {"host": target, "port": {"number": 80}}}]}
     http |= {"match": match} if match else {}
@@ -131,7 +131,7 @@ def virtual_service(
 
 
 def http_route(name: str, namespace: str, host: str, **parts: Any) -> Obj:
-    """An HTTPRoute of somebody else at the configured Gateway, for every path."""
+    """Build an unmanaged catch-all HTTPRoute on the configured Gateway."""
     match = {"path": {"type": "RegularExpression", "value": "^/.*$"}}
     backend = {"name": "iris-predictor", "namespace": "team-a", "port": 80}
     parent = {"name": "kserve-ingress-gateway", "namespace": "kserve"}

@@ -13,9 +13,10 @@ from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.world import World
-from ingressctl.plan import cascade, findings
-from ingressctl.sources.graph import reconcile as graph
-from ingressctl.sources.kserve import reconcile as kserve
+from ingressctl.plan.checks import runner
+from ingressctl.plan.simulate import engine
+from ingressctl.sources.kserve.inferencegraph import reconcile as graph
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.examples import EXAMPLES, Example
 from tests.unit.findings.objects import STANDARD, config, standard
 from tests.unit.findings.objects import graph as graph_of
@@ -44,8 +45,8 @@ def found(
 ) -> tuple[Finding, ...]:
     settings = Settings(compat=Compat.parse(compat), write=write)
     world = World.of(objects)
-    after = cascade.run(world, settings, now=NOW, sources=SOURCES)
-    return findings.find(after, base=world, settings=settings)
+    after = engine.run(world, settings, now=NOW, sources=SOURCES)
+    return runner.collect_findings(after, base=world, settings=settings)
 
 
 @pytest.mark.parametrize("example", EXAMPLES, ids=IDS)
@@ -54,14 +55,14 @@ def test_finds(example: Example) -> None:
     hits = [item for item in found(example.finds, example.compat) if item.code == example.code]
     named = [{str(ref) for ref in item.refs} for item in hits]
     assert any(names.issuperset(example.names) for names in named), named
-    assert not any("<" in table.message(item) for item in hits), "an argument is missing"
+    assert not any("<" in table.format_message(item) for item in hits), "an argument is missing"
 
 
 @pytest.mark.parametrize("example", EXAMPLES, ids=IDS)
 def test_is_silent(example: Example) -> None:
     """The code is not found where nothing is wrong."""
     hits = [item for item in found(example.silent, example.compat) if item.code == example.code]
-    assert not hits, [table.message(item) for item in hits]
+    assert not hits, [table.format_message(item) for item in hits]
 
 
 def test_every_code_with_a_report_is_tested() -> None:
@@ -75,7 +76,7 @@ def test_order_of_the_input_does_not_matter(example: Example) -> None:
     """One world has one list of findings, sorted, each once."""
     there = found(example.finds, example.compat)
     back = found(reversed(example.finds), example.compat)
-    assert there == back == tuple(sorted(set(there), key=findings.order))
+    assert there == back == tuple(sorted(set(there), key=runner.get_sort_key))
 
 
 @pytest.mark.parametrize(
@@ -85,7 +86,7 @@ def test_help_names_settings_that_hold_together(gateway: str, both: bool) -> Non
     """enableGatewayApi alone is refused where no Gateway is named."""
     objects = (config(ingressClassName="istio", kserveIngressGateway=gateway), standard())
     hits = [item for item in found(objects, "better") if item.code == "IC5007"]
-    assert [("kserveIngressGateway" in table.remedy(item)) for item in hits] == [both]
+    assert [("kserveIngressGateway" in table.format_help(item)) for item in hits] == [both]
 
 
 @pytest.mark.parametrize(

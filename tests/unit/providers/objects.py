@@ -1,4 +1,4 @@
-"""Objects that somebody wrote, for tests of reading."""
+"""Helpers for testing how providers read existing routing objects."""
 
 from __future__ import annotations
 
@@ -15,17 +15,19 @@ from ingressctl.core.world import Reads, World
 
 
 def objects(text: str) -> list[Raw]:
-    """The manifests of a text."""
+    """Parse YAML manifests."""
     return [document for document in yaml.load_all(text, yaml.CSafeLoader) if document]
 
 
-def read(provider: Provider, *given: str | Raw) -> Table:
-    """The table of manifests, each a text or an object."""
-    found = [obj for item in given for obj in (objects(item) if isinstance(item, str) else [item])]
+def read(provider: Provider, *manifests: str | Raw) -> Table:
+    """Build a routing table from manifests, given as YAML or as objects."""
+    found = [
+        obj for item in manifests for obj in (objects(item) if isinstance(item, str) else [item])
+    ]
     return provider.read(found, reads=Reads(World.of(found), Settings(), providers={}))
 
 
-def ask(
+def route_request(
     table: Table,
     entry: str,
     url: str,
@@ -34,23 +36,23 @@ def ask(
     headers: dict[str, str] | None = None,
     **more: Any,
 ) -> Hop | NoRoute:
-    """The answer for ``host/path`` at an entry."""
+    """Route a request for ``host/path`` through a gateway."""
     host, slash, path = url.partition("/")
     return table.answer(Request(method, host, slash + path or "/", headers or {}, entry, **more))
 
 
-def where(answer: Hop | NoRoute) -> Any:
-    """The backend's name, each with its share if there are several, or the status."""
-    if isinstance(answer, NoRoute) or answer.rule.status:
-        return answer.status if isinstance(answer, NoRoute) else answer.rule.status
+def get_destination(result: Hop | NoRoute) -> Any:
+    """Return the backend's name, the shares of several backends, or the status."""
+    if isinstance(result, NoRoute) or result.rule.status:
+        return result.status if isinstance(result, NoRoute) else result.rule.status
     shares = {}
-    for split, share in answer.rule.shares():
+    for split, share in result.rule.shares():
         assert isinstance(split.target, Service | External)
         target = split.target
         shares[target.name if isinstance(target, Service) else target.host] = share
     return next(iter(shares)) if len(shares) == 1 else shares
 
 
-def reasons(answer: Hop | NoRoute) -> str:
-    """Why the others lost, as one text."""
-    return "\n".join(f"{loss.source} {loss.rule}: {loss.reason}" for loss in answer.losers)
+def reasons(result: Hop | NoRoute) -> str:
+    """Describe why the other rules were not chosen."""
+    return "\n".join(f"{loss.source} {loss.rule}: {loss.reason}" for loss in result.losers)

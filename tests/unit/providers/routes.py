@@ -1,4 +1,4 @@
-"""A route with everything a provider may be asked for, for provider tests."""
+"""A sample route that exercises the features a provider must render."""
 
 from __future__ import annotations
 

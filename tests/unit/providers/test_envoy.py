@@ -16,9 +16,13 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads, World
 from ingressctl.providers import envoy
-from ingressctl.providers.envoy import durations, names, places, reading, snapshot
-from ingressctl.providers.envoy.facts import Address, Unknown, WorldFacts
-from tests.envoy import makers
+from ingressctl.providers.envoy import durations, host_bindings, names, snapshot, table_reader
+from ingressctl.providers.envoy.service_discovery import (
+    Address,
+    EndpointSliceResolver,
+    NullResolver,
+)
+from tests.envoy import route_builders
 
 labels = st.from_regex(r"[a-z]([-a-z0-9]{0,8}[a-z0-9])?", fullmatch=True)
 hosts = st.lists(labels, min_size=1, max_size=4).map(".".join)
@@ -30,18 +34,18 @@ def test_clusters_of_services_can_be_read_back(
     namespace: str, name: str, port: int, h2: bool
 ) -> None:
     upstream = names.Upstream(Service(namespace, name), port, h2)
-    assert names.upstream(upstream.name) == upstream
+    assert names.parse_upstream(upstream.name) == upstream
 
 
 @given(hosts, st.sampled_from(["", "knative-serving/local"]), st.integers(1, 65535))
 def test_clusters_of_external_targets_can_be_read_back(host: str, entry: str, port: int) -> None:
     upstream = names.Upstream(External(host, entry), port, h2=False)
-    assert names.upstream(upstream.name) == upstream
+    assert names.parse_upstream(upstream.name) == upstream
 
 
 def test_foreign_cluster_names_are_told_apart() -> None:
     with pytest.raises(ValueError, match="not named"):
-        names.upstream("some_service")
+        names.parse_upstream("some_service")
 
 
 @given(st.integers(0, 10**15))
@@ -65,38 +69,47 @@ def test_what_is_no_duration_is_refused(text: str) -> None:
 @pytest.mark.parametrize("reach", ["host", "entry"])
 def test_private_hosts_never_meet_the_public_listener(reach: str) -> None:
     """A host is private by itself or by the entry that it is for."""
-    entry = makers.LOCAL if reach == "entry" else makers.PUBLIC
-    group = makers.group("m.ns.svc.cluster.local", makers.to("m"), entry=entry)
+    entry = route_builders.LOCAL if reach == "entry" else route_builders.PUBLIC
+    group = route_builders.group("m.ns.svc.cluster.local", route_builders.to("m"), entry=entry)
     if reach == "host":
         group = replace(group, hosts=(Host("m.ns.svc.cluster.local", reach="local"),))
-    found = places.tenants([makers.route("m", group)])
+    found = host_bindings.group_by_host([route_builders.route("m", group)])
     assert {place.listener for place in found} == {names.LOCAL}
 
 
 def shared(name: str, path: str, created: str = "") -> Route:
-    group = makers.group("example.com", makers.to(name, matches=makers.below(path)))
+    group = route_builders.group(
+        "example.com", route_builders.to(name, matches=route_builders.prefix_match(path))
+    )
     group = replace(group, hosts=(Host("example.com", origin="shared"),))
-    return makers.route(name, group, created=created)
+    return route_builders.route(name, group, created=created)
 
 
 def test_a_shared_host_serves_everybody_longest_path_first() -> None:
-    table = reading.table(snapshot.resources([shared("a", "/x"), shared("b", "/x/y")]))
+    table = table_reader.read_resources(
+        snapshot.build_resources([shared("a", "/x"), shared("b", "/x/y")])
+    )
     assert [rule.name for rule in table.hosts[0].rules] == ["to-b", "to-a"]
 
 
 def test_a_host_that_is_refused_is_a_finding() -> None:
     """The older owner is served; the other is told, with the holder's name."""
-    old = makers.route("old", makers.group("m.org", makers.to("old")), created="2026-01-01")
-    young = makers.route("young", makers.group("M.org", makers.to("young")), created="2026-02-01")
+    old = route_builders.route(
+        "old", route_builders.group("m.org", route_builders.to("old")), created="2026-01-01"
+    )
+    young = route_builders.route(
+        "young", route_builders.group("M.org", route_builders.to("young")), created="2026-02-01"
+    )
     emissions = [envoy.provider.emit((route,), reads=READS) for route in (young, old)]
     (finding,) = envoy.provider.merge(emissions).findings
     assert (finding.code, finding.refs[0].name) == ("IC4201", "young")
-    assert "ns/old" in findings.message(finding)
+    assert "ns/old" in findings.format_message(finding)
 
 
 def test_certificates_are_told_to_be_left_out() -> None:
     route = replace(
-        makers.route("m", makers.group("m.org", makers.to("m"))), tls=(Tls(("m.org",), "s"),)
+        route_builders.route("m", route_builders.group("m.org", route_builders.to("m"))),
+        tls=(Tls(("m.org",), "s"),),
     )
     emission = envoy.provider.emit((route,), reads=READS)
     assert [finding.code for finding in emission.findings] == ["IC4202"]
@@ -104,12 +117,14 @@ def test_certificates_are_told_to_be_left_out() -> None:
 
 def test_merged_objects_read_back_as_what_is_served() -> None:
     routes = [
-        makers.route("m", makers.group(("m.org", "*.m.org"), makers.to("m", timeout="5s"))),
+        route_builders.route(
+            "m", route_builders.group(("m.org", "*.m.org"), route_builders.to("m", timeout="5s"))
+        ),
         shared("a", "/x"),
     ]
     merged = envoy.provider.merge(envoy.provider.emit((item,), reads=READS) for item in routes)
-    assert envoy.provider.read(merged.objects, reads=READS) == reading.table(
-        snapshot.resources(routes)
+    assert envoy.provider.read(merged.objects, reads=READS) == table_reader.read_resources(
+        snapshot.build_resources(routes)
     )
 
 
@@ -117,25 +132,29 @@ def random_route(choose: random.Random, name: str) -> Route:
     """One of few hosts, some shared by several owners, some with wildcards, some private."""
     host = choose.choice(["a.org", "b.org", "*.org", "*.b.org", f"{name}.org"])
     weight = choose.randrange(101)
-    rule = makers.rule(
-        "r", makers.split(choose.choice("xyz"), weight), makers.split("c", 100 - weight)
+    rule = route_builders.rule(
+        "r",
+        route_builders.split(choose.choice("xyz"), weight),
+        route_builders.split("c", 100 - weight),
     )
-    entry = choose.choice([makers.PUBLIC, makers.PUBLIC, makers.LOCAL])
-    return makers.route(name, makers.group(host, rule, entry=entry), created=f"2026-{name}")
+    entry = choose.choice([route_builders.PUBLIC, route_builders.PUBLIC, route_builders.LOCAL])
+    return route_builders.route(
+        name, route_builders.group(host, rule, entry=entry), created=f"2026-{name}"
+    )
 
 
 @pytest.mark.parametrize("seed", range(50))
 def test_a_history_of_changes_ends_where_a_fresh_start_does(seed: int) -> None:
     """Nothing that an owner had is left behind, and nothing is missing."""
     choose = random.Random(seed)
-    book, present, wire = snapshot.Book(Unknown(), port=1), {}, {}
+    book, present, wire = snapshot.SnapshotBuilder(NullResolver(), port=1), {}, {}
     for _ in range(30):
         name = choose.choice(["m1", "m2", "m3", "m4"])
         route = random_route(choose, name) if choose.random() < 0.8 else None
         present[name] = route
-        owned = {makers.owner(name).ref: (route,) if route else ()}
+        owned = {route_builders.owner(name).ref: (route,) if route else ()}
         wire |= book.update(owned)
-        fresh = snapshot.resources([item for item in present.values() if item], port=1)
+        fresh = snapshot.build_resources([item for item in present.values() if item], port=1)
         assert {key: body for key, body in wire.items() if body is not None} == fresh
         assert book.resources == fresh
         assert not book.update(owned), "the same again is no change"
@@ -172,7 +191,7 @@ def service_of(name: str, *ports: dict[str, Any]) -> Raw:
 def test_addresses_come_from_slices_by_port(
     port: dict[str, Any], slice_ports: list[dict[str, Any]], wanted: int
 ) -> None:
-    facts = WorldFacts.of(World.of([service_of("m", port), slice_of("m", *slice_ports)]))
+    facts = EndpointSliceResolver.of(World.of([service_of("m", port), slice_of("m", *slice_ports)]))
     found = facts.addresses(Service("ns", "m"), 80)
     assert found == ((Address("10.0.0.1", wanted),) if wanted else ())
 
@@ -180,7 +199,7 @@ def test_addresses_come_from_slices_by_port(
 def test_endpoints_that_are_not_ready_get_nothing() -> None:
     port = {"name": "http", "port": 80}
     world = World.of([service_of("m", port), slice_of("m", port, ready=False)])
-    assert WorldFacts.of(world).addresses(Service("ns", "m"), 80) == ()
+    assert EndpointSliceResolver.of(world).addresses(Service("ns", "m"), 80) == ()
 
 
 @pytest.mark.parametrize(
@@ -195,18 +214,20 @@ def test_endpoints_that_are_not_ready_get_nothing() -> None:
     ],
 )
 def test_the_protocol_of_a_port_is_its_own_word(port: dict[str, Any], h2: bool) -> None:
-    facts = WorldFacts.of(World.of([service_of("m", port)]))
+    facts = EndpointSliceResolver.of(World.of([service_of("m", port)]))
     assert facts.h2(Service("ns", "m"), 80) is h2
 
 
 def test_another_protocol_moves_the_routes_to_another_cluster() -> None:
     """The facts of a port change: its tables follow, although their routes did not."""
-    route = makers.route("m", makers.group("m.org", makers.to("m")))
-    book = snapshot.Book(WorldFacts.of(World.of([service_of("m", {"port": 80})])), port=1)
+    route = route_builders.route("m", route_builders.group("m.org", route_builders.to("m")))
+    book = snapshot.SnapshotBuilder(
+        EndpointSliceResolver.of(World.of([service_of("m", {"port": 80})])), port=1
+    )
     owned = {route.owner.ref: (route,)}
     book.replace(owned, book.facts)
     port = {"port": 80, "appProtocol": "grpc"}
-    changes = book.replace(owned, WorldFacts.of(World.of([service_of("m", port)])))
+    changes = book.replace(owned, EndpointSliceResolver.of(World.of([service_of("m", port)])))
     assert {key for key, body in changes.items() if body is None} == {
         (names.CLUSTER, "ns/m:80"),
         (names.ENDPOINTS, "ns/m:80"),
@@ -215,15 +236,19 @@ def test_another_protocol_moves_the_routes_to_another_cluster() -> None:
 
 
 def test_every_route_names_its_source() -> None:
-    table = reading.table(
-        snapshot.resources([makers.route("m", makers.group("m.org", makers.to("m")))])
+    table = table_reader.read_resources(
+        snapshot.build_resources(
+            [route_builders.route("m", route_builders.group("m.org", route_builders.to("m")))]
+        )
     )
     assert table.hosts[0].rules[0].source == Ref("serving.kserve.io", "InferenceService", "ns", "m")
 
 
 def test_a_canary_with_all_traffic_keeps_its_role() -> None:
-    rule = makers.rule("r", makers.split("m", 0), makers.split("m-blue", 100, role="canary"))
-    route = makers.route("m", makers.group("m.example.com", rule))
+    rule = route_builders.rule(
+        "r", route_builders.split("m", 0), route_builders.split("m-blue", 100, role="canary")
+    )
+    route = route_builders.route("m", route_builders.group("m.example.com", rule))
     merged = envoy.provider.merge([envoy.provider.emit((route,), reads=READS)])
     table = envoy.provider.read(merged.objects, reads=READS)
     rules = [rule for host in table.hosts for rule in host.rules]

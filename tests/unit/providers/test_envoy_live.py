@@ -6,11 +6,11 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import Service
-from ingressctl.core.picture import Picture
 from ingressctl.core.settings import Settings
+from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.providers.envoy import listeners, names, snapshot
-from ingressctl.providers.envoy.facts import Address, WorldFacts
-from tests.envoy import makers
+from ingressctl.providers.envoy.service_discovery import Address, EndpointSliceResolver
+from tests.envoy import route_builders
 
 M = Service("ns", "m")
 READY = {"ready": True, "serving": True, "terminating": False}
@@ -45,25 +45,26 @@ class Scene:
     """A picture, its facts, and a book of one route to `m` and one to `other`."""
 
     def __init__(self, *objects: Raw) -> None:
-        self.picture = Picture(Settings())
-        self.facts = WorldFacts.of(self.picture)
+        self.picture = ObjectStore(Settings())
+        self.facts = EndpointSliceResolver.of(self.picture)
         self.put(*objects)
-        self.book = snapshot.Book(self.facts, port=1)
+        self.book = snapshot.SnapshotBuilder(self.facts, port=1)
         routes = (
-            makers.route(name, makers.group(name, makers.to(name))) for name in ("m", "other")
+            route_builders.route(name, route_builders.group(name, route_builders.to(name)))
+            for name in ("m", "other")
         )
         self.book.update({route.owner.ref: (route,) for route in routes})
 
     def put(self, *objects: Raw) -> tuple[Service, ...]:
         touched: tuple[Service, ...] = ()
         for obj in objects:
-            self.picture.change([(ref_of(obj), obj)])
-            touched += self.facts.moved(ref_of(obj))
+            self.picture.apply_changes([(ref_of(obj), obj)])
+            touched += self.facts.handle_change(ref_of(obj))
         return touched
 
     def remove(self, ref: Ref) -> tuple[Service, ...]:
-        self.picture.change([(ref, None)])
-        return self.facts.moved(ref)
+        self.picture.apply_changes([(ref, None)])
+        return self.facts.handle_change(ref)
 
     def hosts(self) -> list[str]:
         return [address.host for address in self.facts.addresses(M, 80)]
@@ -94,14 +95,14 @@ def test_endpoints_that_end_serve_only_where_nothing_else_does() -> None:
 
 def test_a_moved_endpoint_changes_one_resource() -> None:
     scene = Scene(service_of(), slice_of("a", ("10.0.0.1", READY)))
-    changes = scene.book.moved(scene.put(slice_of("a", ("10.0.0.9", READY))))
+    changes = scene.book.refresh_targets(scene.put(slice_of("a", ("10.0.0.9", READY))))
     assert set(changes) == {(names.ENDPOINTS, "ns/m:80")}
-    assert not scene.book.moved(scene.put(slice_of("a", ("10.0.0.9", READY))))
+    assert not scene.book.refresh_targets(scene.put(slice_of("a", ("10.0.0.9", READY))))
 
 
 def test_another_protocol_of_a_service_moves_its_routes() -> None:
     scene = Scene(service_of())
-    changes = scene.book.moved(scene.put(service_of(appProtocol="kubernetes.io/h2c")))
+    changes = scene.book.refresh_targets(scene.put(service_of(appProtocol="kubernetes.io/h2c")))
     assert changes[names.CLUSTER, "ns/m:80"] is None
     assert {key for key, body in changes.items() if body} == {
         (names.CLUSTER, "ns/m:80/h2"),
@@ -112,26 +113,29 @@ def test_another_protocol_of_a_service_moves_its_routes() -> None:
 
 def test_it_is_known_what_is_led_to() -> None:
     scene = Scene(service_of())
-    assert scene.book.leads_to(M)
-    owner = makers.owner("m").ref
-    assert scene.book.routes(owner)
+    assert scene.book.is_routed(M)
+    owner = route_builders.owner("m").ref
+    assert scene.book.get_routes(owner)
     scene.book.update({owner: ()})
-    assert not scene.book.leads_to(M)
-    assert scene.book.leads_to(Service("ns", "other"))
+    assert not scene.book.is_routed(M)
+    assert scene.book.is_routed(Service("ns", "other"))
 
 
 def test_a_listener_everywhere_takes_both_families() -> None:
-    assert listeners.public(80, "::").address.socket_address.ipv4_compat
-    assert not listeners.public(80, "0.0.0.0").address.socket_address.ipv4_compat
+    assert listeners.build_public_listener(80, "::").address.socket_address.ipv4_compat
+    assert not listeners.build_public_listener(80, "0.0.0.0").address.socket_address.ipv4_compat
 
 
 def test_the_same_routes_are_the_same_bytes_in_any_order() -> None:
     """Replicas hear of owners in different orders, and must agree on versions."""
     routes = [
-        makers.route(name, makers.group((f"{name}.example.com", f"*.{name}"), makers.to(name)))
+        route_builders.route(
+            name,
+            route_builders.group((f"{name}.example.com", f"*.{name}"), route_builders.to(name)),
+        )
         for name in ("a", "b", "c")
     ]
-    one, other = (snapshot.resources(given) for given in (routes, routes[::-1]))
+    one, other = (snapshot.build_resources(given) for given in (routes, routes[::-1]))
     assert one == other
 
 

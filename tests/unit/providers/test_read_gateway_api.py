@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.model import Redirect
 from ingressctl.core.table import Hop, NoRoute
 from ingressctl.providers.gateway_api import provider
-from tests.unit.providers.objects import ask, read, reasons, where
+from tests.unit.providers.objects import get_destination, read, reasons, route_request
 
 EDGE = "edge/public"
 
@@ -70,7 +70,7 @@ def regex(path: str, **more: Any) -> dict[str, Any]:
 
 
 def go(url: str, *rules: dict[str, Any], **request: Any) -> Hop | NoRoute:
-    return ask(read(provider, gateway(), route(*rules)), EDGE, url, **request)
+    return route_request(read(provider, gateway(), route(*rules)), EDGE, url, **request)
 
 
 def test_precedence_of_paths_whatever_the_order() -> None:
@@ -81,10 +81,10 @@ def test_precedence_of_paths_whatever_the_order() -> None:
         rule("exact", exact("/a/b")),
     )
     for given in (rules, rules[::-1]):
-        assert where(go("shop.example.com/a/b", *given)) == "exact"
-        assert where(go("shop.example.com/a/b/", *given)) == "long"
-        assert where(go("shop.example.com/a/x", *given)) == "short"
-        assert where(go("shop.example.com/ab", *given)) == "root"  # by element
+        assert get_destination(go("shop.example.com/a/b", *given)) == "exact"
+        assert get_destination(go("shop.example.com/a/b/", *given)) == "long"
+        assert get_destination(go("shop.example.com/a/x", *given)) == "short"
+        assert get_destination(go("shop.example.com/ab", *given)) == "root"  # by element
 
 
 def test_precedence_of_method_headers_and_parameters_on_one_path() -> None:
@@ -98,10 +98,10 @@ def test_precedence_of_method_headers_and_parameters_on_one_path() -> None:
         rule("method", prefix("/", method="POST")),
     )
     url = "shop.example.com/?x=1"
-    assert where(go(url, *rules)) == "query"
-    assert where(go(url, *rules, headers={"x": "1"})) == "header"
-    assert where(go(url, *rules, headers={"x": "1", "y": "2"})) == "headers"
-    assert where(go(url, *rules, headers={"x": "1", "y": "2"}, method="POST")) == "method"
+    assert get_destination(go(url, *rules)) == "query"
+    assert get_destination(go(url, *rules, headers={"x": "1"})) == "header"
+    assert get_destination(go(url, *rules, headers={"x": "1", "y": "2"})) == "headers"
+    assert get_destination(go(url, *rules, headers={"x": "1", "y": "2"}, method="POST")) == "method"
 
 
 @pytest.mark.parametrize(
@@ -125,15 +125,15 @@ def test_the_rank_of_expressions_is_the_implementations(
     given = route(rule("prefix", prefix("/a")), rule("regex", regex("/a/.*")), rule("root"))
     extra = [known] if controller else []
     table = read(provider, gateway(class_name=class_name), given, *extra)
-    assert where(ask(table, EDGE, "shop.example.com/a/b")) == wins
+    assert get_destination(route_request(table, EDGE, "shop.example.com/a/b")) == wins
 
 
 def test_istio_asks_no_expression_beside_a_rule_for_everything() -> None:
     """Unlike in VirtualServices such a rule does not come last (e2e/test_precedence.py)."""
     given = route(rule("regex", regex("/a/.*")), rule("root", prefix("/")))
     table = read(provider, gateway(class_name="istio"), given)
-    assert where(ask(table, EDGE, "shop.example.com/a/b")) == "root"
-    answer = ask(table, EDGE, "shop.example.com/x")
+    assert get_destination(route_request(table, EDGE, "shop.example.com/a/b")) == "root"
+    answer = route_request(table, EDGE, "shop.example.com/x")
     assert isinstance(answer, Hop)
     assert answer.rule.retries == 2
 
@@ -143,18 +143,21 @@ def test_ties_go_to_the_older_route_then_by_name_then_by_place() -> None:
     older = route(rule("old"), name="z", created="2026-01-01")
     newer = route(rule("new"), name="a", created="2026-01-02")
     fresh = route(rule("fresh"), name="0", created="")
-    assert where(
-        ask(read(provider, gateway(), fresh, newer, older), EDGE, "shop.example.com/")
+    assert get_destination(
+        route_request(read(provider, gateway(), fresh, newer, older), EDGE, "shop.example.com/")
     ) == ("old")
     same = [route(rule(name), name=name) for name in ("b", "a")]
-    assert where(ask(read(provider, gateway(), *same), EDGE, "shop.example.com/")) == "a"
-    assert where(go("shop.example.com/", rule("first"), rule("second"))) == "first"
+    assert (
+        get_destination(route_request(read(provider, gateway(), *same), EDGE, "shop.example.com/"))
+        == "a"
+    )
+    assert get_destination(go("shop.example.com/", rule("first"), rule("second"))) == "first"
 
 
 def test_several_matches_are_ranked_one_by_one() -> None:
     rules = (rule("both", exact("/a"), prefix("/")), rule("b", prefix("/b")))
-    assert where(go("shop.example.com/a", *rules)) == "both"
-    assert where(go("shop.example.com/b", *rules)) == "b"
+    assert get_destination(go("shop.example.com/a", *rules)) == "both"
+    assert get_destination(go("shop.example.com/b", *rules)) == "b"
 
 
 @pytest.mark.parametrize(
@@ -178,14 +181,14 @@ def test_several_matches_are_ranked_one_by_one() -> None:
 def test_host_names_meet(listens: str, hostnames: tuple[str, ...], host: str, takes: bool) -> None:
     given = gateway(listener(hostname=listens) if listens else listener())
     table = read(provider, given, route(rule("m"), hostnames=hostnames))
-    assert where(ask(table, EDGE, f"{host}/")) == ("m" if takes else 404)
+    assert get_destination(route_request(table, EDGE, f"{host}/")) == ("m" if takes else 404)
 
 
 @pytest.mark.parametrize(
     ("change", "parent", "why"),
     [
-        ({"protocol": "TCP"}, {}, "speaks TCP"),
-        ({"protocol": "TLS"}, {}, "speaks TLS"),
+        ({"protocol": "TCP"}, {}, "uses protocol TCP"),
+        ({"protocol": "TLS"}, {}, "uses protocol TLS"),
         ({}, {"sectionName": "other"}, "no listener other"),
         ({}, {"port": 8080}, "no listener on port 8080"),
         ({"allowedRoutes": {}}, {}, "only routes of namespace edge"),
@@ -219,8 +222,8 @@ def test_what_a_listener_refuses_is_said(
     change: dict[str, Any], parent: dict[str, Any], why: str
 ) -> None:
     table = read(provider, gateway(listener(**change)), route(rule("m"), parent=parent))
-    answer = ask(table, EDGE, "shop.example.com/")
-    assert where(answer) == 404
+    answer = route_request(table, EDGE, "shop.example.com/")
+    assert get_destination(answer) == 404
     assert why in reasons(answer)
 
 
@@ -243,29 +246,31 @@ def test_namespaces_by_label(selector: dict[str, Any], takes: bool) -> None:
     }
     allowed = {"namespaces": {"from": "Selector", "selector": selector}}
     table = read(provider, namespace, gateway(listener(allowedRoutes=allowed)), route(rule("m")))
-    assert where(ask(table, EDGE, "shop.example.com/")) == ("m" if takes else 404)
+    assert get_destination(route_request(table, EDGE, "shop.example.com/")) == (
+        "m" if takes else 404
+    )
 
 
 def test_a_listener_of_the_same_namespace_and_by_name_and_port() -> None:
     listeners = (listener("one", allowedRoutes={}), listener("two", port=8080, allowedRoutes={}))
     given = route(rule("m"), namespace="edge", parent={"sectionName": "two", "port": 8080})
     table = read(provider, gateway(*listeners), given)
-    assert where(ask(table, EDGE, "shop.example.com/", port=8080)) == "m"
-    assert where(ask(table, EDGE, "shop.example.com/", port=80)) == 404
+    assert get_destination(route_request(table, EDGE, "shop.example.com/", port=8080)) == "m"
+    assert get_destination(route_request(table, EDGE, "shop.example.com/", port=80)) == 404
 
 
 def test_the_same_host_at_another_listener_is_no_loss() -> None:
     listeners = (listener("http"), listener("https", port=443, protocol="HTTPS"))
     table = read(provider, gateway(*listeners), route(rule("m")))
     for scheme in ("http", "https"):
-        answer = ask(table, EDGE, "shop.example.com/", scheme=scheme)
-        assert where(answer) == "m"
+        answer = route_request(table, EDGE, "shop.example.com/", scheme=scheme)
+        assert get_destination(answer) == "m"
         assert answer.losers == ()
 
 
 def test_a_missing_gateway_takes_everything_and_is_told() -> None:
     table = read(provider, route(rule("m")))
-    assert where(ask(table, EDGE, "shop.example.com/")) == "m"
+    assert get_destination(route_request(table, EDGE, "shop.example.com/")) == "m"
     assert [item.code for item in table.findings] == ["IC5002"]
 
 
@@ -286,24 +291,26 @@ def test_a_missing_backend_or_port_answers_500_for_its_share() -> None:
         ]
     }
     table = read(provider, gateway(), service("here"), route(shared))
-    answer = ask(table, EDGE, "shop.example.com/")
+    answer = route_request(table, EDGE, "shop.example.com/")
     assert isinstance(answer, Hop)
     assert [(item.status, item.split.weight) for item in answer.rule.refused] == [(500, 1)]
     assert [share for _, share in answer.rule.shares()] == [0.75, 0.25]
     wrong_port = read(provider, gateway(), service("m", port=81), route(rule("m")))
-    answer = ask(wrong_port, EDGE, "shop.example.com/")
+    answer = route_request(wrong_port, EDGE, "shop.example.com/")
     assert isinstance(answer, Hop)
     assert "no port 80" in answer.rule.refused[0].reason
     unknown = read(provider, gateway(), service("x", "elsewhere"), route(rule("m")))
-    assert where(ask(unknown, EDGE, "shop.example.com/")) == "m"  # no Service of shop is known
+    assert (
+        get_destination(route_request(unknown, EDGE, "shop.example.com/")) == "m"
+    )  # no Service of shop is known
 
 
 def test_weights_default_to_one_and_none_at_all_is_500() -> None:
     equal = {"backendRefs": [{"name": "a", "port": 80}, {"name": "b", "port": 80}]}
-    assert where(go("shop.example.com/", equal)) == {"a": 0.5, "b": 0.5}
+    assert get_destination(go("shop.example.com/", equal)) == {"a": 0.5, "b": 0.5}
     zero = {"backendRefs": [{"name": "a", "port": 80, "weight": 0}]}
-    assert where(go("shop.example.com/", zero)) == 500
-    assert where(go("shop.example.com/", {"backendRefs": []})) == 500
+    assert get_destination(go("shop.example.com/", zero)) == 500
+    assert get_destination(go("shop.example.com/", {"backendRefs": []})) == 500
 
 
 def grant(*, source: str = "shop", name: str = "") -> Raw:
@@ -332,7 +339,9 @@ def grant(*, source: str = "shop", name: str = "") -> Raw:
 )
 def test_a_backend_elsewhere_needs_a_grant(grants: list[Raw], allowed: bool) -> None:
     far = {"backendRefs": [{"name": "m", "namespace": "models", "port": 80}]}
-    answer = ask(read(provider, gateway(), route(far), *grants), EDGE, "shop.example.com/")
+    answer = route_request(
+        read(provider, gateway(), route(far), *grants), EDGE, "shop.example.com/"
+    )
     assert isinstance(answer, Hop)
     assert (not answer.rule.refused) is allowed
     if not allowed:
@@ -385,7 +394,7 @@ def test_full_paths_headers_redirects_and_limits() -> None:
     redirect = {"scheme": "https", "statusCode": 301}
     redirecting = {"filters": [{"type": "RequestRedirect", "requestRedirect": redirect}]}
     answer = go("shop.example.com/", redirecting)
-    assert where(answer) == 301
+    assert get_destination(answer) == 301
     assert isinstance(answer, Hop)
     assert answer.rule.filters == (Redirect("https"),)
 
@@ -402,5 +411,5 @@ def test_what_is_not_evaluated_is_said() -> None:
 
 def test_a_refused_expression_never_matches() -> None:
     answer = go("shop.example.com/a", rule("bad", regex("/(?=a).*")), rule("good"))
-    assert where(answer) == "good"
+    assert get_destination(answer) == "good"
     assert answer.losers[0].broken

@@ -9,7 +9,7 @@ import pytest
 from ingressctl.api.refs import Raw
 from ingressctl.core.table import Hop
 from ingressctl.providers.ingress import provider
-from tests.unit.providers.objects import ask, read, where
+from tests.unit.providers.objects import get_destination, read, route_request
 
 
 def path(name: str, value: str, kind: str = "Prefix", port: Any = None) -> dict[str, Any]:
@@ -61,7 +61,7 @@ def test_exact_before_the_longest_prefix_by_element() -> None:
     )
 
     def at(url: str) -> object:
-        return where(ask(table, "nginx", f"shop.example.com{url}"))
+        return get_destination(route_request(table, "nginx", f"shop.example.com{url}"))
 
     assert at("/a/b") == "exact"
     assert at("/a/b/c") == "ab"
@@ -83,7 +83,7 @@ def test_exact_before_the_longest_prefix_by_element() -> None:
 )
 def test_hosts(pattern: str | None, host: str, takes: bool) -> None:
     table = read(provider, ingress(path("m", "/"), host=pattern))
-    assert where(ask(table, "nginx", f"{host}/")) == ("m" if takes else 404)
+    assert get_destination(route_request(table, "nginx", f"{host}/")) == ("m" if takes else 404)
 
 
 def test_an_exact_host_hides_a_wildcard() -> None:
@@ -92,9 +92,9 @@ def test_an_exact_host_hides_a_wildcard() -> None:
         ingress(path("wide", "/"), host="*.example.com", name="w"),
         ingress(path("narrow", "/only")),
     )
-    assert where(ask(table, "nginx", "shop.example.com/only")) == "narrow"
-    assert where(ask(table, "nginx", "shop.example.com/")) == 404
-    assert where(ask(table, "nginx", "other.example.com/")) == "wide"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/only")) == "narrow"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/")) == 404
+    assert get_destination(route_request(table, "nginx", "other.example.com/")) == "wide"
 
 
 def ingress_class(name: str, *, default: bool) -> Raw:
@@ -108,24 +108,28 @@ def ingress_class(name: str, *, default: bool) -> Raw:
 
 def test_the_class_by_field_annotation_and_default() -> None:
     by_field = read(provider, ingress(path("m", "/")))
-    assert where(ask(by_field, "traefik", "shop.example.com/")) == 404
+    assert get_destination(route_request(by_field, "traefik", "shop.example.com/")) == 404
     old = ingress(
         path("m", "/"), class_name=None, annotations={"kubernetes.io/ingress.class": "traefik"}
     )
-    assert where(ask(read(provider, old), "traefik", "shop.example.com/")) == "m"
+    assert (
+        get_destination(route_request(read(provider, old), "traefik", "shop.example.com/")) == "m"
+    )
     bare = ingress(path("m", "/"), class_name=None)
     known = (ingress_class("one", default=False), ingress_class("two", default=True))
     table = read(provider, bare, *known)
-    assert where(ask(table, "two", "shop.example.com/")) == "m"
-    assert where(ask(table, "one", "shop.example.com/")) == 404
-    assert where(ask(read(provider, bare), "anything", "shop.example.com/")) == "m"
+    assert get_destination(route_request(table, "two", "shop.example.com/")) == "m"
+    assert get_destination(route_request(table, "one", "shop.example.com/")) == 404
+    assert (
+        get_destination(route_request(read(provider, bare), "anything", "shop.example.com/")) == "m"
+    )
 
 
 def test_the_default_backend_takes_what_no_rule_takes() -> None:
     table = read(provider, ingress(path("m", "/m"), default="rest"))
-    assert where(ask(table, "nginx", "shop.example.com/m")) == "m"
-    assert where(ask(table, "nginx", "shop.example.com/x")) == "rest"
-    assert where(ask(table, "nginx", "other.org/")) == "rest"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/m")) == "m"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/x")) == "rest"
+    assert get_destination(route_request(table, "nginx", "other.org/")) == "rest"
 
 
 def test_several_ingresses_of_one_host_are_joined_and_ties_go_to_the_older() -> None:
@@ -134,8 +138,8 @@ def test_several_ingresses_of_one_host_are_joined_and_ties_go_to_the_older() -> 
         ingress(path("new", "/"), name="a", created="2026-01-02"),
         ingress(path("old", "/"), path("more", "/more"), name="z", created="2026-01-01"),
     )
-    assert where(ask(table, "nginx", "shop.example.com/")) == "old"
-    assert where(ask(table, "nginx", "shop.example.com/more")) == "more"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/")) == "old"
+    assert get_destination(route_request(table, "nginx", "shop.example.com/more")) == "more"
 
 
 def test_named_ports_and_steering_annotations() -> None:
@@ -148,7 +152,7 @@ def test_named_ports_and_steering_annotations() -> None:
     rewriting = {"nginx.ingress.kubernetes.io/rewrite-target": "/$1"}
     given = ingress(path("m", "/", port={"name": "http"}), annotations=rewriting)
     table = read(provider, service, given)
-    answer = ask(table, "nginx", "shop.example.com/")
+    answer = route_request(table, "nginx", "shop.example.com/")
     assert isinstance(answer, Hop)
     assert answer.rule.splits[0].port == 8080
     assert [item.code for item in table.findings] == ["IC3304"]

@@ -10,17 +10,17 @@ from ingressctl.core.model import Group, Host, Match, PathMatch, Route
 from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.core.values import replace
 from ingressctl.providers.template import provider as template
-from ingressctl.providers.template.definition import DefinitionFault, TemplateSet
+from ingressctl.providers.template.definition import ProviderDefinitionError, TemplateSet
 from ingressctl.providers.template.provider import TemplateProvider
 from tests.unit.providers import routes
 
-SHIPPED = {given.folder: template.load(given) for given in templates.shipped()}
+SHIPPED = {given.folder: template.load(given) for given in templates.read_bundled()}
 MINIMAL = "name: mine\nkinds: [{group: x.io, kind: Thing}]\n"
 
 
 def messages(provider: TemplateProvider, route: Route) -> list[str]:
     emission = provider.emit((route,), reads=routes.reads())
-    return [findings.message(finding) for finding in emission.findings]
+    return [findings.format_message(finding) for finding in emission.findings]
 
 
 def answer(provider: TemplateProvider, host: str, path: str) -> Hop | NoRoute:
@@ -95,7 +95,7 @@ def test_a_second_object_is_not_called_like_the_route_of_a_component(name: str) 
     top = routes.ROUTE.with_groups((group,))
     other = replace(top, ref=replace_name("iris-transformer"))
     emission = SHIPPED[name].emit((top, other), reads=routes.reads())
-    errors = [item for item in emission.findings if findings.level(item) == "error"]
+    errors = [item for item in emission.findings if findings.get_level(item) == "error"]
     assert errors == []
     assert emission.objects
 
@@ -138,7 +138,7 @@ def replace_name(name: str) -> routes.Ref:
 
 
 BROKEN = {
-    "no yaml": ("a: [", (), r"no YAML"),
+    "no yaml": ("a: [", (), r"invalid YAML"),
     "no mapping": ("- a", (), r"provider\.yaml"),
     "unknown field": (MINIMAL + "colour: red\n", (), r"colour"),
     "unknown capability": (MINIMAL + "capabilities: [magic]\n", (), r"capabilities are .*weights"),
@@ -152,7 +152,7 @@ BROKEN = {
 def test_broken_definition_is_refused_when_loaded(
     text: str, files: tuple[tuple[str, str], ...], pattern: str
 ) -> None:
-    with pytest.raises(DefinitionFault, match=pattern):
+    with pytest.raises(ProviderDefinitionError, match=pattern):
         template.load(TemplateSet("mine", text, files))
 
 
@@ -160,10 +160,10 @@ THING = "apiVersion: x.io/v1\nkind: Thing\nmetadata: {name: a, namespace: team-a
 WRONG = {
     "foreign kind": (THING.replace("Thing", "Secret"), "not among the kinds"),
     "other namespace": (THING.replace("team-a", "kube-system"), "must be in the namespace"),
-    "impossible name": (THING.replace("name: a,", "name: A_b,"), "cannot be"),
+    "impossible name": (THING.replace("name: a,", "name: A_b,"), "is not a valid name"),
     "twice": (f"{THING}---\n{THING}", "rendered twice"),
-    "no object": ("- a\n", "no object"),
-    "no yaml": ("a: [\n", "no YAML"),
+    "no object": ("- a\n", "not an object"),
+    "no yaml": ("a: [\n", "not valid YAML"),
 }
 
 
@@ -171,8 +171,8 @@ WRONG = {
 def test_a_wrong_object_is_one_error_and_nothing_is_emitted(text: str, part: str) -> None:
     given = TemplateSet("mine", MINIMAL, (("a.yaml.j2", text), ("read.yaml.j2", "")))
     emission = template.load(given).emit((routes.ROUTE,), reads=routes.reads())
-    errors = [item for item in emission.findings if findings.level(item) == "error"]
+    errors = [item for item in emission.findings if findings.get_level(item) == "error"]
     assert emission.objects == ()
     assert len(errors) == 1
-    assert part in findings.message(errors[0])
-    assert "mine/a.yaml.j2" in findings.message(errors[0])
+    assert part in findings.format_message(errors[0])
+    assert "mine/a.yaml.j2" in findings.format_message(errors[0])

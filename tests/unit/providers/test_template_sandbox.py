@@ -43,8 +43,8 @@ HOSTILE = {
 
 @pytest.mark.parametrize("source", HOSTILE.values(), ids=HOSTILE.keys())
 def test_hostile_template_is_refused_with_its_file(source: str) -> None:
-    environment = sandbox.environment({})
-    with pytest.raises(sandbox.TemplateFault, match=r"^mine\.yaml\.j2") as caught:
+    environment = sandbox.create_environment({})
+    with pytest.raises(sandbox.ProviderTemplateError, match=r"^mine\.yaml\.j2") as caught:
         sandbox.render(
             sandbox.compile_template(environment, source, "mine.yaml.j2"), "mine.yaml.j2", {}
         )
@@ -57,13 +57,13 @@ def test_harmless_template_renders() -> None:
         "{% macro twice(x) %}{{ x }}{{ x }}{% endmacro %}"
         "{% for n in names | sort %}{{ twice(n ~ '-') }}{% endfor %}{{ 2 * 3 }}"
     )
-    environment = sandbox.environment({})
+    environment = sandbox.create_environment({})
     template = sandbox.compile_template(environment, source, "f")
     assert sandbox.render(template, "f", {"names": ["b", "a"]}) == "a-a-b-b-6"
 
 
 def test_each_rendering_has_a_budget_of_its_own() -> None:
-    environment = sandbox.environment({})
+    environment = sandbox.create_environment({})
     source = "{% for i in range(9000) %}{% endfor %}done"
     template = sandbox.compile_template(environment, source, "f")
     assert {sandbox.render(template, "f", {}) for _ in range(30)} == {"done"}

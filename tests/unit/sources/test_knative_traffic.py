@@ -41,7 +41,7 @@ def service(
 
 def made(obj: Raw, *others: Raw, assume: Assume = "observed") -> Route | None:
     reads = Reads(World.of([DOMAIN, *others]), Settings(assume=assume), providers={})
-    return traffic.route(obj, reads=reads)
+    return traffic.build_route(obj, reads=reads)
 
 
 def shares(group: Group) -> dict[str, int | None]:
@@ -181,5 +181,5 @@ def test_what_a_fresh_object_makes_is_assumed_ready_with_it() -> None:
     obj = service(status={})
     obj = {**obj, "metadata": {**obj["metadata"], "ownerReferences": [owner]}}
     fresh = Settings(fresh=frozenset({Ref("serving.kserve.io", "InferenceService", "ns", "m")}))
-    made_now = traffic.route(obj, reads=Reads(World.of([DOMAIN]), fresh, providers={}))
+    made_now = traffic.build_route(obj, reads=Reads(World.of([DOMAIN]), fresh, providers={}))
     assert shares(groups(made_now)["m.ns.x.org"]) == {"m-00001": 100}

@@ -1,8 +1,7 @@
-"""Admission of InferenceGraphs: one set of rules for the webhook, `check` and the router.
+"""InferenceGraph validation, shared by the webhook, `check` and the router.
 
-`refusals` is what a router asks of the graph it is given, with no object and no world
-around it. `of_object` is the webhook: the same rules, KServe's own five checks, those of
-the graph as a workload, and loops over other graphs. `warnings` refuses nothing.
+`validate_for_router` needs only the spec. `validate_object` serves the webhook and adds KServe's
+checks, workload settings and cycles across graphs. `warnings` reports fields that have no effect.
 """
 
 from __future__ import annotations
@@ -11,37 +10,42 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import modes
 from ingressctl.api.admission.graphs import (
-    across,
-    effects,
+    cross_graph,
+    extensions,
+    ineffective,
     kserve,
-    numbers,
-    own,
-    resolved,
+    resolution,
     steps,
     structure,
+    workload,
 )
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.inferencegraphs import Spec
+from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 
-__all__ = ["of_object", "refusals", "warnings"]
+__all__ = ["validate_for_router", "validate_object", "warnings"]
 
-warnings = effects.warnings
-
-
-def refusals(spec: Spec, *, differs: Differs) -> tuple[Refusal, ...]:
-    """Why a router does not start with this graph; empty if it does."""
-    unresolved = resolved.refusals(spec) if differs("IG-D38") else ()
-    return (*steps.at_start(spec, differs=differs), *_of_spec(spec, differs), *unresolved)
+warnings = ineffective.find_warnings
 
 
-def _of_spec(spec: Spec, differs: Differs) -> Iterator[Refusal]:
-    yield from structure.refusals(spec, differs=differs)
-    yield from steps.refusals(spec, differs=differs)
-    yield from own.refusals(spec)
+def validate_for_router(spec: Spec, *, differs: Differs) -> tuple[Refusal, ...]:
+    """Return the errors that prevent the router from starting with this graph."""
+    unresolved = resolution.validate(spec) if differs(Switch.GRAPH_VALIDATE_URLS) else ()
+    return (
+        *steps.validate_runnable(spec, differs=differs),
+        *_validate_spec(spec, differs),
+        *unresolved,
+    )
 
 
-def of_object(
+def _validate_spec(spec: Spec, differs: Differs) -> Iterator[Refusal]:
+    yield from structure.validate(spec, differs=differs)
+    yield from steps.validate(spec, differs=differs)
+    yield from extensions.validate(spec)
+
+
+def validate_object(
     new: Raw,
     spec: Spec,
     *,
@@ -49,12 +53,12 @@ def of_object(
     differs: Differs,
     peers: Iterable[Raw],
 ) -> Iterator[Refusal]:
-    """Why the graph is not stored. `peers` are the other graphs there are."""
+    """Yield the reasons to reject an InferenceGraph. `peers` holds the existing graphs."""
     metadata, status = new.get("metadata") or {}, new.get("status") or {}
     name, annotations = str(metadata.get("name", "")), metadata.get("annotations") or {}
     mode = modes.resolve(status.get("deploymentMode"), annotations, config)
-    yield from kserve.refusals(name, spec, differs=differs)
-    yield from _of_spec(spec, differs)
-    yield from numbers.refusals(name, spec, annotations, mode, differs=differs)
-    if differs("IG-D1"):
-        yield from across.loops(new, peers)
+    yield from kserve.validate(name, spec, differs=differs)
+    yield from _validate_spec(spec, differs)
+    yield from workload.validate(name, spec, annotations, mode, differs=differs)
+    if differs(Switch.GRAPH_REJECT_CYCLES):
+        yield from cross_graph.find_cycles(new, peers)

@@ -1,7 +1,7 @@
-"""Conditions: paths of gjson that must yield something (spec/inferencegraph.md 13).
+"""Validation of step conditions, which are gjson paths that match if they exist.
 
-What does not parse never yields anything. What always does is no condition: a list of all
-matches, a multipath, a literal; and `&&` inside a query is text to compare with.
+A path that does not parse never matches. An all-matches query, a multipath or a literal always
+matches. Inside a query, `&&` is part of the operand and not an operator.
 """
 
 from __future__ import annotations
@@ -9,75 +9,79 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ingressctl.api import gjson
-from ingressctl.api.admission.graphs.places import Place
+from ingressctl.api.admission.graphs.locations import StepLocation
 from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.formats import gjson
+from ingressctl.api.switches import Switch
 
 _BRACKETS = re.compile(r"^[\w.]*\w\[\d+\]")
-"""An index as other languages write it; here it is part of a key."""
+"""A bracket index such as ``a[0]``, which gjson treats as part of the key."""
 _COMPARES = re.compile(r"""[=!<>]=|[<>]\s*[-\d"']""")
 _JOINED = re.compile(r"#\([^()\"]*[=<>%][^()\"]*\s(?:and|or)\s")
 _TEXT = re.compile(r'''\\.|"(?:[^"\\]|\\.)*"''', re.DOTALL)
-"""A sign that is escaped, or what is quoted: text, whatever is in it."""
+"""An escaped character or a quoted string."""
 
 
-COMPARES = "only a query compares, what is in #(...); here the operator is part of a key"
-YIELDING = (
-    "write a path that yields something only when the step is wanted, such as "
-    "predictions.#(score>0.5)"
+BARE_COMPARISON_MESSAGE = (
+    "comparisons only work inside #(...); here the operator is read as part of a key"
+)
+CONDITION_HINT = (
+    "use a path that exists only when the step should run, such as predictions.#(score>0.5)"
 )
 
 
-def refusals(place: Place) -> Iterator[Refusal]:
-    """A condition that can never hold, for it is not a path."""
+def validate(location: StepLocation) -> Iterator[Refusal]:
+    """Reject a condition that is not a valid gjson path."""
     try:
-        gjson.parse(place.step.condition)
-    except gjson.Unusable as error:
+        gjson.parse(location.step.condition)
+    except gjson.InvalidConditionError as error:
         yield Refusal(
-            f"{place} has a condition that is not a path of gjson: {error}",
-            f"{place.path}.condition",
-            "write a path such as instances.0.kind or predictions.#(score>0.5)",
-            "IG-D35",
+            f"{location} has a condition that is not a valid gjson path: {error}",
+            f"{location.path}.condition",
+            "use a path such as instances.0.kind or predictions.#(score>0.5)",
+            Switch.GRAPH_SWITCH_DEFAULT,
         )
 
 
-def constant(place: Place) -> Iterator[Refusal]:
-    """A condition that does not decide what its text says."""
-    text = place.step.condition.strip()
-    compares = bool(_COMPARES.search(_keys(text)))
-    why = COMPARES if compares else _why_constant(text)
-    if why:
+def find_misleading(location: StepLocation) -> Iterator[Refusal]:
+    """Warn about a condition that does not test what it appears to test."""
+    text = location.step.condition.strip()
+    compares = bool(_COMPARES.search(_strip_brackets(text)))
+    reason = BARE_COMPARISON_MESSAGE if compares else _explain_misleading(text)
+    if reason:
         yield Refusal(
-            f"{place} has the condition {place.step.condition!r}: {why}",
-            f"{place.path}.condition",
-            f"write [@this].#({text})" if compares else YIELDING,
-            "IG-R21",
+            f"{location} has the condition {location.step.condition!r}: {reason}",
+            f"{location.path}.condition",
+            f"use [@this].#({text})" if compares else CONDITION_HINT,
+            Switch.GRAPH_WARNINGS,
         )
 
 
-def _why_constant(text: str) -> str:
+def _explain_misleading(text: str) -> str:
     if "&&" in text or "||" in text:
-        return "conditions have no && and ||; what follows the operator is a text to compare with"
+        return "&& and || are not supported; they are read as part of the value to compare with"
     if _BRACKETS.search(text) or text.startswith("$."):
-        return "a path has no brackets for an index and no $: write instances.0.kind"
+        return "bracket indexes and $ are not supported; use the form instances.0.kind"
     if _JOINED.search(text):
-        return "conditions have no and and or; what follows them is a text to compare with"
+        return (
+            "'and' and 'or' are not supported; they are read as part of the value to compare with"
+        )
     if text.endswith(")#"):
-        return "the list of all matches is always there, even when it is empty"
+        return "it always matches, because the list of all matches exists even when empty"
     if text.startswith("{") and text.endswith("}"):
-        return "an object made of paths is always there, even when it is empty"
+        return "it always matches, because a multipath object exists even when empty"
     if text.startswith("[") and text.endswith("]"):
-        return "a list made of paths is always there, even when it is empty"
+        return "it always matches, because a multipath array exists even when empty"
     if text == "@this":
-        return "it holds for every request"
-    return "a literal is always there" if text.startswith("!") else ""
+        return "it matches every request"
+    return "a literal always matches" if text.startswith("!") else ""
 
 
-def _keys(path: str) -> str:
-    """A path without what stands in brackets: queries, paths of paths, a modifier's argument."""
+def _strip_brackets(path: str) -> str:
+    """Remove the bracketed parts of a path: queries, multipaths and modifier arguments."""
     depth, kept = 0, []
-    for sign in _TEXT.sub('"', path):
-        depth -= sign in ")}]"
-        kept.append("" if depth else sign)
-        depth += sign in "({["
+    for char in _TEXT.sub('"', path):
+        depth -= char in ")}]"
+        kept.append("" if depth else char)
+        depth += char in "({["
     return "".join(kept)

@@ -1,7 +1,7 @@
-"""The five checks of KServe's webhook, in its order (spec/inferencegraph.md 2).
+"""The five checks of KServe's InferenceGraph webhook, in KServe's order.
 
-They hold under every `compat`. A router only runs what it can, so it asks for none of these
-but the root: sums other than 100 are normalised there, and a resolved step has two targets.
+Admission applies them in every compatibility mode. The router is more lenient: it normalizes
+weights that do not sum to 100, and a resolved step has both a name and a URL.
 """
 
 from __future__ import annotations
@@ -10,29 +10,30 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
-from ingressctl.api.admission.graphs import places
-from ingressctl.api.admission.graphs.places import Place
+from ingressctl.api.admission.graphs import locations
+from ingressctl.api.admission.graphs.locations import StepLocation
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.inferencegraphs import ROOT, Node, Spec
+from ingressctl.api.kserve.inferencegraphs import ROOT, Node, Spec
+from ingressctl.api.switches import Switch
 
 _NAME = re.compile(r"[a-z]([-a-z0-9]*[a-z0-9])?")
 
 
-def refusals(name: str, spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
-    """What KServe refuses, all faults at once."""
-    yield from _name(name)
-    yield from root(spec)
-    for node_name, node in places.nodes(spec):
-        yield from _step_names(node_name, node)
-    for place in places.steps(spec):
-        yield from _target(place)
-    for node_name, node in places.nodes(spec):
+def validate(name: str, spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+    """Yield every error that KServe's webhook would report."""
+    yield from _validate_name(name)
+    yield from validate_root(spec)
+    for node_name, node in locations.iter_nodes(spec):
+        yield from _validate_step_names(node_name, node)
+    for location in locations.iter_steps(spec):
+        yield from _validate_target(location)
+    for node_name, node in locations.iter_nodes(spec):
         if node.routerType == "Splitter":
-            yield from missing_weights(node_name, node)
-            yield from _sum(node_name, node, differs)
+            yield from validate_weights_present(node_name, node)
+            yield from _validate_weight_total(node_name, node, differs)
 
 
-def _name(name: str) -> Iterator[Refusal]:
+def _validate_name(name: str) -> Iterator[Refusal]:
     if not _NAME.fullmatch(name):
         yield Refusal(
             f'the InferenceGraph "{name}" is invalid: its name must consist of lower case '
@@ -43,70 +44,70 @@ def _name(name: str) -> Iterator[Refusal]:
         )
 
 
-def root(spec: Spec, difference: str = "") -> Iterator[Refusal]:
-    """A graph begins at its node `root`."""
+def validate_root(spec: Spec, difference: str = "") -> Iterator[Refusal]:
+    """Require a node named `root`."""
     if ROOT not in spec.nodes:
         yield Refusal(
-            f"root node not found: a graph begins at the node called {ROOT}",
+            f"root node not found: the graph needs an entry node named {ROOT}",
             "spec.nodes",
-            f"call the first node {ROOT}",
+            f"name the entry node {ROOT}",
             difference,
         )
 
 
-def _step_names(name: str, node: Node) -> Iterator[Refusal]:
+def _validate_step_names(name: str, node: Node) -> Iterator[Refusal]:
     seen = Counter(step.name for step in node.steps or () if step.name)
-    for step, times in seen.items():
-        if times > 1:
+    for step, count in seen.items():
+        if count > 1:
             yield Refusal(
                 f'node "{name}" contains more than one step with name "{step}"',
-                f"{places.node_path(name)}.steps",
+                f"{locations.format_node_path(name)}.steps",
                 "give each step of a node its own name",
             )
 
 
-def _target(place: Place) -> Iterator[Refusal]:
-    step = place.step
-    given = [
+def _validate_target(location: StepLocation) -> Iterator[Refusal]:
+    step = location.step
+    set_fields = [
         field
         for field in ("nodeName", "serviceName", "serviceUrl", "graphName")
         if getattr(step, field)
     ]
-    if not given:
+    if not set_fields:
         yield Refusal(
-            f"{place} does not specify an inference target",
-            place.path,
-            "write one of nodeName, serviceName, serviceUrl and graphName",
+            f"{location} does not specify an inference target",
+            location.path,
+            "set one of nodeName, serviceName, serviceUrl and graphName",
         )
-    if len(given) > 1:
+    if len(set_fields) > 1:
         yield Refusal(
-            f"{place} specifies more than one of nodeName, serviceName, serviceUrl and "
-            f"graphName: {', '.join(given)}",
-            place.path,
-            "leave one of them",
+            f"{location} specifies more than one of nodeName, serviceName, serviceUrl and "
+            f"graphName: {', '.join(set_fields)}",
+            location.path,
+            "keep only one of them",
         )
 
 
-def missing_weights(name: str, node: Node, difference: str = "") -> Iterator[Refusal]:
-    """Every step of a Splitter has a weight."""
-    for place in places.of_node(name, node):
-        if place.step.weight is None:
+def validate_weights_present(name: str, node: Node, difference: str = "") -> Iterator[Refusal]:
+    """Require a weight on every step of a Splitter."""
+    for location in locations.iter_node_steps(name, node):
+        if location.step.weight is None:
             yield Refusal(
-                f"{place} is missing the 'Weight' by which a Splitter shares its requests",
-                f"{place.path}.weight",
-                "write its share in percent",
+                f"{location} is missing the 'Weight' that every Splitter step needs",
+                f"{location.path}.weight",
+                "set weight to the step's percentage of the traffic",
                 difference,
             )
 
 
-def _sum(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
-    if not node.steps and differs("IG-D36"):
-        return  # that is told already
+def _validate_weight_total(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
+    if not node.steps and differs(Switch.GRAPH_REQUIRE_STEPS):
+        return  # already reported as a node without steps
     total = sum(step.weight or 0 for step in node.steps or ())
     if total != 100:
         yield Refusal(
             f'Splitter "{name}": the sum of traffic weights for all routing targets should be 100, '
-            f"it is {total}",
-            f"{places.node_path(name)}.steps",
+            f"got {total}",
+            f"{locations.format_node_path(name)}.steps",
             "change the weights so that they sum to 100",
         )

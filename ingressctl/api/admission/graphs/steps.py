@@ -1,145 +1,164 @@
-"""What single steps and nodes must not say: each of it could only fail when a request comes."""
+"""Validation of node and step settings that would otherwise fail at request time."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api import dns, urls
-from ingressctl.api.admission.graphs import conditions, kserve, places
-from ingressctl.api.admission.graphs.places import Place
+from ingressctl.api import dns
+from ingressctl.api.admission.graphs import conditions, kserve, locations
+from ingressctl.api.admission.graphs.locations import StepLocation
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.inferencegraphs import Node, Spec
+from ingressctl.api.formats import urls
+from ingressctl.api.kserve.inferencegraphs import Node, Spec
+from ingressctl.api.switches import Switch
 
-DATA = ("", "$request", "$response")
+DATA_VALUES = ("", "$request", "$response")
 
 
-def refusals(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
-    """Faults of every node and step, by themselves."""
-    for name, node in places.nodes(spec):
+def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+    """Validate each node and step in isolation."""
+    for name, node in locations.iter_nodes(spec):
         if node.routerType == "Splitter":
-            yield from _weights(name, node, differs)
-        if node.routerType == "Ensemble" and differs("IG-D30"):
-            yield from _keys(name, node)
-        if node.routerType == "Switch" and differs("IG-D35"):
-            yield from _defaults(name, node)
-    for place in places.steps(spec):
-        yield from _step(place, differs)
+            yield from _validate_weight_range(name, node, differs)
+        if node.routerType == "Ensemble" and differs(Switch.GRAPH_UNIQUE_ENSEMBLE_KEYS):
+            yield from _validate_ensemble_keys(name, node)
+        if node.routerType == "Switch" and differs(Switch.GRAPH_SWITCH_DEFAULT):
+            yield from _validate_single_default(name, node)
+    for location in locations.iter_steps(spec):
+        yield from _validate_step(location, differs)
 
 
-def _step(place: Place, differs: Differs) -> Iterator[Refusal]:
-    step = place.step
-    if differs("IG-D14") and step.data not in DATA:
+def _validate_step(location: StepLocation, differs: Differs) -> Iterator[Refusal]:
+    step = location.step
+    if differs(Switch.GRAPH_VALIDATE_STEP_DATA) and step.data not in DATA_VALUES:
         yield Refusal(
-            f"{place} has data {step.data!r}: it is $request or $response",
-            f"{place.path}.data",
-            "write $response for the answer of the step before, or $request for the request",
-            "IG-D14",
+            f"{location} has data {step.data!r}: it must be $request or $response",
+            f"{location.path}.data",
+            "use $response for the previous step's response, or $request for the request",
+            Switch.GRAPH_VALIDATE_STEP_DATA,
         )
-    if differs("IG-D11") and place.kind == "Sequence" and place.index == 0 and step.condition:
+    if (
+        differs(Switch.GRAPH_REJECT_FIRST_CONDITION)
+        and location.kind == "Sequence"
+        and location.index == 0
+        and step.condition
+    ):
         yield Refusal(
-            f"{place} has a condition, but the first step of a Sequence has no answer before "
-            "it that could be looked at",
-            f"{place.path}.condition",
+            f"{location} has a condition, but the first step of a Sequence has no previous "
+            "response to test",
+            f"{location.path}.condition",
             "remove it, or put a Switch before the Sequence",
-            "IG-D11",
+            Switch.GRAPH_REJECT_FIRST_CONDITION,
         )
-    if differs("IG-D35") and step.condition:
-        yield from conditions.refusals(place)
-    if differs("IG-D38") and step.serviceUrl:
-        yield from url(step.serviceUrl, f"{place.path}.serviceUrl", str(place))
-    if differs("IG-R17") and step.serviceName:
-        yield from service(step.serviceName, f"{place.path}.serviceName", str(place))
+    if differs(Switch.GRAPH_SWITCH_DEFAULT) and step.condition:
+        yield from conditions.validate(location)
+    if differs(Switch.GRAPH_VALIDATE_URLS) and step.serviceUrl:
+        yield from validate_url(step.serviceUrl, f"{location.path}.serviceUrl", str(location))
+    if differs(Switch.GRAPH_VALIDATE_REFERENCES) and step.serviceName:
+        yield from validate_service_name(
+            step.serviceName, f"{location.path}.serviceName", str(location)
+        )
 
 
-def url(text: str, path: str, who: str) -> Iterator[Refusal]:
-    """A URL that can be called: http or https, with a host."""
-    fault = url_fault(text)
-    if fault:
+def validate_url(text: str, path: str, subject: str) -> Iterator[Refusal]:
+    """Require an http or https URL with a host."""
+    problem = find_url_error(text)
+    if problem:
         yield Refusal(
-            f"{who} cannot call {urls.shown(text)!r}: {fault}",
+            f"{subject} cannot call {urls.redact(text)!r}: {problem}",
             path,
-            "write a URL such as http://host:8080/path",
-            "IG-D38",
+            "use a URL such as http://host:8080/path",
+            Switch.GRAPH_VALIDATE_URLS,
         )
 
 
-def url_fault(text: str) -> str:
-    """Why the URL cannot be called; "" if it can."""
+def find_url_error(text: str) -> str:
+    """Return the reason the URL cannot be called, or "" if it is valid."""
     if any(character <= " " or character == "\x7f" for character in text):
-        return "it has spaces or control characters in it"
+        return "it contains spaces or control characters"
     try:
-        urls.read(text)
-    except urls.BadUrl as error:
+        urls.parse(text)
+    except urls.InvalidUrlError as error:
         return str(error)
     return ""
 
 
-def service(name: str, path: str, who: str) -> Iterator[Refusal]:
-    """A name that an object of the cluster can have."""
-    fault = dns.label_fault(name)
-    if fault:
+def validate_service_name(name: str, path: str, subject: str) -> Iterator[Refusal]:
+    """Require a serviceName that is a DNS label."""
+    problem = dns.label_fault(name)
+    if problem:
         yield Refusal(
-            f"{who} names {name!r}, and nothing can be called so: {fault}",
+            f"{subject} has the invalid serviceName {name!r}: {problem}",
             path,
-            "write the name of an InferenceService of this namespace",
-            "IG-R17",
+            "use the name of an InferenceService in this namespace",
+            Switch.GRAPH_VALIDATE_REFERENCES,
         )
 
 
-def _weights(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
-    if not differs("IG-D37"):
+def _validate_weight_range(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
+    if not differs(Switch.GRAPH_VALIDATE_WEIGHTS):
         return
-    for place in places.of_node(name, node):
-        if place.step.weight is not None and not 0 <= place.step.weight <= 100:
+    for location in locations.iter_node_steps(name, node):
+        if location.step.weight is not None and not 0 <= location.step.weight <= 100:
             yield Refusal(
-                f"{place} has the weight {place.step.weight}: a share is 0 to 100",
-                f"{place.path}.weight",
-                "write a whole number from 0 to 100",
-                "IG-D37",
+                f"{location} has the weight {location.step.weight}: it must be between 0 and 100",
+                f"{location.path}.weight",
+                "use an integer from 0 to 100",
+                Switch.GRAPH_VALIDATE_WEIGHTS,
             )
 
 
-def at_start(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
-    """What a router refuses of KServe's own checks: it could not run such a graph at all."""
-    if differs("IG-D39"):
-        yield from kserve.root(spec, "IG-D39")
-    if not differs("IG-D19"):
+def validate_runnable(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+    """Require a root node and usable Splitter weights, without which the router cannot run."""
+    if differs(Switch.ROUTER_REQUIRE_ROOT):
+        yield from kserve.validate_root(spec, Switch.ROUTER_REQUIRE_ROOT)
+    if not differs(Switch.ROUTER_RELATIVE_WEIGHTS):
         return
-    for name, node in places.nodes(spec):
+    for name, node in locations.iter_nodes(spec):
         if node.routerType == "Splitter" and node.steps:
-            missing = tuple(kserve.missing_weights(name, node, "IG-D19"))
+            missing = tuple(
+                kserve.validate_weights_present(name, node, Switch.ROUTER_RELATIVE_WEIGHTS)
+            )
             yield from missing
             if not missing and not sum(max(step.weight or 0, 0) for step in node.steps):
                 yield Refusal(
                     f'no step of Splitter "{name}" has a weight above 0',
-                    f"{places.node_path(name)}.steps",
-                    "give at least one step a share",
-                    "IG-D19",
+                    f"{locations.format_node_path(name)}.steps",
+                    "give at least one step a positive weight",
+                    Switch.ROUTER_RELATIVE_WEIGHTS,
                 )
 
 
-def _keys(name: str, node: Node) -> Iterator[Refusal]:
-    """The answer of an unnamed step stands under its index."""
-    taken = {str(place.index) for place in places.of_node(name, node) if not place.step.name}
-    for place in places.of_node(name, node):
-        if place.step.name in taken:
+def _validate_ensemble_keys(name: str, node: Node) -> Iterator[Refusal]:
+    """Reject a step name that collides with an unnamed step's response key, its index."""
+    taken = {
+        str(location.index)
+        for location in locations.iter_node_steps(name, node)
+        if not location.step.name
+    }
+    for location in locations.iter_node_steps(name, node):
+        if location.step.name in taken:
             yield Refusal(
-                f"{place} is named like the index of a step without name: one answer would "
+                f"{location} has a name equal to the index of an unnamed step: one response would "
                 "overwrite the other",
-                f"{place.path}.name",
+                f"{location.path}.name",
                 "rename it, or name the other step too",
-                "IG-D30",
+                Switch.GRAPH_UNIQUE_ENSEMBLE_KEYS,
             )
 
 
-def _defaults(name: str, node: Node) -> Iterator[Refusal]:
-    """A step without condition is taken when no other is; so there is one at most."""
-    without = [place for place in places.of_node(name, node) if not place.step.condition]
-    for place in without[1:]:
+def _validate_single_default(name: str, node: Node) -> Iterator[Refusal]:
+    """Allow at most one default step, which is one without a condition, in a Switch."""
+    unconditional = [
+        location
+        for location in locations.iter_node_steps(name, node)
+        if not location.step.condition
+    ]
+    for location in unconditional[1:]:
         yield Refusal(
-            f"{place} has no condition, and neither has step {without[0].index}: only one can "
-            "be what is taken when no condition holds",
-            f"{place.path}.condition",
-            "write a condition, or remove one of the two",
-            "IG-D35",
+            f"{location} has no condition, and neither has step {unconditional[0].index}: "
+            "only one can be the default of a Switch",
+            f"{location.path}.condition",
+            "add a condition, or remove one of the two steps",
+            Switch.GRAPH_SWITCH_DEFAULT,
         )

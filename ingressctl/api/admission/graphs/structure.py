@@ -1,101 +1,102 @@
-"""The shape of a graph: names that lead nowhere, loops, depth, and nodes that nobody reaches.
+"""Validation of graph topology: dangling references, cycles, size and reachability.
 
-Nothing here recurses: a graph is input, and may be as deep as somebody likes.
+Traversal is iterative because user-supplied graphs can be arbitrarily deep.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.admission.graphs import places
-from ingressctl.api.admission.graphs.places import Place
+from ingressctl.api.admission.graphs import locations
+from ingressctl.api.admission.graphs.locations import StepLocation
 from ingressctl.api.admission.refusals import Differs, Refusal
-from ingressctl.api.inferencegraphs import ROOT, Spec
+from ingressctl.api.kserve.inferencegraphs import ROOT, Spec
+from ingressctl.api.switches import Switch
 
 MAX_DEPTH = 64
-"""Nodes that stand in one another."""
+"""Maximum nesting depth of nodes."""
 
 MAX_CALLS = 10_000
-"""Calls that one request may cause: nodes that are used twice multiply."""
+"""Maximum number of calls per request. Reusing nodes multiplies the calls."""
 
-Edge = tuple[Place, str, str]
-"""A step, the field of it that names a node (with its path), and that node."""
+Edge = tuple[StepLocation, str, str]
+"""A step, the path of its nodeName field, and the name of the target node."""
 
 
-def refusals(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
-    """Names without a node, nodes without steps, loops, and what is too deep or too wide."""
-    if differs("IG-D36"):
-        yield from _empty(spec)
-    if differs("IG-R17"):
-        yield from _dangling(spec)
-    if differs("IG-D1"):
-        order, loops = _walk(spec)
+def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+    """Reject empty nodes, dangling references, cycles and oversized graphs."""
+    if differs(Switch.GRAPH_REQUIRE_STEPS):
+        yield from _find_empty_nodes(spec)
+    if differs(Switch.GRAPH_VALIDATE_REFERENCES):
+        yield from _find_dangling_references(spec)
+    if differs(Switch.GRAPH_REJECT_CYCLES):
+        order, loops = _sort_topologically(spec)
         yield from loops
         if not loops:
-            yield from _size(spec, order)
+            yield from _validate_size(spec, order)
 
 
-def unreachable(spec: Spec) -> Iterator[Refusal]:
-    """Nodes that no request gets to."""
-    reached, waiting = {ROOT}, [ROOT]
-    while waiting:
-        for _, _, target in edges(spec, waiting.pop()):
+def find_unreachable(spec: Spec) -> Iterator[Refusal]:
+    """Yield a warning for each node that cannot be reached from the root."""
+    reached, pending = {ROOT}, [ROOT]
+    while pending:
+        for _, _, target in iter_edges(spec, pending.pop()):
             if target not in reached:
                 reached.add(target)
-                waiting.append(target)
-    for name, _ in places.nodes(spec):
+                pending.append(target)
+    for name, _ in locations.iter_nodes(spec):
         if name not in reached:
             yield Refusal(
-                f'node "{name}" is never reached: no step on the way from {ROOT} names it',
-                places.node_path(name),
-                "remove it, or let a step name it",
-                "IG-R21",
+                f'node "{name}" is never reached: no step reachable from {ROOT} refers to it',
+                locations.format_node_path(name),
+                "remove it, or refer to it in a step's nodeName",
+                Switch.GRAPH_WARNINGS,
             )
 
 
-def edges(spec: Spec, name: str) -> Iterator[Edge]:
-    """Where the steps of one node lead inside the graph; a name without a node has none."""
+def iter_edges(spec: Spec, name: str) -> Iterator[Edge]:
+    """Yield a node's references to other nodes. An unknown node has none."""
     node = spec.nodes.get(name)
     if node is None:
         return
-    for place in places.of_node(name, node):
-        if place.step.nodeName:
-            yield place, f"{place.path}.nodeName", place.step.nodeName
-        fallback = place.step.fallback
+    for location in locations.iter_node_steps(name, node):
+        if location.step.nodeName:
+            yield location, f"{location.path}.nodeName", location.step.nodeName
+        fallback = location.step.fallback
         if fallback is not None and fallback.nodeName:
-            yield place, f"{place.path}.fallback.nodeName", fallback.nodeName
+            yield location, f"{location.path}.fallback.nodeName", fallback.nodeName
 
 
-def _empty(spec: Spec) -> Iterator[Refusal]:
-    for name, node in places.nodes(spec):
+def _find_empty_nodes(spec: Spec) -> Iterator[Refusal]:
+    for name, node in locations.iter_nodes(spec):
         if not node.steps:
             yield Refusal(
-                f'node "{name}" has no steps: a request that gets there has no answer',
-                f"{places.node_path(name)}.steps",
-                "write a step, or remove the node",
-                "IG-D36",
+                f'node "{name}" has no steps, so it cannot produce a response',
+                f"{locations.format_node_path(name)}.steps",
+                "add a step, or remove the node",
+                Switch.GRAPH_REQUIRE_STEPS,
             )
 
 
-def _dangling(spec: Spec) -> Iterator[Refusal]:
-    for name, _ in places.nodes(spec):
-        for place, path, target in edges(spec, name):
+def _find_dangling_references(spec: Spec) -> Iterator[Refusal]:
+    for name, _ in locations.iter_nodes(spec):
+        for location, path, target in iter_edges(spec, name):
             if target not in spec.nodes:
                 yield Refusal(
-                    f'{place} names the node "{target}", which the graph does not have',
+                    f'{location} names the node "{target}", which the graph does not have',
                     path,
-                    f"name one of {_listed(spec.nodes)}, or add the node",
-                    "IG-R17",
+                    f"use one of {_format_names(spec.nodes)}, or add the node",
+                    Switch.GRAPH_VALIDATE_REFERENCES,
                 )
 
 
-def _listed(names: Iterable[str]) -> str:
+def _format_names(names: Iterable[str]) -> str:
     known = sorted(names)
     return ", ".join(known[:8]) + (" ..." if len(known) > 8 else "")
 
 
-def _walk(spec: Spec) -> tuple[list[str], list[Refusal]]:
-    """The nodes with targets before their users, and every step that closes a loop."""
+def _sort_topologically(spec: Spec) -> tuple[list[str], list[Refusal]]:
+    """Return the nodes with targets before their callers, and an error for each cycle."""
     order: list[str] = []
     loops: list[Refusal] = []
     done: set[str] = set()
@@ -108,66 +109,66 @@ def _walk(spec: Spec) -> tuple[list[str], list[Refusal]]:
 def _walk_from(
     start: str, spec: Spec, done: set[str], order: list[str], loops: list[Refusal]
 ) -> None:
-    way = {start: edges(spec, start)}  # in the order in which they stand in one another
-    while way:
-        name = next(reversed(way))
-        for place, path, target in way[name]:
-            if target in way:
-                loops.append(_loop(place, path, [*way], target))
+    chain = {start: iter_edges(spec, start)}  # insertion order makes this the DFS stack
+    while chain:
+        name = next(reversed(chain))
+        for location, path, target in chain[name]:
+            if target in chain:
+                loops.append(_reject_cycle(location, path, [*chain], target))
             elif target not in done and target in spec.nodes:
-                way[target] = edges(spec, target)
+                chain[target] = iter_edges(spec, target)
                 break
         else:
-            del way[name]
+            del chain[name]
             done.add(name)
             order.append(name)
 
 
-def _loop(place: Place, path: str, way: list[str], target: str) -> Refusal:
-    names = [*way[way.index(target) :], target]
-    shown = " -> ".join(names if len(names) <= 12 else [*names[:6], "...", *names[-5:]])
+def _reject_cycle(location: StepLocation, path: str, chain: list[str], target: str) -> Refusal:
+    names = [*chain[chain.index(target) :], target]
+    cycle = " -> ".join(names if len(names) <= 12 else [*names[:6], "...", *names[-5:]])
     return Refusal(
-        f"{place} closes a loop: {shown}; a request would never end",
+        f"{location} closes a loop: {cycle}; a request would never end",
         path,
-        "let the step name a node that does not lead back, or a service",
-        "IG-D1",
+        "target a service, or a node that does not lead back to this one",
+        Switch.GRAPH_REJECT_CYCLES,
     )
 
 
-def _size(spec: Spec, order: list[str]) -> Iterator[Refusal]:
-    """Depth and number of calls below root; `order` has targets before their users."""
+def _validate_size(spec: Spec, order: list[str]) -> Iterator[Refusal]:
+    """Check the depth and call count. `order` lists targets before their callers."""
     depth: dict[str, int] = {}
     calls: dict[str, int] = {}
     for name in order:
-        inner = [target for _, _, target in edges(spec, name) if target in depth]
+        inner = [target for _, _, target in iter_edges(spec, name) if target in depth]
         depth[name] = 1 + max((depth[target] for target in inner), default=0)
-        calls[name] = _calls(spec, name, calls)
+        calls[name] = _count_calls(spec, name, calls)
     if depth.get(ROOT, 0) > MAX_DEPTH:
         yield Refusal(
-            f"{depth[ROOT]} nodes stand in one another, {MAX_DEPTH} may",
+            f"nodes are nested {depth[ROOT]} levels deep; the limit is {MAX_DEPTH}",
             "spec.nodes",
-            "put steps of nodes that only hold one step into the node above",
-            "IG-D1",
+            "merge single-step nodes into their parents",
+            Switch.GRAPH_REJECT_CYCLES,
         )
     if calls.get(ROOT, 0) > MAX_CALLS:
         yield Refusal(
-            f"one request could cause more than {MAX_CALLS} calls, for nodes are used again "
-            "inside of nodes that are used again",
+            f"one request could cause more than {MAX_CALLS} calls, because reused nodes "
+            "are nested inside other reused nodes",
             "spec.nodes",
-            "use fewer nodes twice",
-            "IG-D1",
+            "reduce the number of steps that refer to the same node",
+            Switch.GRAPH_REJECT_CYCLES,
         )
 
 
-def _calls(spec: Spec, name: str, calls: dict[str, int]) -> int:
-    """The most calls of one request to a node; counting ends beyond the limit."""
+def _count_calls(spec: Spec, name: str, calls: dict[str, int]) -> int:
+    """Return a node's worst-case calls per request, capped just above the limit."""
     node = spec.nodes[name]
-    each = []
-    for place in places.of_node(name, node):
-        fallback = place.step.fallback
-        own = calls.get(place.step.nodeName, 1)
-        other = calls.get(fallback.nodeName, 1) if fallback is not None else 0
-        each.append(own + other)
-    chosen = node.routerType in ("Switch", "Splitter")
-    most = max(each, default=0) if chosen else sum(each)
-    return min(most, MAX_CALLS + 1)
+    per_step = []
+    for location in locations.iter_node_steps(name, node):
+        fallback = location.step.fallback
+        step_calls = calls.get(location.step.nodeName, 1)
+        fallback_calls = calls.get(fallback.nodeName, 1) if fallback is not None else 0
+        per_step.append(step_calls + fallback_calls)
+    runs_one_step = node.routerType in ("Switch", "Splitter")
+    maximum = max(per_step, default=0) if runs_one_step else sum(per_step)
+    return min(maximum, MAX_CALLS + 1)

@@ -2,4 +2,4 @@ reason: |
   IG-R10: admission refuses it, and nothing is made of a graph that got past it.
 expected: ""
 error:
-  match: nothing can scale by rps in Standard mode
+  match: scaleMetric rps is not supported in Standard mode

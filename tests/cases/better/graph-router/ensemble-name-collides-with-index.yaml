@@ -1,2 +1,2 @@
 reason: One answer would overwrite the other (IG-D30).
-refused: is named like the index of a step without name
+refused: has a name equal to the index of an unnamed step

@@ -1,2 +1,2 @@
 reason: There is nothing that the condition could look at (IG-D11).
-refused: the first step of a Sequence has no answer before it
+refused: the first step of a Sequence has no previous response

@@ -1,2 +1,2 @@
 reason: Another text would silently mean $request (IG-D14).
-refused: it is $request or $response
+refused: it must be $request or $response

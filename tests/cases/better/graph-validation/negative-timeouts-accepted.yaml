@@ -1,4 +1,4 @@
 reason: |
   IG-R19: no timeout can be negative.
 error:
-  match: spec.routerTimeouts.serviceClient must not be negative, it is -1
+  match: spec.routerTimeouts.serviceClient must not be negative, got -1

@@ -2,4 +2,4 @@ reason: |
   W10: admission refuses it.
 expected: ''
 error:
-  match: nothing can scale by concurrency in Standard mode
+  match: scaleMetric concurrency is not supported in Standard mode

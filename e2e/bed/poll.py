@@ -1,0 +1,40 @@
+"""Poll for a condition, with a timeout whose message says what was awaited."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import TypeVar
+
+INTERVAL = 0.05
+
+Value = TypeVar("Value")
+
+
+class WaitTimeoutError(Exception):
+    """A condition did not become true in time."""
+
+
+def until(
+    description: str,
+    condition: Callable[[], Value],
+    *,
+    seconds: float,
+    watch: Callable[[], None] | None = None,
+) -> Value:
+    """Return the first truthy result of `condition`, or raise WaitTimeoutError.
+
+    `watch` is called before each attempt and may raise to abort the wait.
+    """
+    deadline = time.monotonic() + seconds
+    while True:
+        if watch is not None:
+            watch()
+        result = condition()
+        if result:
+            return result
+        if time.monotonic() > deadline:
+            raise WaitTimeoutError(
+                f"{description}: timed out after {seconds:.0f} s; last result: {result!r}"
+            )
+        time.sleep(INTERVAL)

@@ -1,0 +1,195 @@
+"""Import hook that keeps the released names in `_moved.MOVED` working.
+
+A moved module is served as an alias of its replacement. A module that still exists gets a
+``__getattr__`` for its renamed names, and a class gets a descriptor for each renamed member.
+Every use of an old name issues a DeprecationWarning. Code that uses only current names never
+passes through a wrapper.
+"""
+
+from __future__ import annotations
+
+import functools
+import sys
+import warnings
+from collections.abc import Callable, Mapping, Sequence
+from importlib import import_module
+from importlib.machinery import ModuleSpec, PathFinder
+from types import CodeType, ModuleType
+from typing import Any
+
+from ingressctl._moved import MOVED
+
+_PREFIX = "ingressctl."
+
+
+def install() -> None:
+    """Register the import hook."""
+    sys.meta_path.insert(0, _Finder())
+
+
+def locate(module: str, name: str) -> tuple[str, str]:
+    """Return the current module and name of a top-level name in a released module."""
+    target, renames = MOVED[module]
+    other_module, _, new_name = renames.get(name, name).rpartition(":")
+    return _PREFIX + (other_module or target), new_name
+
+
+def _warn(old: str, new: str, stacklevel: int = 3) -> None:
+    warnings.warn(f"{old} is deprecated; use {new}", DeprecationWarning, stacklevel=stacklevel)
+
+
+class _Finder:
+    """Finds aliases for moved modules and hooks into the loading of their replacements."""
+
+    def __init__(self) -> None:
+        self._members: dict[str, list[tuple[str, str, str]]] = {}
+        for module, (_, renames) in MOVED.items():
+            for old, new in renames.items():
+                if "." in old and "(" not in old:
+                    owner, member = old.split(".")
+                    target, class_name = locate(module, owner)
+                    self._members.setdefault(target, []).append((class_name, member, new))
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        key = name.removeprefix(_PREFIX)
+        if key == name or (key not in MOVED and name not in self._members):
+            return None
+        spec = PathFinder.find_spec(name, path)
+        loader: Any
+        # A directory that holds only a leftover __pycache__ has a spec without an origin.
+        if spec is None or spec.origin is None:
+            loader = _AliasLoader(key)
+            is_package = any(module.startswith(f"{key}.") for module in MOVED)
+            return ModuleSpec(name, loader, is_package=is_package)
+        loader = _PatchingLoader(spec.loader, key, self._members.get(name, ()))
+        spec.loader = loader
+        return spec
+
+
+class _AliasLoader:
+    """Loads a moved module as an alias that forwards attribute lookups."""
+
+    def __init__(self, key: str) -> None:
+        self._key = key
+        self._target = _PREFIX + MOVED[key][0]
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        _warn(module.__name__, self._target)
+        current = vars(import_module(self._target))
+        candidates = {*current, *filter(str.isidentifier, MOVED[self._key][1])}
+        # Moved submodules are left to the import system, which loads their own aliases.
+        names = {
+            name
+            for name in candidates
+            if not name.startswith("__") and f"{self._key}.{name}" not in MOVED
+        }
+        vars(module).update(
+            __all__=sorted(name for name in names if not name.startswith("_")),
+            __getattr__=functools.partial(_resolve, self._key, names),
+        )
+
+    def get_code(self, name: str) -> CodeType:
+        """Support ``python -m`` with the old module name."""
+        source = f"import runpy; runpy.run_module({self._target!r}, run_name='__main__')"
+        return compile(source, name, "exec")
+
+
+class _PatchingLoader:
+    """Loads a module normally, then adds its deprecated names and class members."""
+
+    def __init__(self, loader: Any, key: str, members: Sequence[tuple[str, str, str]]) -> None:
+        self._loader = loader
+        self._key = key
+        self._members = members
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._loader, name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        self._loader.exec_module(module)
+        if self._key in MOVED:
+            names = set(MOVED[self._key][1])
+            vars(module)["__getattr__"] = functools.partial(_resolve, self._key, names)
+        for class_name, old, new in self._members:
+            setattr(getattr(module, class_name), old, _RenamedMember(class_name, old, new))
+
+
+class _RenamedMember:
+    """Descriptor that forwards a renamed method or attribute."""
+
+    def __init__(self, class_name: str, old: str, new: str) -> None:
+        self._old = f"{class_name}.{old}"
+        self._new = new
+
+    def __get__(self, instance: object, owner: type) -> Any:
+        if instance is None and not hasattr(owner, self._new):
+            return self
+        _warn(self._old, self._new)
+        return getattr(owner if instance is None else instance, self._new)
+
+    def __set__(self, instance: object, value: object) -> None:
+        _warn(self._old, self._new)
+        setattr(instance, self._new, value)
+
+
+def _resolve(module: str, names: set[str], name: str) -> Any:
+    if name not in names:
+        raise AttributeError(f"module {_PREFIX + module!r} has no attribute {name!r}")
+    _warn(f"{_PREFIX}{module}.{name}", ".".join(locate(module, name)))
+    return _adapt_keywords(module).get(name) or _load(module, name)
+
+
+def _load(module: str, name: str) -> Any:
+    target, new_name = locate(module, name)
+    return getattr(import_module(target), new_name)
+
+
+@functools.cache
+def _adapt_keywords(module: str) -> dict[str, Callable[..., Any]]:
+    """Make a released module's callables accept their old keyword arguments.
+
+    Methods are patched in place, so that classes keep their identity. Functions are returned
+    as wrappers, keyed by their old names.
+    """
+    renames = MOVED[module][1]
+    keywords: dict[str, dict[str, str]] = {}
+    for old, new in renames.items():
+        path, _, keyword = old.removesuffix(")").partition("(")
+        if keyword:
+            keywords.setdefault(path, {})[keyword] = new
+    functions = {}
+    for path, mapping in keywords.items():
+        name, _, method = path.partition(".")
+        value = _load(module, name)
+        if not isinstance(value, type):
+            functions[name] = _translate_keywords(value, mapping)
+        elif method:
+            _patch_method(value, renames.get(path, method), mapping)
+        else:
+            _patch_method(value, "__new__" if issubclass(value, tuple) else "__init__", mapping)
+    return functions
+
+
+def _patch_method(owner: type, name: str, keywords: Mapping[str, str]) -> None:
+    method = next(vars(base)[name] for base in owner.__mro__ if name in vars(base))
+    if isinstance(method, staticmethod | classmethod):
+        setattr(owner, name, type(method)(_translate_keywords(method.__func__, keywords)))
+    else:
+        setattr(owner, name, _translate_keywords(method, keywords))
+
+
+def _translate_keywords(
+    function: Callable[..., Any], keywords: Mapping[str, str]
+) -> Callable[..., Any]:
+    @functools.wraps(function)
+    def call(*args: Any, **kwargs: Any) -> Any:
+        for old in kwargs.keys() & keywords.keys():
+            kwargs[keywords[old]] = kwargs.pop(old)
+        return function(*args, **kwargs)
+
+    return call

@@ -1,0 +1,71 @@
+"""The full admission sequence: apply defaults, then validate."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from ingressctl.api.admission import graphs, schema
+from ingressctl.api.admission.defaulting import default
+from ingressctl.api.admission.implementations import count
+from ingressctl.api.admission.refusals import Differs, Operation, Refusal
+from ingressctl.api.admission.validation import validate
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
+from ingressctl.api.kserve.models.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+
+_PANIC = "panic: runtime error: index out of range [0] with length 0 [recovered]"
+
+
+@dataclass(frozen=True, slots=True)
+class Admitted:
+    """The result of admission. `stored` is persisted only if there are no refusals."""
+
+    stored: Raw
+    refusals: tuple[Refusal, ...]
+    warnings: tuple[Refusal, ...] = ()
+    """Problems that are reported but do not block the request."""
+
+
+def admit(
+    new: Raw,
+    *,
+    old: Raw | None = None,
+    operation: Operation,
+    config: Mapping[str, str],
+    differs: Differs,
+    peers: Iterable[Raw] = (),
+) -> Admitted:
+    """Default and validate an object. See `default` and `validate` for the arguments.
+
+    Raises configmaps.ConfigError if the configuration is invalid.
+    """
+    if new.get("kind") == "InferenceGraph" and operation != "delete":
+        _, errors = schema.parse(InferenceGraph, new)
+        if errors:
+            return Admitted(new, errors)
+    if new.get("kind") != "InferenceService" or operation == "delete":
+        stored = new
+    else:
+        if not differs(Switch.REPORT_MISSING_PREDICTOR) and _has_empty_predictor(new):
+            return Admitted(new, (Refusal(_PANIC, "spec.predictor", "add a model or container"),))
+        stored = default(new, config=config, differs=differs, old=old)
+    errors = validate(
+        stored, old=old, operation=operation, config=config, differs=differs, peers=peers
+    )
+    return Admitted(stored, errors, () if errors else _collect_warnings(stored, differs))
+
+
+def _collect_warnings(stored: Raw, differs: Differs) -> tuple[Refusal, ...]:
+    if stored.get("kind") != "InferenceGraph":
+        return ()
+    spec = inferencegraphs.parse_lenient(stored)
+    return () if spec is None else tuple(graphs.warnings(spec, differs=differs))
+
+
+def _has_empty_predictor(new: Raw) -> bool:
+    """Detect a predictor with no implementation, which makes KServe's defaulter panic."""
+    service, _ = schema.parse(InferenceService, new)
+    return service is not None and count(service.spec.predictor) == 0

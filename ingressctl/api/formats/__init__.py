@@ -1,0 +1,1 @@
+"""Parsers for the value formats used in manifests: templates, durations, URLs and more."""

@@ -1,0 +1,116 @@
+"""Go text/template support for the domain and path templates in ConfigMaps.
+
+Templates run in gotpl's sandbox, so they cannot read files, loop forever or exhaust memory. Field
+names are checked after parsing, because Go fails on an unknown field while gotpl prints ``<no
+value>``. Templates that only substitute fields, as nearly all do, bypass the engine (0.4 us instead
+of 15 us).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from functools import lru_cache
+from importlib import import_module
+from typing import Any
+
+MAX_SOURCE = 64 * 1024
+
+_PLAIN = re.compile(r"(?<!\{)\{\{ *\.(\w+) *\}\}")
+"""An action with a single field. After three opening braces it is not a plain field."""
+
+Value = str | Mapping[str, str]
+
+
+class TemplateError(ValueError):
+    """A template failed to parse or render."""
+
+
+class UnknownFieldError(TemplateError):
+    """A template refers to an unknown field. `chain` looks like ``.Nope``."""
+
+    def __init__(self, chain: str, known: Iterable[str]) -> None:
+        fields = ", ".join(sorted(known))
+        super().__init__(f"can't evaluate field {chain}; the fields are {fields}")
+        self.chain = chain
+
+
+def _load_engine() -> Any:
+    """Import the engine on first use."""
+    return import_module("ingressctl.api.formats.gotemplate_engine")
+
+
+@dataclass(frozen=True, slots=True)
+class Template:
+    """A parsed template whose fields are strings or string-to-string maps."""
+
+    source: str
+    strings: frozenset[str]
+    maps: frozenset[str]
+    _parsed: Any
+    _plain: tuple[str, ...]
+
+    def render(self, values: Mapping[str, Value]) -> str:
+        """Render the template. `values` must contain every declared field.
+
+        Raises TemplateError where execution would fail in Go.
+        """
+        if self._plain:
+            parts = list(self._plain)
+            parts[1::2] = [str(values[name]) for name in parts[1::2]]
+            return "".join(parts)
+        return str(_load_engine().render(self._parsed, values))
+
+
+@lru_cache(maxsize=512)
+def parse(source: str, strings: frozenset[str], maps: frozenset[str] = frozenset()) -> Template:
+    """Parse a template that may use the given string and map fields.
+
+    Raises TemplateError on a syntax error or an unknown field.
+    """
+    plain = _split_known_fields(source, strings)
+    if plain:
+        return Template(source, strings, maps, None, plain)
+    engine = _load_engine()
+    parsed = engine.compile_template(source)
+    for chain in engine.chains(source):
+        _check_chain(chain, strings, maps)
+    return Template(source, strings, maps, parsed, ())
+
+
+def is_plain(source: str) -> bool:
+    """Return whether the template has only text and plain fields, and so always parses."""
+    parts = _split_fields(source)
+    return bool(parts) and all(name.isidentifier() for name in parts[1::2])
+
+
+def _split_known_fields(source: str, strings: frozenset[str]) -> tuple[str, ...]:
+    """Return alternating text and field names, or () unless all actions are string fields."""
+    parts = _split_fields(source)
+    return parts if all(name in strings for name in parts[1::2]) else ()
+
+
+def _split_fields(source: str) -> tuple[str, ...]:
+    parts = tuple(_PLAIN.split(source))
+    simple = len(source) <= MAX_SOURCE and not any("{{" in text for text in parts[::2])
+    return parts if simple else ()
+
+
+def _check_chain(chain: tuple[str, ...], strings: frozenset[str], maps: frozenset[str]) -> None:
+    root, deeper = chain[0], chain[1:]
+    if root in strings and not deeper:
+        return
+    if root in maps and len(deeper) <= 1:
+        return
+    raise UnknownFieldError(f".{'.'.join(chain)}", strings | maps)
+
+
+def find_missing_keys(source: str, values: Mapping[str, Value]) -> tuple[str, ...]:
+    """Return the map keys, such as ``.Labels.team``, that are used but not in `values`."""
+    missing: dict[str, None] = {}
+    for chain in _load_engine().chains(source):
+        present = values.get(chain[0])
+        if len(chain) == 2 and isinstance(present, Mapping) and chain[1] not in present:
+            missing[f".{chain[0]}.{chain[1]}"] = None
+    return tuple(missing)

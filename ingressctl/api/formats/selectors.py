@@ -1,0 +1,78 @@
+"""Label selectors in kubectl syntax: `a=b,c!=d,e,!f,g in (x,y),h notin (z)`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+_NAME = r"(?:[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?"
+_VALUE = r"(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?"
+_TERM = re.compile(
+    rf"\s*(?:!\s*(?P<absent>{_NAME})"
+    rf"|(?P<key>{_NAME})"
+    rf"(?:\s*(?P<sign>==|!=|=)\s*(?P<value>{_VALUE})"
+    rf"|\s+(?P<word>in|notin)\s*\((?P<values>[^()]*)\))?)\s*(?:,|$)"
+)
+
+
+class InvalidSelectorError(ValueError):
+    """The text is not a valid label selector."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Requirement:
+    """One term of a selector. If `values` is None, it tests only that the key exists.
+
+    A negated term also matches when the key is absent.
+    """
+
+    key: str
+    values: frozenset[str] | None
+    negated: bool
+
+    def matches(self, labels: Mapping[str, str]) -> bool:
+        if self.values is None:
+            return (self.key in labels) != self.negated
+        return (labels.get(self.key) in self.values) != self.negated
+
+
+@dataclass(frozen=True, slots=True)
+class Selector:
+    """A set of requirements that must all match. An empty selector matches everything."""
+
+    terms: tuple[_Requirement, ...] = ()
+
+    def selects(self, labels: Mapping[str, str]) -> bool:
+        """Return whether the labels satisfy every requirement."""
+        return all(term.matches(labels) for term in self.terms)
+
+
+EVERYTHING = Selector()
+
+
+def parse(text: str) -> Selector:
+    """Parse a label selector. Raises InvalidSelectorError."""
+    terms, pos = [], 0
+    while pos < len(text.rstrip()):
+        found = _TERM.match(text, pos)
+        if found is None or found.end() == pos:
+            raise InvalidSelectorError(f"{text!r} is not a valid label selector")
+        terms.append(_parse_requirement(found))
+        pos = found.end()
+    if text.rstrip().endswith(","):
+        raise InvalidSelectorError(f"{text!r} ends with a comma")
+    return Selector(tuple(terms))
+
+
+def _parse_requirement(found: re.Match[str]) -> _Requirement:
+    if found["absent"]:
+        return _Requirement(found["absent"], None, negated=True)
+    if found["sign"]:
+        return _Requirement(
+            found["key"], frozenset({found["value"]}), negated=found["sign"] == "!="
+        )
+    if found["word"]:
+        values = frozenset(value.strip() for value in found["values"].split(","))
+        return _Requirement(found["key"], values, negated=found["word"] == "notin")
+    return _Requirement(found["key"], None, negated=False)

@@ -1,0 +1,1 @@
+"""Typed views, models and configuration for the serving.kserve.io API group."""

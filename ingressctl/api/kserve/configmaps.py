@@ -1,0 +1,463 @@
+"""Models and parsers for KServe's `inferenceservice-config` ConfigMap.
+
+Keys keep KServe's names; ingressctl's extensions are off by default. As in Go's JSON decoder, keys
+match case-insensitively, the last duplicate wins, and unknown keys are ignored. Results are cached
+by input text, because all services share one configuration.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any, ClassVar, Literal, TypeVar
+
+from pydantic import BaseModel, ConfigDict, Field, StrictBool, StrictStr, ValidationError
+
+from ingressctl.api import dns
+from ingressctl.api.formats import gotemplate, pydantic_errors, quantities
+
+Mode = Literal["Knative", "Standard", "ModelMesh"]
+
+LEGACY_MODES: Mapping[str, Mode] = {"Serverless": "Knative", "RawDeployment": "Standard"}
+MODES: tuple[Mode, ...] = ("Knative", "Standard", "ModelMesh")
+
+Strings = tuple[StrictStr, ...]
+DEFAULT_TEMPLATE = "{{ .Name }}-{{ .Namespace }}.{{ .IngressDomain }}"
+
+KSERVE_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
+    "ingress": {
+        "enableGatewayApi": False,
+        "kserveIngressGateway": "kserve/kserve-ingress-gateway",
+        "ingressGateway": "knative-serving/knative-ingress-gateway",
+        "localGateway": "knative-serving/knative-local-gateway",
+        "localGatewayService": "knative-local-gateway.istio-system.svc.cluster.local",
+        "ingressDomain": "example.com",
+        "ingressClassName": "istio",
+        "domainTemplate": DEFAULT_TEMPLATE,
+        "urlScheme": "http",
+        "disableIstioVirtualHost": False,
+        "disableIngressCreation": False,
+        "disableHTTPRouteTimeout": False,
+    },
+    "deploy": {"defaultDeploymentMode": "Serverless"},
+    "router": {
+        "image": "kserve/router:latest",
+        "memoryRequest": "100Mi",
+        "memoryLimit": "1Gi",
+        "cpuRequest": "100m",
+        "cpuLimit": "1",
+        "imagePullPolicy": "IfNotPresent",
+    },
+}
+"""The configuration that KServe installs by default."""
+
+
+C = TypeVar("C", bound=BaseModel)
+
+
+class ConfigError(ValueError):
+    """The configuration is invalid. The message matches KServe's where one exists."""
+
+
+class _Config(BaseModel):
+    model_config = ConfigDict(frozen=True, extra="ignore", populate_by_name=True)
+
+    null: ClassVar[Any] = None
+    """The value that JSON null stands for. None treats the key as absent."""
+
+
+class IngressConfig(_Config):
+    """The `ingress` key. The last group of fields are ingressctl extensions.
+
+    `ingressGateways`: public Istio gateways; replaces `ingressGateway`.
+    `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
+    `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
+    `ingressTLSSecretName`, `ingressAnnotations`: applied to generated Ingresses.
+    `provider`: the provider for each deployment mode, such as {"Standard": "envoy"}.
+    """
+
+    enableGatewayApi: StrictBool = False
+    kserveIngressGateway: StrictStr = ""
+    ingressGateway: StrictStr = ""
+    localGateway: StrictStr = ""
+    localGatewayService: StrictStr = ""
+    knativeLocalGatewayService: StrictStr = ""
+    ingressDomain: StrictStr = ""
+    additionalIngressDomains: Strings = ()
+    ingressClassName: StrictStr | None = None
+    domainTemplate: StrictStr = ""
+    urlScheme: StrictStr = ""
+    pathTemplate: StrictStr = ""
+    disableIstioVirtualHost: StrictBool = False
+    disableIngressCreation: StrictBool = False
+    disableHTTPRouteTimeout: StrictBool = False
+    enableLLMInferenceServiceTLS: StrictBool = False
+    modelBasedRoutingHeaderName: StrictStr = ""
+    modelBasedRoutingMode: StrictStr = ""
+
+    ingressGateways: Strings = ()
+    pathTemplateHosts: Strings = ()
+    httpRoutePathMatchType: Literal["RegularExpression", "PathPrefix"] = "RegularExpression"
+    ingressTLSSecretName: StrictStr = ""
+    ingressAnnotations: dict[StrictStr, StrictStr] = Field(default_factory=dict)
+    provider: dict[StrictStr, StrictStr] = Field(default_factory=dict)
+
+    @property
+    def gateways(self) -> tuple[str, ...]:
+        """The public Istio gateways."""
+        return self.ingressGateways or ((self.ingressGateway,) if self.ingressGateway else ())
+
+
+class DeployConfig(_Config):
+    """The `deploy` key."""
+
+    defaultDeploymentMode: StrictStr = ""
+    deploymentRolloutStrategy: dict[str, Any] = Field(default_factory=dict)
+
+
+class ServiceConfig(_Config):
+    """The `service` key."""
+
+    serviceClusterIPNone: StrictBool = False
+
+
+class ResourceConfig(_Config):
+    """Default requests and limits for custom containers. An empty string means unset."""
+
+    cpuLimit: StrictStr = ""
+    memoryLimit: StrictStr = ""
+    cpuRequest: StrictStr = ""
+    memoryRequest: StrictStr = ""
+
+
+class InferenceServiceConfig(_Config):
+    """The `inferenceService` key."""
+
+    serviceAnnotationDisallowedList: Strings = ()
+    serviceLabelDisallowedList: Strings = ()
+    resource: ResourceConfig = ResourceConfig()
+
+
+class AutoscalerConfig(_Config):
+    """The `autoscaler` key. The ConfigMap gives the seconds as strings."""
+
+    scaleUpStabilizationWindowSeconds: int | None = None
+    scaleDownStabilizationWindowSeconds: int | None = None
+
+
+class CollectorConfig(_Config):
+    """The `opentelemetryCollector` key."""
+
+    metricScalerEndpoint: StrictStr = ""
+
+
+class ArtConfig(_Config):
+    """The image and default tag for ART explainers."""
+
+    image: StrictStr = "kserve/art-explainer"
+    defaultImageVersion: StrictStr = "latest"
+
+
+class ExplainersConfig(_Config):
+    """The `explainers` key."""
+
+    art: ArtConfig = ArtConfig()
+
+
+class SecurityConfig(_Config):
+    """The `security` key."""
+
+    autoMountServiceAccountToken: StrictBool | None = None
+
+
+class RouterHeaders(_Config):
+    """Client headers that the router forwards to steps.
+
+    KServe decodes this into a map of lists, so null is an empty list and not an absent key.
+    """
+
+    null: ClassVar[Any] = ()
+
+    propagate: Strings | None = None
+
+
+class RouterConfig(_Config):
+    """The `router` key, which configures InferenceGraph pods.
+
+    Two fields are ingressctl extensions. `graphSource: ConfigMap` mounts the graph, so that
+    changing it does not restart the pods; KServe passes it as an argument. `command` overrides the
+    image's entrypoint.
+    """
+
+    image: StrictStr = ""
+    memoryRequest: StrictStr = ""
+    memoryLimit: StrictStr = ""
+    cpuRequest: StrictStr = ""
+    cpuLimit: StrictStr = ""
+    headers: RouterHeaders = RouterHeaders()
+    imagePullPolicy: StrictStr = ""
+    imagePullSecrets: Strings = ()
+
+    graphSource: Literal["Argument", "ConfigMap"] = "Argument"
+    command: Strings = ()
+
+
+BUILT_IN_ANNOTATIONS = (
+    "autoscaling.knative.dev/min-scale",
+    "autoscaling.knative.dev/max-scale",
+    "internal.serving.kserve.io/storage-initializer-sourceuri",
+    "kubectl.kubernetes.io/last-applied-configuration",
+    "modelFormat",
+)
+BUILT_IN_LABELS = ("networking.knative.dev/visibility",)
+
+
+def decode(text: str, *, key: str) -> dict[str, Any]:
+    """Decode a key's JSON object, treating null as empty. Raises ConfigError."""
+    try:
+        value = json.loads(text, parse_constant=_reject_constant)
+    except (ValueError, RecursionError) as error:
+        raise ConfigError(f"unable to parse {key} config json: {error}") from None
+    if value is None:
+        return {}
+    if not isinstance(value, dict):
+        raise ConfigError(f"unable to parse {key} config json: it must be an object")
+    return value
+
+
+def _reject_constant(name: str) -> None:
+    """Reject NaN and Infinity, which Python's decoder accepts but Go's does not."""
+    raise ValueError(f"{name} is not a valid JSON value")
+
+
+def fold_keys(model: type[BaseModel], values: Mapping[str, Any]) -> dict[str, Any]:
+    """Match keys to the model's fields case-insensitively.
+
+    The last duplicate wins, and duplicate objects are merged. A null value is dropped unless the
+    model defines `null`.
+    """
+    spelling = {name.lower(): name for name in model.model_fields}
+    folded: dict[str, Any] = {}
+    for name, raw_value in values.items():
+        value = getattr(model, "null", None) if raw_value is None else raw_value
+        known = spelling.get(name.lower())
+        if known is None or value is None:
+            continue
+        new, old = _fold_inner(model.model_fields[known].annotation, value), folded.get(known)
+        folded[known] = {**old, **new} if isinstance(old, dict) and isinstance(new, dict) else new
+    return folded
+
+
+def _fold_inner(annotation: Any, value: Any) -> Any:
+    nested = isinstance(annotation, type) and issubclass(annotation, BaseModel)
+    return fold_keys(annotation, value) if nested and isinstance(value, dict) else value
+
+
+def _load(model: type[C], text: str, *, key: str) -> C:
+    values = fold_keys(model, decode(text, key=key))
+    try:
+        return model.model_validate(values)
+    except ValidationError as error:
+        raise ConfigError(list_type_errors(error, key=key)[0][1]) from None
+
+
+def list_type_errors(error: ValidationError, *, key: str) -> tuple[tuple[str, str], ...]:
+    """Return the field path and KServe-style message for each value of the wrong type."""
+    found = []
+    for problem in error.errors(include_url=False):
+        path = ".".join(str(part) for part in problem["loc"])
+        found.append(
+            (
+                path,
+                f"unable to parse {key} config json: {path}: "
+                f"{pydantic_errors.get_message(problem)}",
+            )
+        )
+    return tuple(found)
+
+
+@lru_cache(maxsize=64)
+def parse_ingress(text: str | None, *, gateway_optional: bool) -> IngressConfig:
+    """Parse the `ingress` key, or return the defaults if `text` is None.
+
+    `gateway_optional` allows ingressGateway, which only VirtualServices need, to be unset. Raises
+    ConfigError for the first problem in KServe's order.
+    """
+    config = _load(IngressConfig, text, key="ingress") if text is not None else IngressConfig()
+    if text is not None:
+        _check_gateway_api(config)
+        if not config.gateways and not gateway_optional:
+            raise ConfigError("invalid ingress config - ingressGateway is required")
+        _check_path_template(config)
+        if not config.knativeLocalGatewayService:
+            config = config.model_copy(
+                update={"knativeLocalGatewayService": config.localGatewayService}
+            )
+    return config.model_copy(
+        update={
+            "ingressDomain": config.ingressDomain or "example.com",
+            "domainTemplate": config.domainTemplate or DEFAULT_TEMPLATE,
+            "urlScheme": config.urlScheme or "http",
+        }
+    )
+
+
+@lru_cache(maxsize=64)
+def parse_ingress_alongside_kserve(text: str | None, *, gateway_optional: bool) -> IngressConfig:
+    """Parse the `ingress` key, ignoring the settings that disable KServe's own routing."""
+    return parse_ingress(text, gateway_optional=gateway_optional).model_copy(
+        update={"disableIstioVirtualHost": False, "disableIngressCreation": False}
+    )
+
+
+def _check_gateway_api(config: IngressConfig) -> None:
+    if not config.enableGatewayApi:
+        return
+    prefix = "invalid ingress config - kserveIngressGateway"
+    if not config.kserveIngressGateway:
+        raise ConfigError(f"{prefix} is required")
+    parts = config.kserveIngressGateway.split("/")
+    if len(parts) != 2:
+        raise ConfigError(f"{prefix} should be in the format <namespace>/<name>")
+    for part, part_name in zip(parts, ("namespace", "name"), strict=True):
+        problem = dns.label_fault(part)
+        if problem:
+            raise ConfigError(f"{prefix} gateway {part_name} is invalid: {problem}")
+
+
+def _check_path_template(config: IngressConfig) -> None:
+    if not config.pathTemplate:
+        return
+    problem = find_template_error(config.pathTemplate)
+    if problem:
+        raise ConfigError(f"invalid ingress config - unable to parse pathTemplate: {problem}")
+    if not config.ingressDomain:
+        raise ConfigError(
+            "invalid ingress config - ingressDomain is required if pathTemplate is given"
+        )
+
+
+def find_template_error(template: str) -> str:
+    """Return the template's syntax error, or "" if it parses."""
+    if gotemplate.is_plain(template):
+        return ""  # avoids the slow import of the template engine
+    try:
+        gotemplate.parse(template, frozenset())
+    except gotemplate.TemplateError as error:
+        return "" if "can't evaluate field" in str(error) else str(error)
+    return ""
+
+
+@lru_cache(maxsize=64)
+def parse_default_mode(text: str | None) -> str:
+    """Return the default deployment mode from the `deploy` key, or "" if it is absent."""
+    if text is None:
+        return ""
+    mode = _load(DeployConfig, text, key="deploy").defaultDeploymentMode
+    if not mode:
+        raise ConfigError("invalid deploy config - defaultDeploymentMode is required")
+    mode = LEGACY_MODES.get(mode, mode)
+    if mode not in MODES:
+        raise ConfigError(
+            f"invalid deployment mode {mode!r}. Supported modes are Knative, Standard, ModelMesh"
+        )
+    return mode
+
+
+@lru_cache(maxsize=64)
+def parse_rollout_strategy(text: str | None, *, numbers: bool) -> Mapping[str, str | int]:
+    """Return the configured maxSurge and maxUnavailable if the default mode is Standard.
+
+    KServe copies both to the Deployment as strings. `numbers` converts counts to integers.
+    """
+    if parse_default_mode(text) != "Standard" or text is None:
+        return {}
+    strategy = _load(DeployConfig, text, key="deploy").deploymentRolloutStrategy
+    rollout = strategy.get("defaultRollout")
+    if not isinstance(rollout, dict):
+        return {}
+    fields = ("maxSurge", "maxUnavailable")
+    chosen = {field: str(rollout[field]) for field in fields if rollout.get(field)}
+    return {
+        field: int(value) if numbers and re.fullmatch("[0-9]+", value) else value
+        for field, value in chosen.items()
+    }
+
+
+@lru_cache(maxsize=64)
+def parse_router(text: str | None) -> RouterConfig:
+    """Parse the `router` key. All four resource quantities are required."""
+    config = _load(RouterConfig, text, key="router") if text is not None else RouterConfig()
+    for field in ("memoryRequest", "memoryLimit", "cpuRequest", "cpuLimit"):
+        value = getattr(config, field)
+        if quantities.parse_quantity(value) is None:
+            raise ConfigError(
+                f"Failed to parse resource configuration for router: {field} is {value!r}, "
+                "which is not a valid quantity"
+            )
+    return config
+
+
+@lru_cache(maxsize=64)
+def parse_service(text: str | None) -> ServiceConfig:
+    """Parse the `service` key, falling back to defaults on error as KServe does."""
+    try:
+        return ServiceConfig() if text is None else _load(ServiceConfig, text, key="service")
+    except ConfigError:
+        return ServiceConfig()
+
+
+@lru_cache(maxsize=64)
+def parse_inference_service(text: str | None) -> InferenceServiceConfig:
+    """Parse the `inferenceService` key."""
+    if text is None:
+        return InferenceServiceConfig()
+    return _load(InferenceServiceConfig, text, key="inferenceService")
+
+
+@lru_cache(maxsize=64)
+def parse_autoscaler(text: str | None) -> AutoscalerConfig:
+    """Parse the `autoscaler` key."""
+    return AutoscalerConfig() if text is None else _load(AutoscalerConfig, text, key="autoscaler")
+
+
+@lru_cache(maxsize=64)
+def parse_collector(text: str | None) -> CollectorConfig:
+    """Parse the `opentelemetryCollector` key."""
+    key = "opentelemetryCollector"
+    return CollectorConfig() if text is None else _load(CollectorConfig, text, key=key)
+
+
+@lru_cache(maxsize=64)
+def parse_explainers(text: str | None) -> ExplainersConfig:
+    """Parse the `explainers` key."""
+    return ExplainersConfig() if text is None else _load(ExplainersConfig, text, key="explainers")
+
+
+@lru_cache(maxsize=64)
+def parse_security(text: str | None) -> SecurityConfig:
+    """Parse the `security` key. As in KServe, an empty string gives the defaults."""
+    return _load(SecurityConfig, text, key="security") if text else SecurityConfig()
+
+
+@lru_cache(maxsize=64)
+def parse_disallowed_metadata(
+    text: str | None, *, always: bool
+) -> tuple[frozenset[str], frozenset[str]]:
+    """Return the annotations and labels that must not be propagated to routes.
+
+    If the `inferenceService` key is absent, KServe filters nothing. `always` applies the built-in
+    lists in that case too.
+    """
+    config = parse_inference_service(text)
+    if text is None and not always:
+        return frozenset(), frozenset()
+    return (
+        frozenset((*BUILT_IN_ANNOTATIONS, *config.serviceAnnotationDisallowedList)),
+        frozenset((*BUILT_IN_LABELS, *config.serviceLabelDisallowedList)),
+    )
+
+
+EXAMPLE_KEY = "_example"

@@ -1,0 +1,220 @@
+"""A typed view of InferenceService v1beta1 for the reconciler.
+
+Only the fields that reconciliation needs are declared; the raw object stays available. Admission
+uses the full model in `models/inferenceservices.py`, and a test keeps the two consistent.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, owner_of, ref_of
+
+GROUP = "serving.kserve.io"
+KIND = (GROUP, "InferenceService")
+
+MODE_ANNOTATION = "serving.kserve.io/deploymentMode"
+STOP_ANNOTATION = "serving.kserve.io/stop"
+TAG_ANNOTATION = "serving.kserve.io/enable-tag-routing"
+GATEWAYS_ANNOTATION = "serving.kserve.io/ingress-gateways"
+TLS_ANNOTATION = "serving.kserve.io/ingress-tls-secret"
+KNATIVE_VISIBILITY = "networking.knative.dev/visibility"
+KSERVE_VISIBILITY = "networking.kserve.io/visibility"
+RETIRED_VISIBILITY = "serving.knative.dev/visibility"
+"""Knative's former visibility label, which no longer has any effect."""
+CLUSTER_LOCAL = "cluster-local"
+
+FRAMEWORKS = (
+    "sklearn",
+    "tensorflow",
+    "xgboost",
+    "pytorch",
+    "triton",
+    "onnx",
+    "huggingface",
+    "pmml",
+    "lightgbm",
+    "paddle",
+)
+"""Framework keys in the order in which admission rewrites them."""
+
+
+class FieldTypeError(ValueError):
+    """A field has the wrong type. `path` looks like ``spec.predictor.timeout``."""
+
+    def __init__(self, ref: Ref, path: str, text: str) -> None:
+        super().__init__(f"{ref}: {path}: {text}")
+        self.ref = ref
+        self.path = path
+        self.text = text
+
+
+class Component(msgspec.Struct, frozen=True, gc=False):
+    """The fields of a predictor, transformer or explainer that routing uses."""
+
+    name: str | None = None
+    timeout: Int64 | None = None
+    minReplicas: Int32 | None = None
+    maxReplicas: Int32 | None = None
+    scaleTarget: Int32 | None = None
+    scaleMetric: str | None = None
+    containerConcurrency: Int64 | None = None
+    canaryTrafficPercent: Int64 | None = None
+    labels: dict[str, str] | None = None
+    annotations: dict[str, str] | None = None
+    model: dict[str, Any] | None = None
+    containers: list[dict[str, Any]] | None = None
+    workerSpec: dict[str, Any] | None = None
+    logger: dict[str, Any] | None = None
+    batcher: dict[str, Any] | None = None
+
+
+class Canary(msgspec.Struct, frozen=True, gc=False):
+    """One entry of spec.canary."""
+
+    trafficPercent: Int64 = 0
+    predictor: Component = Component()
+
+
+class Spec(msgspec.Struct, frozen=True, gc=False):
+    """The service's components. A transformer or explainer can be present but empty."""
+
+    predictor: Component = Component()
+    transformer: Component | None = None
+    explainer: Component | None = None
+    canary: list[Canary] | None = None
+
+
+class Metadata(msgspec.Struct, frozen=True, gc=False):
+    """The service's metadata, before any labels or annotations are filtered out."""
+
+    name: str = ""
+    namespace: str = ""
+    uid: str = ""
+    generation: int = 0
+    labels: dict[str, str] | None = None
+    annotations: dict[str, str] | None = None
+    deletionTimestamp: Any = None
+
+
+class _Document(msgspec.Struct, frozen=True, gc=False):
+    metadata: Metadata
+    spec: Spec = Spec()
+
+
+class InferenceService:
+    """An InferenceService with typed spec and metadata, next to its raw form.
+
+    `owner` identifies the service in owner references. `components` starts with the predictor.
+    `status` is the stored status, or empty if there is none.
+    """
+
+    __slots__ = (
+        "annotations",
+        "canaries",
+        "components",
+        "entry",
+        "knows_canaries",
+        "labels",
+        "meta",
+        "name",
+        "namespace",
+        "owner",
+        "raw",
+        "ref",
+        "spec",
+        "status",
+        "stopped",
+    )
+
+    def __init__(self, raw: Raw) -> None:
+        self.raw = raw
+        self.ref = ref_of(raw)
+        try:
+            document = msgspec.convert(raw, _Document)
+        except msgspec.ValidationError as error:
+            text, _, path = str(error).partition(" - at `$.")
+            raise FieldTypeError(self.ref, path.rstrip("`") or "metadata", text) from None
+        self.meta = document.metadata
+        self.spec = document.spec
+        self.name = self.meta.name
+        self.namespace = self.meta.namespace
+        self.labels: Mapping[str, str] = self.meta.labels or {}
+        self.annotations: Mapping[str, str] = self.meta.annotations or {}
+        self.owner: Owner = owner_of(raw)
+        self.status: Mapping[str, Any] = _sanitize_status(raw.get("status"))
+        self.components: tuple[tuple[str, Component], ...] = _list_components(self.spec)
+        self.canaries: tuple[Canary, ...] = tuple(self.spec.canary or ())
+        self.knows_canaries = bool(self.canaries) or "canaryStatuses" in self.status
+        """Whether canaries appear in the spec or are still listed in the status."""
+        self.entry = "predictor" if self.spec.transformer is None else "transformer"
+        """The component that requests reach first."""
+        self.stopped = self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+        """Whether the stop annotation is "true", ignoring case."""
+
+    def without_annotation(self, key: str) -> InferenceService:
+        """Return a copy of the service without the given annotation."""
+        meta = self.raw["metadata"]
+        annotations = {name: text for name, text in self.annotations.items() if name != key}
+        return InferenceService({**self.raw, "metadata": {**meta, "annotations": annotations}})
+
+    def object_name(self, component: str) -> str:
+        """Return the name of the component's Service, Deployment or Knative Service."""
+        if component == "predictor" and self.spec.predictor.name:
+            return f"{self.name}-{self.spec.predictor.name}-predictor"
+        return f"{self.name}-{component}"
+
+    def canary_name(self, canary: Canary) -> str:
+        """Return the name of a canary's Service and Deployment."""
+        return f"{self.name}-{canary.predictor.name}-predictor"
+
+
+def _is_mapping(value: Any) -> bool:
+    return isinstance(value, MAPPINGS)
+
+
+def _is_canary_status(value: Any) -> bool:
+    return (
+        _is_mapping(value)
+        and isinstance(value.get("name") or "", str)
+        and isinstance(value.get("trafficPercent") or 0, int)
+    )
+
+
+_STATUS_FIELD_CHECKS: Mapping[str, Callable[[Any], bool]] = {
+    "conditions": lambda value: isinstance(value, list) and all(map(_is_mapping, value)),
+    "components": lambda value: _is_mapping(value) and all(map(_is_mapping, value.values())),
+    "canaryStatuses": lambda value: isinstance(value, list) and all(map(_is_canary_status, value)),
+    "address": _is_mapping,
+    "url": lambda value: isinstance(value, str),
+}
+"""Type checks for status fields, which some CRDs store without validation."""
+
+
+def _sanitize_status(status: Any) -> Mapping[str, Any]:
+    """Drop malformed status fields. The reconciler rebuilds them from observed state."""
+    if not isinstance(status, MAPPINGS):
+        return {}
+    malformed = {
+        key
+        for key, is_valid in _STATUS_FIELD_CHECKS.items()
+        if key in status and not is_valid(status[key])
+    }
+    return (
+        {key: value for key, value in status.items() if key not in malformed}
+        if malformed
+        else status
+    )
+
+
+def _list_components(spec: Spec) -> tuple[tuple[str, Component], ...]:
+    present = [("predictor", spec.predictor)]
+    if spec.transformer is not None:
+        present.append(("transformer", spec.transformer))
+    if spec.explainer is not None:
+        present.append(("explainer", spec.explainer))
+    return tuple(present)

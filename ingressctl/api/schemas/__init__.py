@@ -1,0 +1,1 @@
+"""Structural checks of raw objects, and CRD generation."""

@@ -1,0 +1,221 @@
+"""Generate CustomResourceDefinitions from the admission models.
+
+A test keeps the files in crds/ in sync with this output. Schemas are structural: references are
+inlined and null is removed. Components and containers preserve unknown fields, so that they accept
+any pod or container field.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import yaml
+from pydantic import BaseModel
+
+from ingressctl.api.kserve.inferenceservices import GROUP
+from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
+from ingressctl.api.kserve.models.inferenceservices import InferenceService
+from ingressctl.api.kserve.models.servingruntimes import ServingRuntime
+from ingressctl.api.kserve.models.storagecontainers import ClusterStorageContainer
+
+Schema = dict[str, Any]
+
+_DROPPED = frozenset({"title", "additionalProperties", "default", "$defs"})
+
+
+@dataclass(frozen=True, slots=True)
+class PrinterColumn:
+    """A column in the output of `kubectl get`."""
+
+    name: str
+    path: str
+    type: str = "string"
+
+
+@dataclass(frozen=True, slots=True)
+class CrdDefinition:
+    """The inputs for generating one CRD."""
+
+    kind: str
+    plural: str
+    version: str
+    namespaced: bool
+    model: type[BaseModel]
+    columns: tuple[PrinterColumn, ...]
+    short: tuple[str, ...] = ()
+    status: bool = False
+
+    @property
+    def file(self) -> str:
+        """The file name in crds/."""
+        return f"{GROUP}_{self.plural}.yaml"
+
+
+_TRAFFIC = ".status.components.predictor.traffic"
+_AGE = PrinterColumn("Age", ".metadata.creationTimestamp", "date")
+_RUNTIME_COLUMNS = (
+    PrinterColumn("Disabled", ".spec.disabled", "boolean"),
+    PrinterColumn("ModelType", ".spec.supportedModelFormats[*].name"),
+    PrinterColumn("Containers", ".spec.containers[*].name"),
+    _AGE,
+)
+
+DEFINITIONS = (
+    CrdDefinition(
+        "InferenceService",
+        "inferenceservices",
+        "v1beta1",
+        namespaced=True,
+        model=InferenceService,
+        columns=(
+            PrinterColumn("URL", ".status.url"),
+            PrinterColumn("Ready", ".status.conditions[?(@.type=='Ready')].status"),
+            PrinterColumn("Prev", f"{_TRAFFIC}[?(@.tag=='prev')].percent", "integer"),
+            PrinterColumn("Latest", f"{_TRAFFIC}[?(@.latestRevision==true)].percent", "integer"),
+            PrinterColumn("PrevRolledoutRevision", f"{_TRAFFIC}[?(@.tag=='prev')].revisionName"),
+            PrinterColumn(
+                "LatestReadyRevision", f"{_TRAFFIC}[?(@.latestRevision==true)].revisionName"
+            ),
+            _AGE,
+        ),
+        short=("isvc",),
+        status=True,
+    ),
+    CrdDefinition(
+        "ServingRuntime",
+        "servingruntimes",
+        "v1alpha1",
+        namespaced=True,
+        model=ServingRuntime,
+        columns=_RUNTIME_COLUMNS,
+    ),
+    CrdDefinition(
+        "ClusterServingRuntime",
+        "clusterservingruntimes",
+        "v1alpha1",
+        namespaced=False,
+        model=ServingRuntime,
+        columns=_RUNTIME_COLUMNS,
+    ),
+    CrdDefinition(
+        "ClusterStorageContainer",
+        "clusterstoragecontainers",
+        "v1alpha1",
+        namespaced=False,
+        model=ClusterStorageContainer,
+        columns=(_AGE,),
+    ),
+    CrdDefinition(
+        "InferenceGraph",
+        "inferencegraphs",
+        "v1alpha1",
+        namespaced=True,
+        model=InferenceGraph,
+        columns=(
+            PrinterColumn("URL", ".status.url"),
+            PrinterColumn("Ready", ".status.conditions[?(@.type=='Ready')].status"),
+            _AGE,
+        ),
+        short=("ig",),
+        status=True,
+    ),
+)
+
+
+class _NoAliasDumper(yaml.SafeDumper):
+    """A YAML dumper that emits no anchors or aliases."""
+
+    def ignore_aliases(self, data: Any) -> bool:
+        """Write repeated values in full."""
+        return True
+
+
+def render_files() -> Mapping[str, str]:
+    """Return the content of each file in crds/, keyed by file name."""
+    return {
+        definition.file: yaml.dump(
+            build_manifest(definition), Dumper=_NoAliasDumper, sort_keys=False, width=100
+        )
+        for definition in DEFINITIONS
+    }
+
+
+def build_manifest(definition: CrdDefinition) -> dict[str, Any]:
+    """Build the CustomResourceDefinition for one kind."""
+    names: dict[str, Any] = {
+        "kind": definition.kind,
+        "listKind": f"{definition.kind}List",
+        "plural": definition.plural,
+        "singular": definition.kind.lower(),
+    }
+    if definition.short:
+        names["shortNames"] = list(definition.short)
+    return {
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {"name": f"{definition.plural}.{GROUP}"},
+        "spec": {
+            "group": GROUP,
+            "names": names,
+            "scope": "Namespaced" if definition.namespaced else "Cluster",
+            "versions": [_build_version(definition)],
+        },
+    }
+
+
+def _build_version(definition: CrdDefinition) -> dict[str, Any]:
+    columns = [
+        {"name": column.name, "type": column.type, "jsonPath": column.path}
+        for column in definition.columns
+    ]
+    version: dict[str, Any] = {
+        "name": definition.version,
+        "served": True,
+        "storage": True,
+        "additionalPrinterColumns": columns,
+        "schema": {"openAPIV3Schema": _build_root_schema(definition.model)},
+    }
+    return version | ({"subresources": {"status": {}}} if definition.status else {})
+
+
+def _build_root_schema(model: type[BaseModel]) -> Schema:
+    """Build the top-level schema, leaving metadata for the API server to validate."""
+    json_schema = model.model_json_schema()
+    schema = to_structural(json_schema, json_schema.get("$defs", {}))
+    schema["properties"] = {
+        "apiVersion": {"type": "string"},
+        "kind": {"type": "string"},
+        **schema["properties"],
+        "metadata": {"type": "object"},
+    }
+    schema["required"] = [name for name in schema["required"] if name != "metadata"]
+    return schema
+
+
+def to_structural(schema: Schema, definitions: Mapping[str, Schema]) -> Schema:
+    """Convert a pydantic JSON schema to a Kubernetes structural schema."""
+    schema = _resolve(schema, definitions)
+    result: Schema = {key: value for key, value in schema.items() if key not in _DROPPED}
+    if schema.get("default"):
+        result["default"] = schema["default"]
+    if "properties" in schema:
+        result["properties"] = {
+            name: to_structural(inner, definitions) for name, inner in schema["properties"].items()
+        }
+    if "items" in schema:
+        result["items"] = to_structural(schema["items"], definitions)
+    values = schema.get("additionalProperties")
+    if isinstance(values, dict):
+        result["additionalProperties"] = to_structural(values, definitions)
+    return result
+
+
+def _resolve(schema: Schema, definitions: Mapping[str, Schema]) -> Schema:
+    """Remove the null alternative from a schema and follow its reference."""
+    if "anyOf" in schema:
+        (schema,) = [inner for inner in schema["anyOf"] if inner.get("type") != "null"]
+    if "$ref" in schema:
+        return definitions[schema["$ref"].rpartition("/")[2]]
+    return schema

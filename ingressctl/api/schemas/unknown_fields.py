@@ -1,0 +1,145 @@
+"""Detection of unknown InferenceService and InferenceGraph fields.
+
+The API server silently prunes such fields. Known names come from the admission models and from the
+inlined Kubernetes pod and container types. Fields nested inside other pod fields are not checked.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ingressctl.api.formats import spelling
+from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
+from ingressctl.api.kserve.models import inferencegraphs as graphs
+from ingressctl.api.kserve.models import inferenceservices as models
+from ingressctl.api.kserve.models import pods
+from ingressctl.api.refs import Raw
+
+_OBJECT = frozenset({"apiVersion", "kind", "metadata", "spec", "status"})
+_METADATA = frozenset(
+    "annotations creationTimestamp deletionGracePeriodSeconds deletionTimestamp finalizers "
+    "generateName generation labels managedFields name namespace ownerReferences "
+    "resourceVersion selfLink uid".split()
+)
+_POD = frozenset(
+    "activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy "
+    "enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostUsers "
+    "hostname hostnameOverride imagePullSecrets initContainers nodeName nodeSelector os overhead "
+    "preemptionPolicy priority priorityClassName readinessGates resourceClaims resources "
+    "restartPolicy runtimeClassName schedulerName schedulingGates securityContext serviceAccount "
+    "serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain "
+    "terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes "
+    "workloadRef".split()
+)
+_CONTAINER = frozenset(
+    "args command env envFrom image imagePullPolicy lifecycle livenessProbe name ports "
+    "readinessProbe resizePolicy resources restartPolicy restartPolicyRules securityContext "
+    "startupProbe stdin stdinOnce terminationMessagePath terminationMessagePolicy tty "
+    "volumeDevices volumeMounts workingDir".split()
+)
+_EXTRA_COMPONENT_FIELDS = frozenset({"scaleMetricType", "storageContainerName"})
+"""Valid component fields that the admission models do not declare."""
+
+
+class FieldTree(NamedTuple):
+    """The valid field names at one level, and the subtrees to check below them.
+
+    For a map with arbitrary keys, `each` is the subtree for every value.
+    """
+
+    names: frozenset[str]
+    children: Mapping[str, FieldTree]
+    each: FieldTree | None = None
+
+
+class UnknownField(NamedTuple):
+    """An unknown field. `known` is the closest valid name, or "" if none is close."""
+
+    path: str
+    name: str
+    known: str
+
+
+def find(obj: Raw) -> Iterator[UnknownField]:
+    """Yield the object's unknown fields in document order."""
+    return _find_in(obj, FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
+
+
+def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
+    if isinstance(value, list):
+        for index, item in enumerate(value):
+            yield from _find_in(item, level, f"{path}[{index}]")
+    if not isinstance(value, Mapping):
+        return
+    for name, inner in value.items():
+        field_path = f"{path}.{name}" if path else str(name)
+        if level.each is not None:
+            yield from _find_in(inner, level.each, field_path)
+        elif level is not UNCHECKED and name not in level.names:
+            yield UnknownField(field_path, str(name), spelling.suggest(str(name), level.names))
+        elif name in level.children:
+            yield from _find_in(inner, level.children[name], field_path)
+
+
+def _make_tree(names: frozenset[str], **children: FieldTree) -> FieldTree:
+    return FieldTree(names, children)
+
+
+def _get_field_names(*kinds: type[pods.StrictModel]) -> frozenset[str]:
+    return frozenset(name for kind in kinds for name in kind.model_fields)
+
+
+def _build_component_tree(kind: type[models.Component], **children: FieldTree) -> FieldTree:
+    names = _get_field_names(kind) | _POD | _EXTRA_COMPONENT_FIELDS
+    containers = _make_tree(_CONTAINER)
+    return _make_tree(names, containers=containers, initContainers=containers, **children)
+
+
+def _build_predictor_tree() -> FieldTree:
+    framework = _make_tree(_get_field_names(models.Framework) | _CONTAINER)
+    model = _make_tree(
+        _get_field_names(models.Model) | _CONTAINER,
+        modelFormat=_make_tree(_get_field_names(models.ModelFormat)),
+    )
+    workers = _make_tree(
+        _get_field_names(pods.WorkerSpec) | _POD, containers=_make_tree(_CONTAINER)
+    )
+    kinds = {name: framework for name in models.Predictor.model_fields if name in FRAMEWORKS}
+    return _build_component_tree(models.Predictor, model=model, workerSpec=workers, **kinds)
+
+
+def _build_service_tree() -> FieldTree:
+    predictor = _build_predictor_tree()
+    art = _make_tree(_get_field_names(models.Framework) | _CONTAINER | {"type", "config"})
+    spec = _make_tree(
+        _get_field_names(models.Spec),
+        predictor=predictor,
+        transformer=_build_component_tree(models.Transformer),
+        explainer=_build_component_tree(models.Explainer, art=art),
+        canary=_make_tree(_get_field_names(models.Canary), predictor=predictor),
+    )
+    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
+
+
+def _build_graph_tree() -> FieldTree:
+    step = _make_tree(
+        _get_field_names(graphs.Step),
+        retries=_make_tree(_get_field_names(graphs.Retries)),
+        fallback=_make_tree(_get_field_names(graphs.Fallback)),
+    )
+    node = _make_tree(_get_field_names(graphs.Node), steps=step)
+    spec = _make_tree(
+        _get_field_names(graphs.Spec),
+        nodes=FieldTree(frozenset(), {}, node),
+        routerTimeouts=_make_tree(_get_field_names(graphs.RouterTimeouts)),
+        resources=_make_tree(frozenset({"requests", "limits", "claims"})),
+    )
+    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
+
+
+UNCHECKED = FieldTree(frozenset(), {})
+FIELD_TREES: Mapping[str, FieldTree] = {
+    "InferenceService": _build_service_tree(),
+    "InferenceGraph": _build_graph_tree(),
+}

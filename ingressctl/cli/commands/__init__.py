@@ -1,0 +1,1 @@
+"""The ingressctl subcommands, one per module."""

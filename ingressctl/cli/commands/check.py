@@ -1,0 +1,166 @@
+"""``ingressctl check``: find problems in manifests, a directory or a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, Any, Literal
+
+import typer
+
+from ingressctl.cli import diagnostics, options
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output import console
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import World
+from ingressctl.plan.checks import finding_report, runner
+from ingressctl.plan.checks.finding_report import Comparison
+from ingressctl.plan.simulate import dry_run, engine
+
+TITLES = (
+    ("introduced", "introduced by the files"),
+    ("fixed", "fixed by the files"),
+    ("unchanged", "already present"),
+)
+
+
+@options.command
+def command(
+    *,
+    input_flags: options.InputFlags,
+    output_format: Annotated[
+        Literal["text", "json"], typer.Option("-o", "--output", help="Output format.")
+    ] = "text",
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Find problems in files, directories or a cluster.
+
+    With -f and a cluster or directory to compare with, findings are grouped as introduced, fixed
+    or unchanged, and only introduced ones fail the command. Suppress findings with --ignore or
+    the ingressctl.dev/ignore annotation. Unused suppressions are reported.
+
+    Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
+    with 2 if the input is missing or unreadable.
+
+    Examples:
+      ingressctl check                           # needs a kubeconfig
+      ingressctl check -f models/ -R --against none
+      ingressctl check -f model.yaml --fail-on warning --ignore IC4001
+      ingressctl check -f model.yaml --ignore IC2101=InferenceService/default/model
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        context = command_context.build(
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            base,
+            printer,
+            need_files=False,
+            whole=True,
+        )
+        comparison = finding_report.compare(_check_base(context), _check_overlay(context))
+        comparison = _apply_suppressions(comparison, context, exit_flags)
+        if output_format == "json":
+            printer.print_json(_to_json(comparison, context))
+        else:
+            printer.print_lines(_format_lines(comparison, context, printer.paint))
+        diagnostics.exit_command(
+            failed=False, has_changes=False, findings=comparison.introduced, exit_flags=exit_flags
+        )
+
+
+def _check_base(context: CommandContext) -> tuple[Finding, ...]:
+    """Return the findings for the base, or () if there is nothing to compare."""
+    if not _should_compare(context):
+        return ()
+    return _run_checks(context.overlay.base, context.overlay.base, context)
+
+
+def _check_overlay(context: CommandContext) -> tuple[Finding, ...]:
+    applied, _ = dry_run.apply(context.overlay, context.settings)
+    return (
+        *context.overlay.duplicates,
+        *_run_checks(applied.world, context.overlay.world, context),
+    )
+
+
+def _should_compare(context: CommandContext) -> bool:
+    return bool(context.overlay.inputs) and len(context.overlay.base) > 0
+
+
+def _run_checks(world: World, raw: World, context: CommandContext) -> tuple[Finding, ...]:
+    """Simulate and check `world`. Admission runs on `raw`, which is not yet defaulted."""
+    simulation = engine.run(world, context.settings, now=context.now, providers=context.providers)
+    return runner.collect_findings(simulation, base=raw, settings=context.settings)
+
+
+def _apply_suppressions(
+    comparison: Comparison, context: CommandContext, exit_flags: options.ExitFlags
+) -> Comparison:
+    """Drop suppressed findings from each group, and report unused suppressions once."""
+    everything = (*comparison.introduced, *comparison.unchanged)
+    kept = diagnostics.prepare_findings(everything, context, exit_flags, report_unused=True)
+    located = {_identify(item): item for item in kept}
+    introduced = {_identify(item) for item in comparison.introduced}
+    unchanged = {_identify(item) for item in comparison.unchanged}
+    return Comparison(
+        tuple(item for key, item in located.items() if key in introduced or key not in unchanged),
+        diagnostics.prepare_findings(comparison.fixed, context, exit_flags),
+        tuple(item for key, item in located.items() if key in unchanged),
+    )
+
+
+def _identify(finding: Finding) -> tuple[Any, ...]:
+    return (finding.code, finding.refs, finding.path, finding.args, finding.difference)
+
+
+def _list_groups(comparison: Comparison) -> Iterator[tuple[str, str, tuple[Finding, ...]]]:
+    for name, title in TITLES:
+        yield name, title, getattr(comparison, name)
+
+
+def _to_json(comparison: Comparison, context: CommandContext) -> dict[str, Any]:
+    if not _should_compare(context):
+        return {"findings": [console.finding_to_json(item) for item in comparison.introduced]}
+    return {
+        name: [console.finding_to_json(item) for item in found]
+        for name, _, found in _list_groups(comparison)
+    }
+
+
+def _format_lines(
+    comparison: Comparison, context: CommandContext, paint: console.Colorizer
+) -> Iterator[str]:
+    if not _should_compare(context):
+        yield from _format_findings(comparison.introduced, paint, "")
+        yield _format_totals(comparison.introduced)
+        return
+    for _, title, found in _list_groups(comparison):
+        if found:
+            yield paint("bold", f"{title}:")
+            yield from _format_findings(found, paint, "  ")
+    yield ", ".join(_format_group_count(name, found) for name, _, found in _list_groups(comparison))
+
+
+def _format_findings(
+    found: tuple[Finding, ...], paint: console.Colorizer, indent: str
+) -> Iterator[str]:
+    return (f"{indent}{line}" for line in console.format_findings(found, paint))
+
+
+def _format_group_count(name: str, found: tuple[Finding, ...]) -> str:
+    """Format ``2 unchanged (1 error, 1 warning, 0 infos)``."""
+    number = len(finding_report.group_findings(found))
+    return f"{number} {name} ({_format_totals(found)})" if number else f"0 {name}"
+
+
+def _format_totals(found: tuple[Finding, ...]) -> str:
+    """Format ``1 error, 2 warnings, 0 infos``."""
+    return ", ".join(
+        console.pluralize(finding_report.count(found, level), level)
+        for level in reversed(finding_report.LEVELS)
+    )

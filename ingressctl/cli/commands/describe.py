@@ -1,0 +1,112 @@
+"""``ingressctl describe``: show an object's readiness, root cause and owner chain."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any, Literal
+
+import typer
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cli import diagnostics, name_completion, options, targets
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output import console, describe_format
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.describe import inspector
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.routing import effective_state
+
+
+@options.command
+def command(
+    *,
+    target: name_completion.ObjectArgument,
+    output_format: Annotated[
+        Literal["text", "yaml", "json"], typer.Option("-o", "--output", help="Output format.")
+    ] = "text",
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Show why an object is not ready, with its owners and dependents.
+
+    The first line gives the root cause: the deepest object in the owner chain that is not ready.
+    Field managers, URLs, the desired and actual traffic split, conditions, the owner chain and
+    findings follow. An object from a file is shown as it would be after reconciling.
+
+    Exits with 0 regardless of readiness, with 1 if a finding reaches the --fail-on level, and
+    with 2 if the object is not found or an input object would be rejected.
+
+    Examples:
+      ingressctl describe isvc/model                   # needs a kubeconfig
+      ingressctl describe vs/model -n team -o json     # needs a kubeconfig
+      ingressctl describe isvc/model -f model.yaml --against none
+      ingressctl describe httproute/model --against dump/
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        targets.split(target)
+        context = command_context.build(
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            base,
+            printer,
+            need_files=False,
+            whole=True,
+            with_descendants=True,
+        )
+        obj, state, failed = targets.reconcile_and_find(
+            target, context, input_flags.namespace, printer, exit_flags
+        )
+        description = _describe(obj, context, state)
+        findings = diagnostics.prepare_findings(description.findings, context, exit_flags)
+        _print(description, findings, output_format, context, printer)
+        diagnostics.exit_command(
+            failed=failed, has_changes=False, findings=findings, exit_flags=exit_flags
+        )
+
+
+def _describe(
+    obj: Raw, context: CommandContext, state: effective_state.EffectiveState
+) -> Description:
+    return inspector.describe(
+        obj,
+        state.world,
+        context.settings,
+        now=context.now,
+        providers=context.providers,
+        extra_tables=state.extra_tables,
+        forbidden=context.forbidden,
+    )
+
+
+def _print(
+    description: Description,
+    findings: tuple[Finding, ...],
+    output_format: str,
+    context: CommandContext,
+    printer: Printer,
+) -> None:
+    origin = _find_origin(description.ref, context)
+    if output_format == "text":
+        printer.print_lines(
+            describe_format.format_lines(description, now=context.now, origin=origin)
+        )
+        if findings:
+            printer.print_lines(("", "Findings:"))
+            printer.print_lines(
+                f"  {line}" for line in console.format_findings(findings, printer.paint)
+            )
+        return
+    value: dict[str, Any] = describe_format.to_json(description, origin=origin)
+    value["findings"] = [console.finding_to_json(item) for item in findings]
+    printer.print_objects([value], output_format)
+
+
+def _find_origin(ref: Ref, context: CommandContext) -> str:
+    """Return the object's file and line, or "" if it came from a cluster."""
+    return next((str(item.origin) for item in context.overlay.inputs if item.ref == ref), "")

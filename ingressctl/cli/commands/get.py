@@ -1,0 +1,284 @@
+"""``ingressctl get``: list routes or the objects of a kind."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Annotated, Any
+
+import typer
+
+from ingressctl.api.formats.selectors import Selector
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.cli import diagnostics, label_selector, name_completion, options, targets
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output import printer_columns, table_format
+from ingressctl.cli.output.console import Printer, wrap_in_list
+from ingressctl.cli.output.printer_columns import TextTable
+from ingressctl.core.world import Kind, Reads
+from ingressctl.plan import kind_names, registry
+from ingressctl.plan.describe import route_rows
+from ingressctl.plan.describe.route_rows import RouteRow
+from ingressctl.plan.explain import no_route_hints
+from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.effective_state import EffectiveState
+
+ROUTES = "routes"
+"""A pseudo-kind that selects the routes of every provider."""
+
+NOT_ROUTES: frozenset[Kind] = frozenset({("", "Service")})
+"""Kinds that providers write but that are not routes."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListFlags:
+    """Flags that select the objects and the output format."""
+
+    all_namespaces: Annotated[
+        bool, typer.Option("-A", "--all-namespaces", help="List across all namespaces.")
+    ] = False
+    selector: label_selector.SelectorFlag = ""
+    form: Annotated[
+        str,
+        typer.Option(
+            "-o",
+            "--output",
+            metavar="wide|name|json|yaml|jsonpath=",
+            autocompletion=options.complete_from(*table_format.FORMS),
+            help="Output format [default: a table].",
+        ),
+    ] = ""
+    no_headers: Annotated[
+        bool, typer.Option("--no-headers", help="Do not print column headers.")
+    ] = False
+
+
+@options.command
+def command(
+    *,
+    kind: Annotated[
+        str,
+        typer.Argument(
+            metavar="KIND[/NAME]",
+            help="routes, or a kind such as httproutes or isvc.",
+            autocompletion=name_completion.complete_kinds,
+        ),
+    ],
+    name: Annotated[
+        str, typer.Argument(metavar="NAME", show_default=False, help="List only this object.")
+    ] = "",
+    table: ListFlags,
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """List routes or the objects of a kind.
+
+    Routes are listed with one line per host, rule and backend, whether or not ingressctl created
+    them. With -f, the files are treated as if they had been applied.
+
+    Exits with 0 even if the list is empty, and with 2 if an input object is rejected or fails to
+    reconcile.
+
+    Examples:
+      ingressctl get routes                      # needs a kubeconfig
+      ingressctl get httproutes -A -o wide       # needs a kubeconfig
+      ingressctl get routes -f models/ -R --against none
+      ingressctl get isvc -f models/ -R -o 'jsonpath={.items[*].status.url}'
+      ingressctl get isvc/model -f model.yaml -o yaml --against none
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        table_format.validate_format(table.form)
+        selector = label_selector.parse(table.selector)
+        requested_kinds, object_name = _parse_arguments(kind, name)
+        context = command_context.build(
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            base,
+            printer,
+            need_files=False,
+            whole=True,
+            with_descendants=any(
+                item.identity in requested_kinds for item in kind_names.DESCENDANT_RESOURCES
+            ),
+        )
+        state = effective_state.compute(
+            context.overlay, context.settings, now=context.now, providers=context.providers
+        )
+        failed = diagnostics.report_failures(state, context, printer)
+        namespace = _select_namespace(input_flags, context, table.all_namespaces)
+        query = _Query(context, state, requested_kinds, object_name, selector, namespace)
+        if object_name and not query.objects:
+            raise _build_not_found_error(kind.partition("/")[0], object_name, namespace, context)
+        if not requested_kinds and not state.extra_tables:
+            printer.print_notices(_report_unrouted(context, state))
+        _print(query, table, printer)
+        diagnostics.exit_command(
+            failed=failed, has_changes=False, findings=(), exit_flags=options.ExitFlags()
+        )
+
+
+def _parse_arguments(word: str, name: str) -> tuple[tuple[Kind, ...], str]:
+    """Return the requested kinds, empty for routes, and the object name if any."""
+    kind, _, inline_name = word.partition("/")
+    if inline_name and name:
+        raise CommandError.of(f"{word!r} already includes a name", "pass the name only once")
+    object_name = inline_name or name
+    if kind != ROUTES:
+        return tuple(item.identity for item in targets.resolve_kind(kind)), object_name
+    if object_name:
+        raise CommandError.of(
+            "routes cannot be selected by name", "use a kind, such as httproutes or vs"
+        )
+    return (), ""
+
+
+def _build_not_found_error(
+    kind: str, object_name: str, namespace: str, context: CommandContext
+) -> CommandError:
+    if error := targets.build_forbidden_error(
+        targets.resolve_kind(kind), f"{kind} {object_name}", namespace, context
+    ):
+        return error
+    where = f" in namespace {namespace}" if namespace else ""
+    return CommandError.of(
+        f"{kind} {object_name} not found{where}", "select a namespace with -n, or use -A"
+    )
+
+
+def _report_unrouted(context: CommandContext, state: EffectiveState) -> Iterator[Diagnostic]:
+    """Yield a notice for each input service or graph that has no route."""
+    for ref, origin in no_route_hints.list_unrouted(
+        context.overlay, state.world, context.providers
+    ):
+        kind = kind_names.format_singular(kind_names.BY_IDENTITY[ref[:2]])
+        where = f"{kind}/{ref.name} -n {ref.namespace}"
+        yield Diagnostic(
+            f"{ref} has no route",
+            f"run ingressctl describe {where} with the same input to see why",
+            origin,
+        )
+
+
+def _select_namespace(
+    input_flags: options.InputFlags, context: CommandContext, all_namespaces: bool
+) -> str:
+    """Return the namespace to list, or "" for all, which is the default offline."""
+    if all_namespaces or not (input_flags.namespace or context.on_cluster):
+        return ""
+    return context.namespace
+
+
+class _Query:
+    """The objects that match the command's arguments."""
+
+    def __init__(
+        self,
+        context: CommandContext,
+        state: EffectiveState,
+        requested_kinds: tuple[Kind, ...],
+        object_name: str,
+        selector: Selector,
+        namespace: str,
+    ) -> None:
+        routing = tuple(
+            kind
+            for kind in registry.list_routing_kinds(context.providers)
+            if kind not in NOT_ROUTES
+        )
+        self.context = context
+        self.state = state
+        self.namespace = namespace
+        self.kinds = requested_kinds or routing
+        self.are_routes = all(kind in routing for kind in self.kinds)
+        self.objects = tuple(
+            obj
+            for kind in self.kinds
+            for obj in state.world.list(kind)
+            if selector.selects(labels_of(obj))
+            and ref_of(obj).namespace in ("", namespace or ref_of(obj).namespace)
+            and object_name in ("", ref_of(obj).name)
+        )
+        self.includes_proxy_routes = not requested_kinds and selector.selects({})
+
+    def list_rows(self) -> tuple[RouteRow, ...]:
+        """Return the route rows of the objects and of providers that create no objects."""
+        reads = Reads(self.state.world, self.context.settings, providers=self.context.providers)
+        refs = {ref_of(obj) for obj in self.objects}
+
+        def is_included(ref: Ref) -> bool:
+            if ref in refs:
+                return True
+            is_proxy_route = self.includes_proxy_routes and ref[:2] not in self.kinds
+            return is_proxy_route and ref.namespace in ("", self.namespace or ref.namespace)
+
+        return route_rows.list_rows(
+            route_rows.build_tables(reads, self.state.extra_tables), reads, include=is_included
+        )
+
+
+def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
+    output_format = table.form
+    if output_format in ("", "wide"):
+        namespaces = {ref_of(obj).namespace for obj in query.objects if ref_of(obj).namespace}
+        found = tuple(
+            _build_tables(
+                query,
+                all_namespaces=table.all_namespaces or len(namespaces) > 1,
+                wide=output_format == "wide",
+            )
+        )
+        if not found:
+            _print_empty(query, printer)
+        for index, text_table in enumerate(found):
+            printer.print_lines(
+                [
+                    *([""] if index else []),
+                    *table_format.format_lines(text_table, titles=not table.no_headers),
+                ]
+            )
+    elif output_format == "name":
+        printer.print_lines(map(_format_name, query.objects))
+    else:
+        table_format.print_structured(
+            wrap_in_list(map(_strip_managed_fields, query.objects)), output_format, printer
+        )
+
+
+def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterable[TextTable]:
+    """Yield one table of routes, or one table per kind."""
+    if query.are_routes:
+        rows = query.list_rows()
+        if rows:
+            yield printer_columns.build_route_table(rows, all_namespaces=all_namespaces, wide=wide)
+        return
+    for kind in query.kinds:
+        objects = [obj for obj in query.objects if ref_of(obj)[:2] == kind]
+        if objects:
+            yield printer_columns.build_object_table(
+                objects, now=query.context.now, all_namespaces=all_namespaces, wide=wide
+            )
+
+
+def _print_empty(query: _Query, printer: Printer) -> None:
+    if not query.namespace:
+        printer.info("No resources found.")
+        return
+    printer.info(f"No resources found in {query.namespace} namespace.")
+
+
+def _format_name(obj: Raw) -> str:
+    ref = ref_of(obj)
+    return f"{kind_names.format_singular(kind_names.BY_IDENTITY[ref.group, ref.kind])}/{ref.name}"
+
+
+def _strip_managed_fields(obj: Raw) -> Mapping[str, Any]:
+    """Omit `managedFields`, as kubectl does."""
+    metadata = {key: item for key, item in obj["metadata"].items() if key != "managedFields"}
+    return {**obj, "metadata": metadata}

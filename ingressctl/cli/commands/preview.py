@@ -1,0 +1,105 @@
+"""``ingressctl preview``: show what applying manifests would change."""
+
+from __future__ import annotations
+
+from typing import Annotated, Literal
+
+import typer
+
+from ingressctl.cli import diagnostics, options
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.output import console, preview_format
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.preview import builder, redaction
+from ingressctl.plan.preview.builder import Preview
+
+OutputFormat = Literal["diff", "human", "summary", "yaml", "json", "github"]
+
+
+@options.command
+def command(
+    *,
+    input_flags: options.InputFlags,
+    output_format: Annotated[
+        OutputFormat, typer.Option("-o", "--output", help="Output format.")
+    ] = "diff",
+    show_all: Annotated[
+        bool,
+        typer.Option("--show-all", help="Include status, server metadata and API defaults."),
+    ] = False,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Show what applying files would change.
+
+    The objects in the files are reconciled and compared with a cluster, a directory or an empty
+    state. The cluster is never modified. Each input object is listed with the objects generated
+    from it. A change caused by a compatibility switch is labeled with that switch.
+
+    Exits with 1 if anything would change or a finding reaches the --fail-on level, and with 2 if
+    an object is rejected or fails to reconcile.
+
+    Examples:
+      ingressctl preview -f model.yaml
+      ingressctl preview -f model.yaml --against dump/ --compat kserve
+      ingressctl preview -f models/ -R --against none -o summary
+      ingressctl preview -f model.yaml --set config-domain.data.example.org=
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        context = command_context.build(input_flags, reconcile_flags, provider_flags, base, printer)
+        result = builder.build_preview(
+            context.overlay,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            everything=show_all,
+        )
+        findings = diagnostics.prepare_findings(
+            (*context.overlay.duplicates, *result.rejections, *result.findings), context, exit_flags
+        )
+        printer.print_findings(findings, threshold=exit_flags.fail_on)
+        has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
+        failed = (
+            has_errors
+            or bool(result.rejections)
+            or finding_report.has_provider_failure(result.findings)
+        )
+        if not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
+            _print(result, findings, output_format, printer, everything=show_all)
+        diagnostics.exit_command(
+            failed=failed,
+            has_changes=any(True for _ in result.iter_changes()),
+            findings=findings,
+            exit_flags=exit_flags,
+        )
+
+
+def _print(
+    result: Preview,
+    findings: tuple[Finding, ...],
+    output_format: OutputFormat,
+    printer: console.Printer,
+    *,
+    everything: bool,
+) -> None:
+    if output_format in ("yaml", "json"):
+        objects = [redaction.redact(obj, everything=everything) for obj in result.desired]
+        printer.print_objects(objects, output_format)
+        printer.info(preview_format.format_totals(result, findings))
+        return
+    if output_format == "github":
+        printer.print_lines(preview_format.format_github(result, findings))
+        return
+    formatter = {
+        "diff": preview_format.format_diff,
+        "human": preview_format.format_human,
+        "summary": preview_format.format_summary,
+    }[output_format]
+    printer.print_lines(formatter(result, printer.paint))
+    if output_format != "summary":
+        printer.print_lines(preview_format.format_sample_requests(result))
+    printer.print_lines([preview_format.format_totals(result, findings)])

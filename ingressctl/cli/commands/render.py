@@ -1,0 +1,208 @@
+"""``ingressctl render``: print generated routing objects or compare two providers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated, Literal
+
+import typer
+
+from ingressctl.api.refs import Raw
+from ingressctl.cli import diagnostics, options, suggestions
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output import console
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.preview import provider_output
+from ingressctl.plan.preview.provider_output import HostDifference, RenderResult
+
+PROVIDER_CODE_PREFIX = "IC4"
+"""The prefix of the finding codes for features that a provider cannot express."""
+
+
+@options.command
+def command(
+    *,
+    input_flags: options.InputFlags,
+    output_format: Annotated[
+        Literal["yaml", "json"], typer.Option("-o", "--output", help="Output format.")
+    ] = "yaml",
+    compare: Annotated[
+        str,
+        typer.Option(
+            "--compare",
+            metavar="A,B",
+            autocompletion=options.complete_provider_pair,
+            help="Compare the routes of two providers and list the features each lacks.",
+        ),
+    ] = "",
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Print the generated routing objects.
+
+    The configured provider is used unless --provider is set. Multiple objects are printed as one
+    List. --compare shows the differences between two providers' rules instead.
+
+    If the InferenceService is not in the cluster yet, its objects have no owner reference.
+    Applied manually, they are not garbage collected or adopted by the controller (IC5101).
+
+    Exits with 1 if a finding reaches the --fail-on level or the providers differ. Exits with 2,
+    printing no objects, if an object is rejected or fails to reconcile.
+
+    Examples:
+      ingressctl render -f model.yaml
+      ingressctl render -f model.yaml --provider gateway_api | kubectl apply -f -  # no controller
+      ingressctl render -f model.yaml --provider envoy -o json
+      ingressctl render -f model.yaml --compare istio,gateway_api
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        context = command_context.build(input_flags, reconcile_flags, provider_flags, base, printer)
+        if compare:
+            _compare(compare, output_format, context, exit_flags, printer)
+        else:
+            _render(output_format, context, exit_flags, printer)
+
+
+def _render(
+    output_format: str,
+    context: CommandContext,
+    exit_flags: options.ExitFlags,
+    printer: console.Printer,
+) -> None:
+    result = _render_with(context.settings.provider, context)
+    collected = (*diagnostics.check_inputs(context), *result.rejections, *result.findings)
+    findings = diagnostics.prepare_findings(collected, context, exit_flags)
+    printer.print_findings(findings, threshold=exit_flags.fail_on)
+    has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
+    failed = (
+        has_errors
+        or bool(result.rejections)
+        or finding_report.has_provider_failure(result.findings)
+    )
+    if failed:
+        printer.warn("warning: no objects are printed because some could not be generated")
+    elif not result.objects:
+        printer.warn("warning: the input generates no objects")
+    else:
+        printer.print_objects(
+            [_drop_unresolved_owners(obj) for obj in result.objects], output_format
+        )
+    diagnostics.exit_command(
+        failed=failed, has_changes=False, findings=findings, exit_flags=exit_flags
+    )
+
+
+def _render_with(provider: str, context: CommandContext) -> RenderResult:
+    settings = replace(context.settings, provider=provider)
+    return provider_output.render(
+        context.overlay, settings, now=context.now, providers=context.providers
+    )
+
+
+def _drop_unresolved_owners(obj: Raw) -> Raw:
+    """Remove owner references without a UID, which the API server would reject."""
+    metadata = dict(obj.get("metadata") or {})
+    owners = [owner for owner in metadata.pop("ownerReferences", ()) if owner.get("uid")]
+    if owners:
+        metadata["ownerReferences"] = owners
+    return {**obj, "metadata": metadata} if metadata else obj
+
+
+def _compare(
+    text: str,
+    output_format: str,
+    context: CommandContext,
+    exit_flags: options.ExitFlags,
+    printer: console.Printer,
+) -> None:
+    input_findings = diagnostics.prepare_findings(
+        diagnostics.check_inputs(context), context, exit_flags
+    )
+    printer.print_findings(input_findings, threshold=exit_flags.fail_on)
+    first, second = (_render_with(name, context) for name in _parse_provider_pair(text, context))
+    differing = provider_output.compare(first, second, context.settings, context.providers)
+    unsupported = {
+        result.provider: diagnostics.prepare_findings(
+            _list_unsupported(result), context, exit_flags
+        )
+        for result in (first, second)
+    }
+    findings = tuple(
+        dict.fromkeys(
+            finding for provider_findings in unsupported.values() for finding in provider_findings
+        )
+    )
+    if output_format == "json":
+        printer.print_json(_comparison_to_json(differing, unsupported))
+    else:
+        printer.print_lines(
+            _format_comparison(first, second, differing, unsupported, printer.paint)
+        )
+    has_errors = diagnostics.report_errors(
+        (*first.errors, *second.errors), findings, context, printer
+    )
+    diagnostics.exit_command(
+        failed=has_errors
+        or bool(first.rejections or second.rejections)
+        or finding_report.has_provider_failure((*first.findings, *second.findings)),
+        has_changes=bool(differing),
+        findings=(*input_findings, *findings),
+        exit_flags=exit_flags,
+    )
+
+
+def _parse_provider_pair(text: str, context: CommandContext) -> tuple[str, str]:
+    names = [name.strip() for name in text.split(",")]
+    if len(names) != 2:
+        raise CommandError.of(f"--compare needs two providers, not {text!r}", "use --compare A,B")
+    for name in names:
+        if name not in context.providers:
+            raise CommandError.of(
+                f"unknown provider {name!r}", suggestions.format_choices(name, context.providers)
+            )
+    return names[0], names[1]
+
+
+def _list_unsupported(result: RenderResult) -> tuple[Finding, ...]:
+    rejections = result.rejections
+    return (
+        *rejections,
+        *(item for item in result.findings if item.code.startswith(PROVIDER_CODE_PREFIX)),
+    )
+
+
+def _comparison_to_json(
+    differing: tuple[HostDifference, ...], unsupported: dict[str, tuple[Finding, ...]]
+) -> dict[str, object]:
+    return {
+        "hosts": [{"host": item.host, "diff": list(item.lines)} for item in differing],
+        "lost": {
+            name: [console.finding_to_json(finding) for finding in findings]
+            for name, findings in unsupported.items()
+        },
+    }
+
+
+def _format_comparison(
+    first: RenderResult,
+    second: RenderResult,
+    differing: tuple[HostDifference, ...],
+    unsupported: dict[str, tuple[Finding, ...]],
+    paint: console.Colorizer,
+) -> Iterator[str]:
+    for sign, result in (("-", first), ("+", second)):
+        yield f"{sign} {result.provider}: {console.pluralize(len(result.objects), 'object')}"
+    for item in differing:
+        yield paint("bold", item.host)
+        yield from (f"  {line}" for line in item.lines if not line.startswith("@@"))
+    for name, findings in unsupported.items():
+        yield f"not supported by {name}:" if findings else f"not supported by {name}: nothing"
+        for finding in findings:
+            yield from (f"  {line}" for line in console.format_finding(finding, paint))

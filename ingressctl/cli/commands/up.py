@@ -1,0 +1,173 @@
+"""``ingressctl up``: serve the routes in manifests with a local Envoy."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import ipaddress
+import signal
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Annotated
+
+import typer
+
+from ingressctl.cli import diagnostics, options
+from ingressctl.cli.exit_status import CommandError, Problem
+from ingressctl.cli.inputs import command_context, manifest_files
+from ingressctl.cli.output import console
+from ingressctl.cli.output.console import Printer
+from ingressctl.providers.envoy import config_dump
+from ingressctl.proxy.local import backends, envoy
+from ingressctl.proxy.local.backend_manager import LoadedInput
+from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
+
+ENVOY = options.ProviderFlags(provider="envoy")
+EMPTY_BASE = options.BaselineFlags(against="none")
+
+
+@options.command
+def command(
+    *,
+    input_flags: options.InputFlags,
+    port: Annotated[
+        int,
+        typer.Option(
+            "--port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port to listen on; 0 picks a free one.",
+        ),
+    ] = 8080,
+    address: Annotated[
+        str, typer.Option("--address", metavar="IP", help="Address to listen on.")
+    ] = "127.0.0.1",
+    backend: Annotated[
+        list[str],
+        typer.Option(
+            "--backend",
+            metavar="SERVICE[.NS]=HOST:PORT",
+            help="Send a Service's traffic to this address (repeatable).",
+        ),
+    ] = [],  # noqa: B006 - typer copies it
+    stub: Annotated[
+        bool,
+        typer.Option("--stub", help="Start an echo server for each Service that has no --backend."),
+    ] = False,
+    dump: Annotated[
+        bool, typer.Option("--dump", help="Print the xDS resources as JSON and exit.")
+    ] = False,
+    reconcile_flags: options.SimulationFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Serve the routes in files with a local Envoy.
+
+    All route features are served. Those that the configured provider would not support are
+    reported at startup.
+
+    The files are watched and changes apply immediately. After an invalid change, the last valid
+    routes stay active. The Host header is matched case-insensitively, with or without a port or a
+    .localhost suffix. Ctrl-C stops all processes.
+
+    Exits with 0 when stopped, and with 2 if the initial files cannot be served.
+
+    Examples:
+      ingressctl up -f model.yaml --stub
+      ingressctl up -f models/ -R --backend model-predictor.team-a=127.0.0.1:9000
+      ingressctl up -f model.yaml --dump
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        run = UpRunner(
+            UpOptions(
+                load=_Loader(input_flags, reconcile_flags, output_flags),
+                paths=_list_watched_paths(input_flags),
+                recursive=input_flags.recursive,
+                port=port,
+                address=_parse_address(address),
+                backends=_parse_backends(backend),
+                stub=stub,
+            ),
+            printer.info,
+            printer.warn,
+            lambda finding: console.format_finding(finding, printer.paint_stderr),
+        )
+        _serve(run, printer, dump=dump)
+
+
+class _Loader:
+    """Loads the input files, printing notices only on the first load."""
+
+    def __init__(
+        self,
+        input_flags: options.InputFlags,
+        reconcile_flags: options.SimulationFlags,
+        output_flags: options.OutputFlags,
+    ) -> None:
+        self._input_flags, self._reconcile_flags, self._output_flags = (
+            input_flags,
+            reconcile_flags,
+            output_flags,
+        )
+
+    def __call__(self) -> LoadedInput:
+        printer = Printer(self._output_flags)
+        self._output_flags = replace(self._output_flags, quiet=True)
+        try:
+            context = command_context.build(
+                self._input_flags, self._reconcile_flags, ENVOY, EMPTY_BASE, printer
+            )
+        except CommandError as error:
+            reasons = (InputProblem(item.cause, item.remedy, item.where) for item in error.problems)
+            raise InvalidInputError(tuple(reasons)) from None
+        return LoadedInput(context.overlay, context.settings, context.providers)
+
+
+def _list_watched_paths(input_flags: options.InputFlags) -> tuple[str, ...]:
+    """Return the paths to watch. Standard input and URLs cannot be watched."""
+    if manifest_files.STDIN in input_flags.filename:
+        return ()
+    files = (name for name in input_flags.filename if not name.startswith(("http://", "https://")))
+    return (*files, *([input_flags.kustomize] if input_flags.kustomize else ()))
+
+
+def _parse_backends(texts: Iterable[str]) -> tuple[backends.Backend, ...]:
+    try:
+        return tuple(map(backends.parse, texts))
+    except backends.InvalidBackendError as error:
+        remedy = "example: --backend iris-predictor.team-a=127.0.0.1:9000"
+        raise CommandError.of(f"--backend {error}", remedy) from None
+
+
+def _parse_address(text: str) -> str:
+    """Validate --address. Envoy can only bind to an IP address."""
+    try:
+        return str(ipaddress.ip_address(text))
+    except ValueError:
+        raise CommandError.of(
+            f"invalid --address value {text!r}", "use an IP address: 127.0.0.1, or 0.0.0.0 for all"
+        ) from None
+
+
+def _serve(run: UpRunner, printer: Printer, *, dump: bool) -> None:
+    """Serve until a signal arrives, or print the xDS resources if `dump` is set."""
+    gc.enable()  # a long-running process needs the collector
+    try:
+        if dump:
+            printer.print_json(
+                list(config_dump.dump_resources(run.build_resources(run.load_routes())))
+            )
+        else:
+            asyncio.run(_run_until_signal(run))
+    except InvalidInputError as refused:
+        problems = (Problem(item.text, item.remedy, item.location) for item in refused.reasons)
+        raise CommandError(problems) from None
+    except envoy.EnvoyError as error:
+        raise CommandError.of(error.text, error.remedy) from None
+
+
+async def _run_until_signal(run: UpRunner) -> None:
+    stop, loop = asyncio.Event(), asyncio.get_running_loop()
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        loop.add_signal_handler(number, stop.set)
+    await run.run(stop)

@@ -1,0 +1,278 @@
+"""``ingressctl wait``: wait for a condition, stopping early on a terminal failure."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cli import diagnostics, exit_status, name_completion, options, targets
+from ingressctl.cli.exit_status import CommandError, Problem
+from ingressctl.cli.inputs import cluster_reader, command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import kind_names
+from ingressctl.plan.describe import inspector, wait_conditions
+from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
+from ingressctl.plan.routing import effective_state
+from ingressctl.sources.kserve.common import autoscaling
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.client.lister import ListRequest
+    from ingressctl.cluster.client.watcher import WatchSnapshot
+
+WATCHED_KINDS: frozenset[Kind] = frozenset(
+    (
+        ("", "Service"),
+        ("apps", "Deployment"),
+        ("serving.kserve.io", "InferenceService"),
+        ("serving.kserve.io", "InferenceGraph"),
+        ("serving.knative.dev", "Service"),
+        ("networking.istio.io", "VirtualService"),
+        ("gateway.networking.k8s.io", "HTTPRoute"),
+        ("networking.k8s.io", "Ingress"),
+        *(resource.identity for resource in kind_names.DESCENDANT_RESOURCES),
+    )
+)
+"""Kinds whose changes can make an object ready or explain why it is not."""
+
+
+@options.command
+def command(
+    *,
+    target: name_completion.ObjectArgument,
+    wished: Annotated[
+        str,
+        typer.Option(
+            "--for",
+            metavar="condition=TYPE[=STATUS]",
+            autocompletion=options.complete_from("condition=Ready"),
+            help="Condition to wait for.",
+        ),
+    ] = "condition=Ready",
+    timeout: Annotated[
+        str,
+        typer.Option(
+            "--timeout", metavar="DURATION", help="Maximum wait, such as 90s or 10m; 0 checks once."
+        ),
+    ] = "5m",
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Wait until an object is ready, showing what it is waiting for.
+
+    Each new reason is printed with the elapsed time. The wait ends early on a failure that needs
+    your action: an admission rejection, a missing CRD, an invalid ConfigMap, a name or host
+    conflict, or an exceeded progress deadline. Files are checked only once.
+
+    Exits with 0 when the condition is met, with 3 on a timeout or terminal failure, and with 2 if
+    the object is not found or an input object is rejected.
+
+    Examples:
+      ingressctl wait isvc/model                                        # needs a kubeconfig
+      ingressctl wait isvc/model --timeout 10m -q                       # needs a kubeconfig
+      ingressctl wait deploy/model-predictor --for condition=Available  # needs a kubeconfig
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        targets.split(target)
+        condition = _parse_condition(wished)
+        seconds = cluster_reader.parse_duration(timeout, "--timeout") or 0.0
+        context = command_context.build(
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            base,
+            printer,
+            need_files=False,
+            whole=True,
+            with_descendants=True,
+        )
+        waiter = _Waiter(target, condition, context, printer, input_flags.namespace)
+        failed = waiter.start()
+        if context.on_cluster and not context.overlay.inputs and seconds and not waiter.is_done:
+            waiter.watch(base, seconds)
+        code = waiter.report_result()
+        raise typer.Exit(exit_status.ERROR if failed else code)
+
+
+def _parse_condition(text: str) -> WaitCondition:
+    try:
+        return wait_conditions.parse(text)
+    except wait_conditions.WaitConditionError as error:
+        raise CommandError.of(
+            f"--for: {error}", "use --for condition=Ready or condition=TYPE=False"
+        ) from None
+
+
+class _Waiter:
+    """Evaluates the condition on every change and prints progress."""
+
+    def __init__(
+        self,
+        target: str,
+        condition: WaitCondition,
+        context: CommandContext,
+        printer: Printer,
+        namespace: str,
+    ) -> None:
+        self._target = target
+        self._condition = condition
+        self._context = context
+        self._printer = printer
+        self._namespace = namespace
+        self._started_at = time.monotonic()
+        self._last = ""
+        self._repeated = False
+        self._reported_denials: set[str] = set()
+        self._status = WaitStatus(False)
+        self._ref = Ref("", "", "", "")
+        self._state = effective_state.EffectiveState(context.overlay.world, ())
+        self._followed = set(WATCHED_KINDS)
+        if "workloads" in context.settings.write:
+            self._followed |= {("", "ConfigMap"), *autoscaling.KINDS}
+
+    @property
+    def is_done(self) -> bool:
+        """Whether the condition is met or can no longer be met."""
+        return self._status.met or self._status.is_terminal
+
+    def start(self) -> bool:
+        """Evaluate the condition once. Return whether any input failed to reconcile."""
+        context = self._context
+        self._state = effective_state.compute(
+            context.overlay, context.settings, now=context.now, providers=context.providers
+        )
+        failed = diagnostics.report_failures(self._state, context, self._printer)
+        obj = targets.find_object(
+            self._target, context, self._state.world, namespace=self._namespace
+        )
+        self._ref = ref_of(obj)
+        self._evaluate(obj, self._state.world)
+        return failed
+
+    def watch(self, base: options.BaselineFlags, seconds: float) -> None:
+        """Watch the cluster until the wait is done or times out."""
+        from ingressctl.cluster.client import connection, watcher
+
+        remaining = seconds - (time.monotonic() - self._started_at)
+        try:
+            watcher.watch_until(
+                self._build_queries(),
+                cluster_reader.to_kubeconfig_selection(base),
+                self._handle_update,
+                seconds=max(remaining, 0.1),
+                default_namespace=self._ref.namespace,
+            )
+        except connection.ClusterAccessError as error:
+            raise CommandError.of(str(error), "check kubeconfig and network") from None
+
+    def _build_queries(self) -> tuple[ListRequest, ...]:
+        from ingressctl.cluster.client.lister import CURRENT_NAMESPACE, ListRequest
+
+        return tuple(
+            ListRequest(resource, (CURRENT_NAMESPACE,) if resource.namespaced else ())
+            for resource in kind_names.ALL_RESOURCES
+            if resource.identity in self._followed or resource.identity == self._ref[:2]
+        )
+
+    def _handle_update(self, update: WatchSnapshot) -> bool:
+        """Merge the watched objects into the snapshot. Return whether the wait is done."""
+        cluster_reader.report_forbidden(
+            (item for item in update.refused if self._is_new(f"{item}")), self._printer
+        )
+        forbidden = {item.resource.identity for item in update.refused if item.verb == "list"}
+        present = tuple(cluster_reader.filter_readable(update.objects))
+        refs = {ref_of(obj) for obj in present}
+        watched = {*self._followed, self._ref[:2]} - forbidden
+        before = self._context.overlay.world
+        deleted = [
+            ref
+            for kind in watched
+            for ref in map(ref_of, before.list(kind, self._ref.namespace))
+            if ref not in refs
+        ]
+        world = before.overlay(present, without=deleted)
+        obj = world.get(self._ref)
+        if obj is None:
+            self._status = WaitStatus(
+                False, inspector.RootCause(self._ref, "", "it was deleted"), True
+            )
+        else:
+            self._evaluate(obj, world)
+        return self.is_done
+
+    def _is_new(self, text: str) -> bool:
+        if text in self._reported_denials:
+            return False
+        self._reported_denials.add(text)
+        return True
+
+    def _evaluate(self, obj: Raw, world: World) -> None:
+        context = self._context
+        description = inspector.describe(
+            obj,
+            world,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            extra_tables=self._state.extra_tables,
+            forbidden=context.forbidden,
+        )
+        if wait_conditions.is_unsupported(description, self._condition):
+            owner = f"{description.owners[-1]}" if description.owners else ""
+            raise _build_no_readiness_error(
+                self._ref, description.owners[-1].ref if owner else None
+            )
+        self._status = wait_conditions.evaluate(description, self._condition, context.settings)
+        if self._status.cause is not None:
+            self._print_progress(self._status.cause.text)
+
+    def _print_progress(self, text: str) -> None:
+        """Print a new reason with the elapsed time, or "..." on its first repeat."""
+        if text != self._last:
+            self._printer.info(f"{time.monotonic() - self._started_at:7.1f}s {text}")
+            self._last, self._repeated = text, False
+        elif not self._repeated:
+            self._printer.info(f"{'':8} ...")
+            self._repeated = True
+
+    def report_result(self) -> int:
+        """Print the result and return the exit code."""
+        resource = kind_names.BY_IDENTITY[self._ref.group, self._ref.kind]
+        name = f"{kind_names.format_singular(resource)}/{self._ref.name}"
+        if self._status.met:
+            self._printer.print_lines([f"{name} condition met"])
+            return exit_status.OK
+        cause = self._status.cause
+        detail = cause and (cause.detail if cause.ref == self._ref else cause.text)
+        message = f"{self._ref} {self._describe_failure()}: {detail or 'no reason reported'}"
+        remedy = cause.help if cause and cause.help else f"see ingressctl describe {name}"
+        self._printer.print_error(Problem(message, remedy))
+        return exit_status.NOT_READY
+
+    def _describe_failure(self) -> str:
+        expected = (
+            "ready"
+            if self._condition.is_ready
+            else f"{self._condition.type}={self._condition.status}"
+        )
+        if self._status.is_terminal:
+            return f"will not become {expected}"
+        if not self._context.on_cluster or self._context.overlay.inputs:
+            return f"is not {expected}"
+        return f"is not {expected} after {time.monotonic() - self._started_at:.0f}s"
+
+
+def _build_no_readiness_error(ref: Ref, owner: Ref | None) -> CommandError:
+    detail = f"{ref} does not report readiness: its kind has no Ready condition"
+    if owner is None:
+        return CommandError.of(detail, "wait for its owner instead")
+    return CommandError.of(
+        detail, f"wait for its owner instead: ingressctl wait {owner.kind.lower()}/{owner.name}"
+    )

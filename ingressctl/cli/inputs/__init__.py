@@ -1,0 +1,1 @@
+"""Load a command's inputs: manifests, cluster objects, providers and settings."""

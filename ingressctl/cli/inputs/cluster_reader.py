@@ -1,0 +1,171 @@
+"""Read a one-time snapshot of a cluster through the kubeconfig."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from itertools import repeat
+from typing import TYPE_CHECKING
+
+from ingressctl.api.refs import Raw
+from ingressctl.api.schemas import shapes, statuses
+from ingressctl.cli import options
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.outcome import Origin
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import kind_names, kinds
+from ingressctl.plan.manifests.loader import Diagnostic
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.client.connection import KubeOptions
+    from ingressctl.cluster.client.lister import AccessDenial, ListRequest
+
+HPA = "HorizontalPodAutoscaler"
+SKIPPED_KINDS = frozenset({"EndpointSlice", HPA})
+"""Kinds that do not affect routes and are not listed by default."""
+
+_UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0, "": 1.0}
+_DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h|)")
+
+
+@dataclass(frozen=True, slots=True)
+class BaseSnapshot:
+    """The existing objects that input manifests are overlaid on.
+
+    `namespace` is the kubeconfig's default. `absent` lists the kinds that the cluster does not
+    serve, and `forbidden` those that the user may not read.
+    """
+
+    world: World
+    namespace: str = ""
+    absent: frozenset[Kind] = frozenset()
+    is_directory: bool = False
+    is_empty: bool = False
+    forbidden: frozenset[Kind] = frozenset()
+
+
+def to_kubeconfig_selection(base: options.ConnectionFlags) -> KubeOptions:
+    """Convert the connection flags to a kubeconfig selection."""
+    from ingressctl.cluster.client.connection import KubeOptions
+
+    return KubeOptions(
+        base.kubeconfig, base.context, base.cluster, base.user, base.as_user, tuple(base.as_group)
+    )
+
+
+def read(
+    base: options.BaselineFlags,
+    settings: Settings,
+    printer: Printer,
+    *,
+    namespace: str = "",
+    with_descendants: bool = False,
+) -> BaseSnapshot:
+    """List all objects that can affect routes. Raises CommandError.
+
+    `with_descendants` also lists Pods, Revisions and similar kinds in `namespace`.
+    """
+    from ingressctl.cluster.client import connection, lister
+
+    seconds = parse_duration(base.request_timeout)
+    queries = (*_build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
+    try:
+        result = lister.list_objects(
+            queries, to_kubeconfig_selection(base), seconds=seconds, default_namespace=namespace
+        )
+    except connection.ClusterAccessError as error:
+        raise CommandError.of(
+            str(error), "check the kubeconfig and network, or work offline with --against none"
+        ) from None
+    report_forbidden(result.refused, printer)
+    world = World.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
+    return BaseSnapshot(
+        world,
+        result.namespace,
+        result.absent,
+        forbidden=frozenset(
+            item.resource.identity for item in result.refused if not item.fallback_namespace
+        ),
+    )
+
+
+def report_forbidden(denied: Iterable[AccessDenial], printer: Printer) -> None:
+    """Report each missing permission and its effect.
+
+    An omitted kind can make the result wrong, so it is a warning that -q does not hide.
+    """
+    for item in denied:
+        name = kind_names.format_plural(item.resource)
+        where = f"in namespace {item.namespace}" if item.namespace else "in all namespaces"
+        fallback = _describe_fallback(item)
+        text = f"no permission to {item.verb} {name} {where} ({fallback}): {item.reason}"
+        remedy = f"request {item.verb} permission on {name} {where}"
+        if item.fallback_namespace or item.verb == "watch":
+            printer.print_notices([Diagnostic(text, remedy, Origin("cluster"))])
+        else:
+            printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} cluster: {text} ({remedy})")
+
+
+def _describe_fallback(item: AccessDenial) -> str:
+    if item.verb == "watch":
+        return "polling instead"
+    return (
+        f"using only namespace {item.fallback_namespace}" if item.fallback_namespace else "skipped"
+    )
+
+
+def filter_readable(objects: Iterable[Raw]) -> Iterator[Raw]:
+    """Drop malformed objects, except InferenceServices, which admission reports."""
+    for obj in map(statuses.sanitize, objects):
+        error = shapes.find_type_error(obj)
+        if error is None or error.ref[:2] == kinds.INFERENCE_SERVICE:
+            yield obj
+
+
+def skip_malformed(objects: Iterable[tuple[Raw, Origin]], printer: Printer) -> Iterator[Raw]:
+    """Drop and report malformed objects, which CRD schemas do not always prevent."""
+    for raw, origin in objects:
+        obj = statuses.sanitize(raw)
+        error = shapes.find_type_error(obj)
+        if error is None:
+            yield obj
+        else:
+            text = f"{error}; the object is ignored"
+            printer.print_notices([Diagnostic(text, "correct the object", origin)])
+
+
+def parse_duration(text: str, flag: str = "--request-timeout") -> float | None:
+    """Parse ``1m30s`` or ``500ms`` into seconds, or None for 0. Raises CommandError."""
+    parts = _DURATION.findall(text)
+    if not text or "".join(number + unit for number, unit in parts) != text:
+        raise CommandError.of(f"invalid {flag} value {text!r}", "use a duration such as 10s or 1m")
+    return sum(float(number) * _UNITS[unit] for number, unit in parts) or None
+
+
+def _build_queries(settings: Settings) -> Iterator[ListRequest]:
+    """Yield the kinds to list, limiting ConfigMaps to the KServe and Knative namespaces."""
+    from ingressctl.cluster.client.lister import ListRequest
+
+    manages_workloads = "workloads" in settings.write
+    for resource in kinds.RESOURCES:
+        if resource.kind in SKIPPED_KINDS and not (resource.kind == HPA and manages_workloads):
+            continue
+        if resource.identity == ("", "ConfigMap"):
+            namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))
+            yield ListRequest(resource, tuple(namespaces))
+        else:
+            yield ListRequest(resource)
+
+
+def build_descendant_queries() -> tuple[ListRequest, ...]:
+    """Return the queries for descendant kinds in the target object's namespace."""
+    from ingressctl.cluster.client.lister import CURRENT_NAMESPACE, ListRequest
+
+    autoscalers = (item for item in kinds.RESOURCES if item.kind == HPA)
+    return tuple(
+        ListRequest(resource, (CURRENT_NAMESPACE,))
+        for resource in (*autoscalers, *kind_names.DESCENDANT_RESOURCES)
+    )

@@ -1,0 +1,334 @@
+"""Build a command's snapshot, settings and providers from its flags.
+
+Every invalid flag or input is raised as a CommandError.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import get_args
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.cli import options, plugins, suggestions, templates
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import cluster_reader, manifest_files
+from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.differences import Compat, UnknownSwitchError
+from ingressctl.core.outcome import Origin
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Assume, Part, Settings
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import kinds
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.loader import Diagnostic, Document
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.simulate import config_overrides, directory_base
+
+CONFIG_MAPS: Kind = ("", "ConfigMap")
+CONFIG_MAP = "inferenceservice-config"
+DEFAULT_CONFIG_NAMESPACE = "kserve"
+
+
+@dataclass(frozen=True, slots=True)
+class CommandContext:
+    """The inputs of a command. `texts` holds file contents for finding line numbers."""
+
+    overlay: Overlay
+    settings: Settings
+    providers: Mapping[str, Provider]
+    now: datetime
+    texts: Mapping[str, bytes]
+    namespace: str = "default"
+    """The namespace from -n, or else from the kubeconfig."""
+    on_cluster: bool = False
+    """Whether the base snapshot was read from a cluster."""
+    forbidden: frozenset[Kind] = frozenset()
+    """The kinds that the user may not read."""
+
+
+def build(
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    printer: Printer,
+    *,
+    need_files: bool = True,
+    whole: bool = False,
+    with_descendants: bool = False,
+) -> CommandContext:
+    """Load the inputs and the base snapshot. Raises CommandError.
+
+    Set `whole` if the command covers the entire base, not only the inputs. `with_descendants` also
+    reads Pods, Revisions and similar kinds in the selected namespace.
+    """
+    settings, providers = resolve_settings(
+        reconcile_flags, provider_flags, assume=reconcile_flags.assume
+    )
+    sources = read_inputs(input_flags, need_files=need_files)
+    baseline = load_base(
+        base, settings, printer, namespace=input_flags.namespace, with_descendants=with_descendants
+    )
+    if baseline.is_empty and not (input_flags.filename or input_flags.kustomize):
+        raise CommandError.of(
+            "no input specified", "pass files with -f, or use --against or a kubeconfig"
+        )
+    settings = replace(settings, absent=baseline.absent)
+    documents = (
+        *sources.documents,
+        *build_overrides(reconcile_flags, baseline, sources.documents, settings),
+    )
+    namespace = input_flags.namespace or baseline.namespace or "default"
+    overlaid = overlay.build(
+        baseline.world, documents, namespace=namespace, is_explicit=bool(input_flags.namespace)
+    )
+    now = datetime.now(UTC)
+    if baseline.is_directory:
+        overlaid = add_base_routes(overlaid, settings, now, providers, whole=whole)
+    printer.print_notices((*sources.notices, *overlaid.notices))
+    check_config_map(
+        overlaid, settings, reconcile_flags, printer, is_forbidden=CONFIG_MAPS in baseline.forbidden
+    )
+    report_unused_templates(overlaid, settings, provider_flags, printer)
+    if not reconcile_flags.assume:
+        settings = replace(settings, fresh=overlaid.fresh)
+        report_assumed_ready(overlaid, printer)
+    on_cluster = not (baseline.is_directory or baseline.is_empty)
+    return CommandContext(
+        overlaid,
+        settings,
+        providers,
+        now,
+        sources.texts,
+        namespace=namespace,
+        on_cluster=on_cluster,
+        forbidden=baseline.forbidden,
+    )
+
+
+def add_base_routes(
+    overlaid: Overlay,
+    settings: Settings,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    *,
+    whole: bool,
+) -> Overlay:
+    """Add generated routes to a directory base and overlay the inputs again."""
+    objects = [item.obj for item in overlaid.inputs]
+    base = directory_base.add_generated_routes(
+        overlaid.base, settings, now=now, providers=providers, written=objects, whole=whole
+    )
+    return (
+        overlaid
+        if base is overlaid.base
+        else replace(overlaid, base=base, world=base.overlay(objects))
+    )
+
+
+def read_inputs(
+    input_flags: options.InputFlags, *, need_files: bool
+) -> manifest_files.LoadedManifests:
+    """Read the manifests from -f or -k. Raises CommandError."""
+    if input_flags.filename and input_flags.kustomize:
+        raise CommandError.of("-f and -k cannot be used together", "pass only one of them")
+    if need_files and not (input_flags.filename or input_flags.kustomize):
+        raise CommandError.of(
+            "no input specified", "pass files with -f, or a kustomization with -k"
+        )
+    return manifest_files.read(
+        input_flags.filename, recursive=input_flags.recursive, kustomization=input_flags.kustomize
+    )
+
+
+def resolve_settings(
+    reconcile_flags: options.ReconcileFlags,
+    provider_flags: options.ProviderFlags,
+    *,
+    assume: str = "",
+) -> tuple[Settings, Mapping[str, Provider]]:
+    """Return the settings and providers that the flags select. Raises CommandError."""
+    try:
+        compat = Compat.parse(reconcile_flags.compat)
+        providers = plugins.load_providers(
+            Path(provider_flags.templates) if provider_flags.templates else None
+        )
+    except UnknownSwitchError as error:
+        raise CommandError.of(str(error), "see ingressctl version --differences") from None
+    except ValueError as error:
+        raise CommandError.of(f"--templates: {error}", "fix the template directory") from None
+    if provider_flags.provider and provider_flags.provider not in providers:
+        searched = _describe_templates(provider_flags.templates)
+        raise CommandError.of(
+            f"unknown provider {provider_flags.provider!r}{searched}",
+            suggestions.format_choices(provider_flags.provider, providers),
+        )
+    write = _parse_write(reconcile_flags.write)
+    settings = Settings(
+        compat=compat,
+        config_namespace=resolve_config_namespace(reconcile_flags),
+        provider=provider_flags.provider,
+        assume=_parse_assume(assume),
+        write=write,
+        beside_kserve=_parse_beside(reconcile_flags.beside, write),
+    )
+    return settings, providers
+
+
+def report_unused_templates(
+    overlaid: Overlay, settings: Settings, provider_flags: options.ProviderFlags, printer: Printer
+) -> None:
+    """Print a notice if no provider from --templates is selected."""
+    if not provider_flags.templates or provider_flags.provider:
+        return
+    config_ref = Ref("", "ConfigMap", settings.config_namespace, CONFIG_MAP)
+    ingress = str(((overlaid.world.get(config_ref) or {}).get("data") or {}).get("ingress"))
+    names = tuple(templates.map_names(Path(provider_flags.templates)))
+    if not any(f'"{name}"' in ingress for name in names):
+        found = " or ".join(names)
+        printer.info(
+            f"notice: --templates {provider_flags.templates} is not used: nothing selects {found} "
+            f"(pass --provider {names[0]}, or set provider in the ingress configuration)"
+        )
+
+
+def _describe_templates(folder: str) -> str:
+    """List the providers in --templates, whose names may differ from their directories."""
+    if not folder:
+        return ""
+    read = (
+        f"{name} (directory {path.name})"
+        for name, path in templates.map_names(Path(folder)).items()
+    )
+    return f"; --templates {folder} contains {', '.join(read)}"
+
+
+def resolve_config_namespace(reconcile_flags: options.ReconcileFlags) -> str:
+    """Return the ConfigMap's namespace: the flag, else POD_NAMESPACE, else "kserve"."""
+    return (
+        reconcile_flags.config_namespace
+        or os.environ.get("POD_NAMESPACE")
+        or DEFAULT_CONFIG_NAMESPACE
+    )
+
+
+def _parse_assume(text: str) -> Assume:
+    if text in ("", "observed"):
+        return "observed"
+    if text == "ready":
+        return "ready"
+    raise CommandError.of(f"invalid --assume value {text!r}", "use --assume ready or observed")
+
+
+def _parse_write(text: str) -> frozenset[Part]:
+    known: tuple[Part, ...] = get_args(Part)
+    names = [part.strip() for part in text.split(",")]
+    unknown = [part for part in names if part not in known]
+    if unknown:
+        raise CommandError.of(
+            f"invalid --write value {unknown[0]!r}", f"use {' or '.join(known)}, or both"
+        )
+    return frozenset(part for part in known if part in names)
+
+
+def _parse_beside(text: str, write: frozenset[Part]) -> bool:
+    if text not in ("", "kserve"):
+        raise CommandError.of(f"invalid --beside value {text!r}", "use --beside kserve")
+    if text and "workloads" in write:
+        raise CommandError.of(
+            "--beside kserve conflicts with --write workloads: KServe manages the workloads",
+            "remove one of them",
+        )
+    return bool(text)
+
+
+def load_base(
+    base: options.BaselineFlags,
+    settings: Settings,
+    printer: Printer,
+    *,
+    namespace: str = "",
+    with_descendants: bool = False,
+) -> BaseSnapshot:
+    """Load the base snapshot that --against selects. Raises CommandError."""
+    cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
+    against = base.against or _choose_default_base(base, printer)
+    if against == "none":
+        return BaseSnapshot(World({}), is_empty=True)
+    if against == "cluster":
+        return cluster_reader.read(
+            base, settings, printer, namespace=namespace, with_descendants=with_descendants
+        )
+    sources = manifest_files.read_base_directory(against)
+    documents, notices = overlay.default_namespaces(
+        tuple(sources.documents), namespace=namespace or "default", is_explicit=bool(namespace)
+    )
+    printer.print_notices(notices)
+    found = ((item.obj, item.origin) for item in documents)
+    return BaseSnapshot(World.of(cluster_reader.skip_malformed(found, printer)), is_directory=True)
+
+
+def _choose_default_base(base: options.BaselineFlags, printer: Printer) -> str:
+    if base.kubeconfig or base.context or manifest_files.has_kubeconfig():
+        printer.info("notice: using the kubeconfig's cluster; pass --against none to work offline")
+        return "cluster"
+    return "none"
+
+
+def build_overrides(
+    reconcile_flags: options.SimulationFlags,
+    baseline: BaseSnapshot,
+    documents: Iterable[Document],
+    settings: Settings,
+) -> tuple[Document, ...]:
+    """Return the ConfigMaps changed by --set. Raises CommandError."""
+    if not reconcile_flags.set:
+        return ()
+    maps = [item.obj for item in documents if ref_of(item.obj).kind == "ConfigMap"]
+    try:
+        return config_overrides.build_documents(
+            reconcile_flags.set, baseline.world.overlay(maps), settings
+        )
+    except config_overrides.OverrideError as error:
+        raise CommandError.of(f"--set {error}", "see --help for the two forms of --set") from None
+
+
+def check_config_map(
+    overlaid: Overlay,
+    settings: Settings,
+    reconcile_flags: options.SimulationFlags,
+    printer: Printer,
+    *,
+    is_forbidden: bool,
+) -> None:
+    """Handle a missing or forbidden inferenceservice-config.
+
+    It is an error if --config-namespace was set. Otherwise KServe's defaults apply.
+    """
+    ref = Ref("", "ConfigMap", settings.config_namespace, CONFIG_MAP)
+    if overlaid.world.get(ref) is not None or not overlaid.world.list(kinds.INFERENCE_SERVICE):
+        return
+    state = f"no permission to read {ref}" if is_forbidden else f"{ref} not found"
+    if reconcile_flags.config_namespace:
+        raise CommandError.of(
+            f"--config-namespace: {state}",
+            "pass the ConfigMap with -f, or specify the namespace that contains it",
+        )
+    text = f"{state}; using KServe's defaults"
+    printer.print_notices(
+        [Diagnostic(text, "pass it with -f, or set --config-namespace", Origin("inputs"))]
+    )
+
+
+def report_assumed_ready(overlaid: Overlay, printer: Printer) -> None:
+    """Print a notice that services without a status are assumed to be ready."""
+    fresh = [ref for ref in overlaid.fresh if (ref.group, ref.kind) == kinds.INFERENCE_SERVICE]
+    if fresh:
+        first = min(fresh)
+        more = f" and {len(fresh) - 1} more" if len(fresh) > 1 else ""
+        printer.info(f"notice: treating {first}{more} as ready; use --assume observed to disable")

@@ -1,0 +1,1 @@
+"""Format and print command results as text, tables, JSON, YAML and diagrams."""

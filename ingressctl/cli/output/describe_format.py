@@ -1,0 +1,244 @@
+"""Format the result of `describe` as text or JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cli.output import printer_columns
+from ingressctl.plan.describe import ready_state, route_rows
+from ingressctl.plan.describe.inspector import Description, FieldManager
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+
+INDENT = "  "
+MARKS = {"True": "++", "False": "!!", "Unknown": "??", "": "  "}
+"""Condition markers as printed by `kn`. Blank if the object reports no readiness."""
+INFO = " i"
+"""Marker for an informational condition that is not True."""
+
+
+def format_lines(description: Description, *, now: datetime, origin: str = "") -> Iterator[str]:
+    """Yield the description without findings. `origin` is the object's source file."""
+    yield format_headline(description)
+    if description.cause is not None and description.cause.help:
+        yield f"{INDENT}help: {description.cause.help}"
+    yield from _format_unready_owner(description)
+    yield ""
+    yield from _format_summary(description, now, origin)
+    yield from _format_section(
+        "URLs", (_format_url(item.text, item.note) for item in description.urls)
+    )
+    for item in description.splits:
+        yield from _format_section(_format_split_title(item, description), _format_shares(item))
+    if description.rows and description.ref in {row.source for row in description.rows}:
+        yield from _format_section("Rules", _format_rules(description))
+    yield from _format_section(
+        "Conditions", (_format_condition(item) for item in list_conditions(description.obj))
+    )
+    yield from _format_section("Chain", _format_chain(description))
+
+
+def format_headline(description: Description) -> str:
+    """Return ``KIND ns/name is ready``, or the reason that it is not."""
+    if description.cause is not None:
+        detail = (
+            description.cause.detail
+            if description.cause.ref == description.ref
+            else description.cause.text
+        )
+        return f"{description.ref} is not ready: {detail or 'no reason reported'}"
+    if description.node.state.status == "True":
+        return f"{description.ref} is ready"
+    return f"{description.ref} does not report readiness; no problems found"
+
+
+def _format_unready_owner(description: Description) -> Iterator[str]:
+    """Mention an unready root owner, since this object may be the cause."""
+    top = description.owners[-1] if description.owners else None
+    if top is not None and top.state.is_unready:
+        yield f"{INDENT}its owner {top.ref} is not ready: {top.state.text}"
+
+
+def _format_summary(description: Description, now: datetime, origin: str) -> Iterator[str]:
+    rows = [("Managed by", _format_managers(description.managers) or origin or "<unknown>")]
+    if description.owners:
+        rows.append(("Owned by", " <- ".join(str(node.ref) for node in description.owners)))
+    mode = (description.obj.get("status") or {}).get("deploymentMode")
+    if mode:
+        rows.append(("Mode", str(mode)))
+    if description.paused:
+        rows.append(("Paused", f"ingressctl.dev/paused: {description.paused}"))
+    created = (description.obj.get("metadata") or {}).get("creationTimestamp")
+    if created:
+        rows.append(("Age", printer_columns.format_age(created, now)))
+    yield from (f"{name + ':':<13}{text}" for name, text in rows)
+
+
+def _format_managers(writers: Iterable[FieldManager]) -> str:
+    return ", ".join(_format_manager(item) for item in writers)
+
+
+def _format_manager(item: FieldManager) -> str:
+    return f"{item.name} ({item.subresource})" if item.subresource else item.name
+
+
+def _format_section(title: str, body: Iterable[str]) -> Iterator[str]:
+    inner = [f"{INDENT}{line}" for line in body]
+    if inner:
+        yield from ("", f"{title}:", *inner)
+
+
+def _format_url(text: str, note: str) -> str:
+    return f"{text} ({note})" if note else text
+
+
+def _format_split_title(item: TrafficSplit, description: Description) -> str:
+    suffix = "" if item.owner == description.ref else f" of {item.owner}"
+    return f"Split{suffix} (desired, actual)"
+
+
+def _format_shares(item: TrafficSplit) -> Iterator[str]:
+    for share in item.shares:
+        desired = _format_percent(share.desired)
+        served = _format_percent(share.served)
+        yield f"{desired} {served} {share.marker} {_format_share_name(share)}"
+        if share.state.status == "False":
+            yield f"{'':<14}Error: {share.state.text}"
+
+
+def _format_percent(value: float | None) -> str:
+    return "    -" if value is None else f"{value:>4g}%"
+
+
+def _format_share_name(share: Share) -> str:
+    role = f" ({share.role})" if share.role in ("canary", "leaving") else ""
+    tag = f" #{share.tag}" if share.tag else ""
+    return f"{share.name}{role}{tag}"
+
+
+def _format_rules(description: Description) -> Iterator[str]:
+    for row in description.rows:
+        reason = f" ({row.reason})" if row.reason else ""
+        share = "" if row.percent == route_rows.NONE else f" {row.percent}%"
+        path = "" if row.rule == route_rows.NONE else row.rule
+        yield f"{row.host}{path} -> {row.backend}{share}{reason}"
+
+
+class ConditionRow(NamedTuple):
+    """A condition to print. `info` marks one that does not affect readiness."""
+
+    name: str
+    state: ReadyState
+    info: bool
+
+
+def list_conditions(obj: Raw) -> Iterator[ConditionRow]:
+    """Yield the object's conditions, including the per-gateway conditions of a route."""
+    for item in ready_state.get_conditions(obj):
+        yield ConditionRow(
+            str(item.get("type") or ""),
+            ready_state.parse_condition(item),
+            ready_state.is_info(item),
+        )
+    for parent in (obj.get("status") or {}).get("parents") or ():
+        gateway = (parent.get("parentRef") or {}).get("name")
+        for item in parent.get("conditions") or ():
+            yield ConditionRow(
+                f"{item.get('type')} at {gateway}", ready_state.parse_condition(item), info=False
+            )
+
+
+def _format_condition(item: ConditionRow) -> str:
+    name, state, info = item
+    mark = INFO if info and state.is_unready else MARKS[state.status]
+    return f"{mark} {name}{INDENT if state.text else ''}{state.text}".rstrip()
+
+
+def _format_chain(description: Description) -> Iterator[str]:
+    """Yield the owners from the root down, the object, and its descendants."""
+    ancestors = tuple(reversed(description.owners))
+    if not ancestors and not description.node.children:
+        return
+    for depth, node in enumerate(ancestors):
+        yield _format_node(node, depth)
+    yield from _format_subtree(description.node, len(ancestors))
+
+
+def _format_subtree(node: OwnerNode, depth: int) -> Iterator[str]:
+    yield _format_node(node, depth)
+    for item in node.children:
+        yield from _format_subtree(item, depth + 1)
+
+
+def _format_node(node: OwnerNode, depth: int) -> str:
+    reason = f"{INDENT}{node.state.reason}" if node.state.status != "True" else ""
+    return f"{MARKS[node.state.status]} {INDENT * depth}{node.ref}{reason}".rstrip()
+
+
+def to_json(description: Description, *, origin: str = "") -> dict[str, Any]:
+    """Convert the description, without findings, to JSON values."""
+    cause = description.cause
+    return {
+        "object": ref_to_json(description.ref),
+        "ready": description.node.state.status or None,
+        "reason": description.node.state.reason,
+        "message": description.node.state.message,
+        "firstCause": cause
+        and {
+            "object": ref_to_json(cause.ref),
+            "reason": cause.reason,
+            "message": cause.message,
+            "help": cause.help,
+        },
+        "paused": description.paused or None,
+        "origin": origin,
+        "writtenBy": [
+            {"manager": item.name, "subresource": item.subresource, "operation": item.operation,
+             "time": item.time}
+            for item in description.managers
+        ],
+        "owners": [_node_to_json(node) for node in description.owners],
+        "urls": [{"url": item.text, "for": item.note} for item in description.urls],
+        "splits": [
+            {"object": ref_to_json(item.owner), "shares": list(map(_share_to_json, item.shares))}
+            for item in description.splits
+        ],
+        "conditions": [
+            {"type": name, "status": state.status, "reason": state.reason,
+             "message": state.message}
+            for name, state, _ in list_conditions(description.obj)
+        ],
+        "below": [_node_to_json(node) for node in description.node.children],
+    }  # fmt: skip
+
+
+def ref_to_json(ref: Ref) -> dict[str, str]:
+    """Convert an object reference to JSON values."""
+    return {"group": ref.group, "kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
+
+
+def _share_to_json(share: Share) -> dict[str, Any]:
+    return {
+        "name": share.name,
+        "role": share.role,
+        "tag": share.tag,
+        "url": share.url,
+        "wanted": share.desired,
+        "served": share.served,
+        "ready": share.state.status or None,
+        "reason": share.state.reason,
+    }
+
+
+def _node_to_json(node: OwnerNode) -> dict[str, Any]:
+    return {
+        **ref_to_json(node.ref),
+        "ready": node.state.status or None,
+        "reason": node.state.reason,
+        "message": node.state.message,
+        "below": [_node_to_json(item) for item in node.children],
+    }

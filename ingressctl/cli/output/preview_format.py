@@ -1,0 +1,166 @@
+"""Format a preview as a diff, a field list, a summary or a pull request comment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.cli.output.console import Colorizer, format_finding, pluralize
+from ingressctl.core import differences
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.manifests import yaml_writer
+from ingressctl.plan.preview import diff
+from ingressctl.plan.preview.builder import Preview, Section
+from ingressctl.plan.preview.diff import Change, FieldChange
+
+COLORS: Mapping[str, str] = {"+": "green", "-": "red", "~": "yellow", "@": "cyan"}
+BodyFormatter = Callable[[Change, str], Iterable[str]]
+"""Formats the details of a change, prefixing each line with a margin."""
+
+
+def format_diff(preview: Preview, paint: Colorizer) -> Iterator[str]:
+    """Format a unified diff for each object."""
+    return _format_sections(preview, _format_unified, paint)
+
+
+def format_human(preview: Preview, paint: Colorizer) -> Iterator[str]:
+    """Format the changed fields of each object."""
+    return _format_sections(preview, _format_fields, paint)
+
+
+def format_summary(preview: Preview, paint: Colorizer) -> Iterator[str]:
+    """Format one line per object."""
+    return _format_sections(preview, lambda *_: (), paint)
+
+
+def format_github(preview: Preview, findings: tuple[Finding, ...]) -> Iterator[str]:
+    """Format a Markdown comment with totals, findings and collapsed diffs."""
+    yield f"### ingressctl preview: {format_totals(preview, findings)}"
+    yield ""
+    for finding in findings:
+        yield f"- {' '.join(format_finding(finding, Colorizer(False)))}"
+    for line in format_switches(preview):
+        yield f"- {line}"
+    for section in preview.sections:
+        yield from _format_collapsed(section)
+
+
+def _format_collapsed(section: Section) -> Iterator[str]:
+    """Format a collapsed section. Diff markers stay in column one for highlighting."""
+    title = _format_title(section.own, Colorizer(False)) if section.own else str(section.ref)
+    yield f"<details><summary>{_escape_html(title)}</summary>"
+    yield ""
+    yield "```diff"
+    for change in section.iter_changes():
+        if change is not section.own:
+            yield f"# {_format_title(change, Colorizer(False))}"
+        if change is not section.own or change.action != "created":
+            yield from diff.format_unified(change)
+    yield from ("```", "", "</details>", "")
+
+
+def _escape_html(text: str) -> str:
+    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
+
+
+def format_totals(preview: Preview, findings: tuple[Finding, ...]) -> str:
+    """Format ``3 to create, 1 to change, 0 to remove; 2 warnings``."""
+    numbers = (
+        f"{preview.count('created')} to create, {preview.count('changed')} to change, "
+        f"{preview.count('removed')} to remove"
+    )
+    errors, warnings = (
+        finding_report.count(findings, "error"),
+        finding_report.count(findings, "warning"),
+    )
+    error_count = f"{pluralize(errors, 'error')}, " if errors else ""
+    return f"{numbers}; {error_count}{pluralize(warnings, 'warning')}"
+
+
+def format_switches(preview: Preview) -> Iterator[str]:
+    """Yield a line for each compatibility switch that causes changes."""
+    rows = {row.id: row for row in differences.TABLE}
+    for identity, number in preview.count_by_switch().items():
+        row = rows[identity]
+        yield f"{row.name}: {pluralize(number, 'change')}. {row.better} In KServe: {row.reference}"
+
+
+def format_sample_requests(preview: Preview) -> Iterator[str]:
+    """Yield the sample requests, unless nothing changes."""
+    if preview.sample_requests and any(True for _ in preview.iter_changes()):
+        yield "sample requests:"
+        yield from (f"  {line}" for line in preview.sample_requests)
+
+
+def _format_sections(preview: Preview, body: BodyFormatter, paint: Colorizer) -> Iterator[str]:
+    for section in preview.sections:
+        yield from _format_section(section, body, paint, "")
+    causes = list(format_switches(preview))
+    if causes:
+        yield "differences from KServe (switch one off with --compat better,-ID):"
+        yield from (f"  {line}" for line in causes)
+
+
+def _format_section(
+    section: Section, body: BodyFormatter, paint: Colorizer, indent: str
+) -> Iterator[str]:
+    origin = f" ({section.origin})" if section.origin else ""
+    if section.own is None:
+        yield f"{indent}{paint('bold', f'{section.ref}{origin}')}"
+    else:
+        yield f"{indent}{_format_title(section.own, paint, origin)}"
+        if section.own.action != "created":
+            yield from _format_body(section.own, body, paint, f"{indent}    ")
+    for change in section.generated:
+        yield f"{indent}  {_format_title(change, paint)}"
+        yield from _format_body(change, body, paint, f"{indent}      ")
+    for affected in section.affected:
+        yield from _format_section(affected, body, paint, f"{indent}  ")
+
+
+def _format_title(change: Change, paint: Colorizer, origin: str = "") -> str:
+    mark = diff.MARKS[change.action]
+    causes = f"  [{', '.join(change.differences)}]" if change.differences else ""
+    return paint(COLORS[mark], f"{mark} {change.action} {change.ref}{origin}{causes}")
+
+
+def _format_body(
+    change: Change, body: BodyFormatter, paint: Colorizer, indent: str
+) -> Iterable[str]:
+    if not paint.enabled:
+        return body(change, indent)
+    return [f"{indent}{_colorize(line, paint)}" for line in body(change, "")]
+
+
+def _colorize(line: str, paint: Colorizer) -> str:
+    color = COLORS.get(line.lstrip()[:1])
+    return paint(color, line) if color else line
+
+
+def _format_unified(change: Change, margin: str) -> list[str]:
+    return diff.format_unified(change, margin=margin)
+
+
+def _format_fields(change: Change, margin: str) -> Iterator[str]:
+    """Format the changed fields. Created and removed objects need no details."""
+    if change.action != "changed":
+        return
+    for field in diff.compare_fields(change.before, change.after):
+        yield from (f"{margin}{line}" for line in _format_field(field))
+
+
+def _format_field(field: FieldChange) -> Iterator[str]:
+    if diff.is_short(field):
+        yield f"~ {field.path}: {_format_scalar(field.old)} -> {_format_scalar(field.new)}"
+        return
+    mark = "+" if field.old is diff.ABSENT else "-" if field.new is diff.ABSENT else "~"
+    yield f"{mark} {field.path}"
+    for sign, value in (("-", field.old), ("+", field.new)):
+        if value is not diff.ABSENT and not field.path.endswith(f"[{value}]"):
+            for line in yaml_writer.dump_with_paths(value, ordered=True):
+                yield f"    {sign} {line.text}"
+
+
+def _format_scalar(value: Any) -> str:
+    return yaml_writer.dump(value).strip()

@@ -1,0 +1,197 @@
+"""The table columns of `ingressctl get`, which match each CRD's printer columns."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Any
+
+from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import route_status
+from ingressctl.core.world import Kind
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.route_rows import NONE, UNKNOWN, RouteRow
+from ingressctl.plan.kind_names import KNATIVE
+
+UNSET = "<unset>"
+
+Cell = Callable[[Raw], Any]
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A column title, without spaces, and the function that computes its cells."""
+
+    title: str
+    cell: Cell
+    wide: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class TextTable:
+    """Column titles and rows of formatted cells."""
+
+    titles: tuple[str, ...]
+    rows: tuple[tuple[str, ...], ...]
+
+
+def build_object_table(
+    objects: Iterable[Raw], *, now: datetime, all_namespaces: bool, wide: bool
+) -> TextTable:
+    """Build the table for objects of one kind."""
+    items = tuple(objects)
+    kind = ref_of(items[0])[:2] if items else ("", "")
+    columns = [item for item in _COLUMNS.get(kind, _COMMON) if wide or not item.wide]
+    namespace_titles = ("NAMESPACE",) if all_namespaces else ()
+    return TextTable(
+        (*namespace_titles, "NAME", *(item.title for item in columns), "AGE"),
+        tuple(
+            tuple(_format_object_row(obj, columns, now, all_namespaces=all_namespaces))
+            for obj in items
+        ),
+    )
+
+
+def _format_object_row(
+    obj: Raw, columns: Iterable[Column], now: datetime, *, all_namespaces: bool
+) -> Iterator[str]:
+    ref = ref_of(obj)
+    if all_namespaces:
+        yield ref.namespace or NONE
+    yield ref.name
+    yield from (format_cell(item.cell(obj)) for item in columns)
+    yield format_age((obj.get("metadata") or {}).get("creationTimestamp"), now)
+
+
+def build_route_table(rows: Iterable[RouteRow], *, all_namespaces: bool, wide: bool) -> TextTable:
+    """Build the table of routes. `wide` adds the gateway and the source object."""
+    namespace_titles = ("NAMESPACE",) if all_namespaces else ()
+    wide_titles = ("ENTRY", "OBJECT") if wide else ()
+    titles = (
+        *namespace_titles,
+        "HOST",
+        "RULE",
+        "BACKEND",
+        "WEIGHT",
+        "PROVIDER",
+        "READY",
+        *wide_titles,
+    )
+    return TextTable(
+        titles, tuple(tuple(_format_route_row(row, all_namespaces, wide)) for row in rows)
+    )
+
+
+def _format_route_row(row: RouteRow, all_namespaces: bool, wide: bool) -> Iterator[str]:
+    if all_namespaces:
+        yield row.source.namespace or NONE
+    yield from (row.host, row.rule, row.backend, row.percent, row.provider, row.ready)
+    if wide:
+        yield ",".join(row.gateways) or NONE
+        yield f"{row.source.kind}/{row.source.name}"
+
+
+def format_cell(value: Any) -> str:
+    """Format a value as a table cell."""
+    if value is None or value == "":
+        return UNSET
+    if isinstance(value, list | tuple):
+        return ",".join(map(str, value)) or NONE
+    return str(value)
+
+
+def format_age(created: Any, now: datetime) -> str:
+    """Format the time since `created` as kubectl does: ``5d``, ``3h20m``, ``45s``."""
+    try:
+        created_at = datetime.fromisoformat(str(created).replace("Z", "+00:00"))
+    except ValueError:
+        return UNKNOWN
+    if created_at.tzinfo is None:
+        created_at = created_at.replace(tzinfo=UTC)
+    return format_duration(max(0, int((now - created_at).total_seconds())))
+
+
+def format_duration(seconds: int) -> str:
+    """Format a duration with at most two units."""
+    minutes, hours, days = seconds // 60, seconds // 3600, seconds // 86400
+    if seconds < 120:
+        return f"{seconds}s"
+    if minutes < 10:
+        return f"{minutes}m{seconds % 60}s" if seconds % 60 else f"{minutes}m"
+    if hours < 3:
+        return f"{minutes}m"
+    if hours < 8:
+        return f"{hours}h{minutes % 60}m" if minutes % 60 else f"{hours}h"
+    if days < 2:
+        return f"{hours}h"
+    if days < 8:
+        return f"{days}d{hours % 24}h" if hours % 24 else f"{days}d"
+    return f"{days}d" if days < 730 else f"{days // 365}y"
+
+
+def _build_status_cell(*path: str) -> Cell:
+    def cell(obj: Raw) -> Any:
+        value: Any = route_status.decode(obj).get("status") or {}
+        for name in path:
+            value = value.get(name) if isinstance(value, Mapping) else None
+        return value
+
+    return cell
+
+
+def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
+    """Return a cell for a field of the predictor's previous or latest traffic target."""
+
+    def cell(obj: Raw) -> Any:
+        entries = _build_status_cell("components", "predictor", "traffic")(obj) or ()
+        for entry in entries:
+            if entry.get("tag") == "prev" if previous else entry.get("latestRevision") is True:
+                return entry.get(field)
+        return None
+
+    return cell
+
+
+def _get_ready(obj: Raw) -> str:
+    return ready_state.get_state(obj).status or UNKNOWN
+
+
+def _get_reason(obj: Raw) -> str:
+    return ready_state.get_state(obj).reason
+
+
+_COMMON = (Column("READY", _get_ready), Column("REASON", _get_reason))
+
+_COLUMNS: Mapping[Kind, tuple[Column, ...]] = {
+    INFERENCE_SERVICE: (
+        Column("URL", _build_status_cell("url")),
+        Column("READY", _get_ready),
+        Column("PREV", _build_traffic_cell("percent", previous=True)),
+        Column("LATEST", _build_traffic_cell("percent", previous=False)),
+        Column("PREVROLLEDOUTREVISION", _build_traffic_cell("revisionName", previous=True)),
+        Column("LATESTREADYREVISION", _build_traffic_cell("revisionName", previous=False)),
+    ),
+    ("serving.kserve.io", "InferenceGraph"): (
+        Column("URL", _build_status_cell("url")),
+        Column("READY", _get_ready),
+    ),
+    (KNATIVE, "Service"): (
+        Column("URL", _build_status_cell("url")),
+        Column("LATESTCREATED", _build_status_cell("latestCreatedRevisionName")),
+        Column("LATESTREADY", _build_status_cell("latestReadyRevisionName")),
+        *_COMMON,
+    ),
+    (KNATIVE, "Route"): (Column("URL", _build_status_cell("url")), *_COMMON),
+    (KNATIVE, "Configuration"): (
+        Column("LATESTCREATED", _build_status_cell("latestCreatedRevisionName")),
+        Column("LATESTREADY", _build_status_cell("latestReadyRevisionName")),
+        *_COMMON,
+    ),
+    (KNATIVE, "Revision"): (
+        *_COMMON,
+        Column("ACTUALREPLICAS", _build_status_cell("actualReplicas"), wide=True),
+        Column("DESIREDREPLICAS", _build_status_cell("desiredReplicas"), wide=True),
+    ),
+}

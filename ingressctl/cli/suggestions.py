@@ -1,0 +1,42 @@
+"""Suggest corrections for misspelled command, flag and provider names."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterable, Mapping
+
+TARGET = "KIND/NAME"
+"""The metavar of an object argument."""
+
+ALIASES: Mapping[str, str] = {
+    "nginx": "ingress",
+    "haproxy": "ingress",
+    "virtualservice": "istio",
+    "httproute": "gateway_api",
+    "gateway": "gateway_api",
+    "xds": "envoy",
+}
+"""Common alternative names for providers: their controller or the kind they write."""
+
+
+def find_similar(word: str, names: Iterable[str]) -> tuple[str, ...]:
+    """Return the names that `word` is a misspelling or alias of."""
+    known = {_normalize(name): name for name in names}
+    plain = _normalize(word)
+    if plain in known:
+        return (known[plain],)
+    if ALIASES.get(plain) in known.values():
+        return (ALIASES[plain],)
+    return tuple(known[found] for found in difflib.get_close_matches(plain, known, cutoff=0.7))
+
+
+def _normalize(name: str) -> str:
+    return name.lower().lstrip("-").replace("-", "_").replace(" ", "_")
+
+
+def format_choices(word: str, names: Iterable[str]) -> str:
+    """List the valid choices, starting with "did you mean" if one is similar."""
+    names = tuple(names)
+    found = find_similar(word, names)
+    choices = f"choose one of {', '.join(names)}"
+    return f"did you mean {' or '.join(found)}? {choices}" if found else choices

@@ -1,0 +1,242 @@
+"""The ``run`` flags for the envoy provider, and the xDS server that they configure."""
+
+from __future__ import annotations
+
+import ipaddress
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
+
+XDS_PORT, GATEWAY_PORT = 18000, 8080
+PROVIDER = "envoy"
+MIN_TIMEOUT_SECONDS, MAX_TIMEOUT_SECONDS = 0.001, 604_800
+
+
+def _validate_timeout(seconds: float) -> float:
+    """Envoy truncates timeouts to milliseconds, so a smaller one would be silently disabled."""
+    if seconds != 0 and not MIN_TIMEOUT_SECONDS <= seconds <= MAX_TIMEOUT_SECONDS:
+        raise typer.BadParameter(
+            f"use {MIN_TIMEOUT_SECONDS} to {MAX_TIMEOUT_SECONDS} seconds, or 0 for no timeout"
+        )
+    return seconds
+
+
+@dataclass(frozen=True, slots=True)
+class XdsFlags:
+    """Addresses of the xDS server and of the Envoy proxies."""
+
+    xds_port: Annotated[
+        int,
+        typer.Option(
+            "--xds-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port of the xDS server for the envoy provider; 0 disables it.",
+        ),
+    ] = XDS_PORT
+    xds_replicas: Annotated[
+        list[str],
+        typer.Option(
+            "--xds-replicas",
+            metavar="HOST:PORT",
+            help="DNS name of all controller replicas, used to collect xDS acknowledgements.",
+        ),
+    ] = field(default_factory=list)
+    gateway_address: Annotated[
+        str,
+        typer.Option(
+            "--gateway-address",
+            metavar="ADDRESS",
+            help="Address that Envoy listens on; use 0.0.0.0 on nodes without IPv6.",
+        ),
+    ] = "::"
+    gateway_port: Annotated[
+        int,
+        typer.Option(
+            "--gateway-port", metavar="PORT", min=1, max=65535, help="Port that Envoy listens on."
+        ),
+    ] = GATEWAY_PORT
+    gateway_internal_port: Annotated[
+        int,
+        typer.Option(
+            "--gateway-internal-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port on which Envoy serves cluster-local hosts; keep it private. 0 disables it.",
+        ),
+    ] = DEFAULTS.internal_port
+    gateway_buffer_mib: Annotated[
+        int,
+        typer.Option(
+            "--gateway-buffer-mib",
+            metavar="MIB",
+            min=1,
+            max=1024,
+            help="Buffer per request. Larger bodies are streamed and may not be retryable.",
+        ),
+    ] = DEFAULTS.buffer_mib
+    gateway_max_headers_kib: Annotated[
+        int,
+        typer.Option(
+            "--gateway-max-headers-kib",
+            metavar="KIB",
+            min=1,
+            max=8192,
+            help="Maximum total size of a request's headers.",
+        ),
+    ] = DEFAULTS.max_headers_kib
+    gateway_max_header_count: Annotated[
+        int,
+        typer.Option(
+            "--gateway-max-header-count",
+            metavar="N",
+            min=1,
+            max=100_000,
+            help="Maximum number of request headers.",
+        ),
+    ] = DEFAULTS.max_header_count
+    gateway_header_timeout_seconds: Annotated[
+        float,
+        typer.Option(
+            "--gateway-header-timeout-seconds",
+            metavar="SECONDS",
+            callback=_validate_timeout,
+            help="Time a client has to send its request headers. 0 disables the timeout.",
+        ),
+    ] = DEFAULTS.header_timeout_seconds
+    gateway_idle_timeout_seconds: Annotated[
+        float,
+        typer.Option(
+            "--gateway-idle-timeout-seconds",
+            metavar="SECONDS",
+            callback=_validate_timeout,
+            help="Close client connections with no request for this long. 0 disables the timeout.",
+        ),
+    ] = DEFAULTS.idle_timeout_seconds
+    gateway_stream_idle_timeout_seconds: Annotated[
+        float,
+        typer.Option(
+            "--gateway-stream-idle-timeout-seconds",
+            metavar="SECONDS",
+            callback=_validate_timeout,
+            help="End requests that transfer no data for this long. 0 disables the timeout.",
+        ),
+    ] = DEFAULTS.stream_idle_timeout_seconds
+    gateway_upstream_idle_timeout_seconds: Annotated[
+        float,
+        typer.Option(
+            "--gateway-upstream-idle-timeout-seconds",
+            metavar="SECONDS",
+            callback=_validate_timeout,
+            help="Close idle HTTP/1.1 connections to model servers after this long. Keep it "
+            "below their keep-alive timeout. 0 disables the timeout.",
+        ),
+    ] = DEFAULTS.upstream_idle_timeout_seconds
+    gateway_trusted_hops: Annotated[
+        int,
+        typer.Option(
+            "--gateway-trusted-hops",
+            metavar="N",
+            min=0,
+            max=16,
+            help="Number of proxies in front of Envoy whose X-Forwarded-For and "
+            "X-Forwarded-Proto headers are trusted.",
+        ),
+    ] = DEFAULTS.trusted_hops
+    gateway_trusted_cidr: Annotated[
+        list[str],
+        typer.Option(
+            "--gateway-trusted-cidr",
+            metavar="CIDR",
+            help="Trust forwarded headers only from this network (repeatable). Implies at "
+            "least one trusted hop.",
+        ),
+    ] = field(default_factory=list)
+    gateway_access_log: Annotated[
+        bool,
+        typer.Option("--gateway-access-log", help="Make Envoy log each request to stdout as JSON."),
+    ] = DEFAULTS.access_log
+
+
+def get_startup_errors(server: RouteServer | None) -> tuple[type[Exception], ...]:
+    """Return the exception types that starting the xDS server can raise."""
+    if server is None:
+        return ()
+    from ingressctl.proxy.xds.server import XdsListenError
+
+    return (XdsListenError,)
+
+
+def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
+    """Build the xDS server, or return None if it is not needed. Raises CommandError."""
+    is_enabled = PROVIDER in plan.providers and "routes" in plan.settings.write
+    if not (is_enabled and flags.xds_port) or plan.options.dry_run:
+        return None
+    try:
+        ipaddress.ip_address(flags.gateway_address)
+    except ValueError:
+        raise CommandError.of(
+            f"invalid --gateway-address value {flags.gateway_address!r}",
+            "use an IP address such as :: or 0.0.0.0",
+        ) from None
+    replicas = tuple(_parse_address(text) for text in flags.xds_replicas)
+    from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
+
+    listening = FleetOptions(
+        xds=f"[::]:{flags.xds_port}",
+        gateway_port=flags.gateway_port,
+        gateway_address=flags.gateway_address,
+        settle=plan.options.settle,
+        unasked=plan.options.settle if plan.elect else 0.0,
+        replicas=replicas if plan.elect else (),
+        options=build_options(flags),
+    )
+    return EnvoyFleet(listening)
+
+
+def build_options(flags: XdsFlags) -> GatewayOptions:
+    """Validate the listener and connection pool flags. Raises CommandFault."""
+    if flags.gateway_internal_port == flags.gateway_port:
+        raise CommandError.of(
+            f"--gateway-internal-port and --gateway-port are both {flags.gateway_port}",
+            "use a separate port for cluster-local hosts",
+        )
+    cidrs = tuple(map(_parse_cidr, flags.gateway_trusted_cidr))
+    return GatewayOptions(
+        internal_port=flags.gateway_internal_port,
+        buffer_mib=flags.gateway_buffer_mib,
+        max_headers_kib=flags.gateway_max_headers_kib,
+        max_header_count=flags.gateway_max_header_count,
+        header_timeout_seconds=flags.gateway_header_timeout_seconds,
+        idle_timeout_seconds=flags.gateway_idle_timeout_seconds,
+        stream_idle_timeout_seconds=flags.gateway_stream_idle_timeout_seconds,
+        upstream_idle_timeout_seconds=flags.gateway_upstream_idle_timeout_seconds,
+        access_log=flags.gateway_access_log,
+        trusted_hops=flags.gateway_trusted_hops or (1 if cidrs else 0),
+        trusted_cidrs=cidrs,
+    )
+
+
+def _parse_cidr(text: str) -> str:
+    try:
+        return str(ipaddress.ip_network(text))
+    except ValueError as error:
+        raise CommandError.of(
+            f"invalid --gateway-trusted-cidr: {error}", "use a network such as 10.0.0.0/8"
+        ) from None
+
+
+def _parse_address(text: str) -> tuple[str, int]:
+    host, _, port = text.rpartition(":")
+    if not (host and port.isdecimal() and 0 < int(port) < 65536):
+        raise CommandError.of(f"invalid --xds-replicas value {text!r}", "use HOST:PORT")
+    return host.strip("[]"), int(port)

@@ -1,0 +1,1 @@
+"""Informers and the in-memory cache of cluster objects that they maintain."""

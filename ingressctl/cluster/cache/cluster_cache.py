@@ -1,0 +1,330 @@
+"""The informer-fed object cache, which enqueues the objects affected by each change.
+
+The cache also tracks where it cannot be trusted: incomplete lists, unreadable objects and an
+invalid configuration. It reports these to a `CacheObserver`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Container, Iterable, Mapping
+from dataclasses import replace
+from typing import Protocol
+
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
+from ingressctl.cluster.cache.informers import Informer, InformerState
+from ingressctl.cluster.workqueue import Priority
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.store import serialization
+from ingressctl.core.store.dependencies import KindScope
+from ingressctl.core.store.object_store import ObjectStore
+from ingressctl.core.store.serialization import SerializedObject, StoreItem
+from ingressctl.core.world import Claimant
+from ingressctl.plan import cache_filter
+from ingressctl.plan.kinds import Resource
+
+_UNSYNCED_STATES = ("starting", "failing")
+
+BULK_THRESHOLD = 100
+"""A change that affects more objects than this is queued as bulk work, behind user edits."""
+
+Enqueue = Callable[[Ref, Priority], None]
+
+
+class CacheObserver(Protocol):
+    """The receiver of notifications about the cache's health and contents."""
+
+    def kind(self, resource: Resource, namespace: str, state: InformerState, message: str) -> None:
+        """Handle a change of an informer's state."""
+        ...
+
+    def unreadable(self, ref: Ref, text: str) -> None:
+        """Handle an unreadable object. Empty `text` means that it is readable again."""
+        ...
+
+    def configuration(self, obj: Raw | None, refused: tuple[Finding, ...], *, kept: bool) -> None:
+        """Handle a ConfigMap that was rejected, deleted or accepted again.
+
+        `obj` is None if it was deleted, and `refused` is empty if it is valid. `kept` means that
+        the last valid configuration stays active.
+        """
+        ...
+
+    def moved(self, ref: Ref) -> None:
+        """Handle a change to a cached object, such as a Service or its endpoints."""
+        ...
+
+
+class ClusterCache:
+    """The `InformerHandler` shared by all informers, which keeps `store` up to date."""
+
+    def __init__(
+        self,
+        settings: Settings,
+        *,
+        claimants: tuple[Claimant, ...],
+        sources: Iterable[Kind],
+        enqueue: Enqueue,
+        observer: CacheObserver,
+    ) -> None:
+        self.settings = settings
+        self._unwatched = settings.absent
+        """Kinds without an informer, which reconcilers treat as not installed."""
+        self.store = ObjectStore(settings, claimants)
+        self._sources = frozenset(sources)
+        self._enqueue = enqueue
+        self._observer = observer
+        self._states: dict[tuple[Kind, str], InformerState] = {}
+        self.incomplete: frozenset[KindScope] = frozenset()
+        """Kinds and namespaces for which the store may have missing or stale objects."""
+        self._served: set[Kind] = set()
+        self._not_served: set[Kind] = set()
+        """Kinds that were found not to be served. They stay absent during an API outage."""
+        self._informers: dict[tuple[Kind, str], Informer] = {}
+        self._served_versions: dict[Kind, frozenset[str]] = {}
+        self._unreadable: set[Ref] = set()
+        self._config = cache_filter.get_config_map_ref(settings)
+        self._config_rejected = False
+        self.misconfigured = False
+        """Whether the configuration is invalid and there is no earlier one to fall back to."""
+        self._claims_task: asyncio.Task[None] | None = None
+        self._deferred: set[Ref] = set()
+        self._config_deleted = False
+        self.running = False
+
+    @property
+    def has_synced(self) -> bool:
+        """Whether every kind has been listed, or is known to be absent or forbidden."""
+        return all(state in ("live", "absent", "forbidden") for state in self._states.values())
+
+    @property
+    def unsynced_kinds(self) -> tuple[str, ...]:
+        """The kinds that have not been listed yet, as `Kind.group`."""
+        pending = (kind for (kind, _), state in self._states.items() if state in _UNSYNCED_STATES)
+        return tuple(sorted({f"{name}.{group}" if group else name for group, name in pending}))
+
+    @property
+    def states(self) -> Mapping[tuple[Kind, str], InformerState]:
+        """Informer states by kind and namespace."""
+        return self._states
+
+    def has_complete_lists(self, kinds: Container[Kind]) -> bool:
+        """Return whether these kinds are completely listed in every watched namespace."""
+        return not any(scope[:2] in kinds for scope in self.incomplete)
+
+    def register(self, informer: Informer) -> None:
+        """Register an informer that must sync before the cache counts as synced."""
+        key = (informer.resource.identity, informer.namespace)
+        self._states[key], self._informers[key] = informer.state, informer
+        self._update_incomplete()
+
+    async def start(self) -> None:
+        """Enqueue all objects and start enqueuing changes. Call after the initial sync."""
+        self._reconfigure()
+        self.store.schedule_claims()
+        await self._refresh_claims()
+        self.running = True
+        self.enqueue_all()
+
+    def enqueue_all(self) -> None:
+        """Enqueue every object of a reconciled kind."""
+        for kind in self._sources:
+            for ref in self.store.index.list_refs(kind, None):
+                self._enqueue(ref, Priority.BULK)
+
+    def select_version(self, kind: Kind, rendered: str) -> str:
+        """Return the API version to write a kind in, preferring `rendered` if it is served."""
+        served = self._served_versions.get(kind)
+        if not served or rendered in served:
+            return rendered or "v1"
+        known = cache_filter.get_versions(kind)
+        return next((version for version in known if version in served), rendered)
+
+    def put(self, item: StoreItem, *, whatever_was: bool = False) -> None:
+        """Store an added or modified object. An unreadable one does not affect the others."""
+        ref, version, uid = serialization.get_identity(item)
+        stored = self.store.get_serialized(ref)
+        if stored is not None and not (whatever_was or _is_newer(version, uid, stored)):
+            return
+        try:
+            if (
+                isinstance(item, SerializedObject)
+                and ref != self._config
+                and ref not in self._unreadable
+            ):
+                self._apply_change(ref, stored, item)
+            else:
+                self._validate_and_store(ref, serialization.deserialize(item), stored)
+        except Exception as error:
+            self._unreadable.add(ref)
+            self._observer.unreadable(ref, f"{type(error).__name__}: {error}")
+            if ref != self._config:  # dropping the ConfigMap would activate the defaults
+                self._apply_change(ref, stored, None)
+
+    def _validate_and_store(self, ref: Ref, obj: Raw, stored: SerializedObject | None) -> None:
+        """Store an object that needs validation, reporting any problems."""
+        last_valid = self.store.get(ref) if ref == self._config and not self.misconfigured else None
+        checked = cache_filter.filter_object(obj, last_valid, self.settings)
+        self._report_validation(ref, obj, checked, last_valid)
+        if checked.obj is None:
+            self._apply_change(ref, stored, None)
+        elif checked.obj is not last_valid:
+            self._apply_change(ref, stored, serialization.serialize(checked.obj))
+
+    def remove(self, ref: Ref, version: str) -> None:
+        """Remove a deleted object, but keep the last valid configuration.
+
+        A cached object newer than `version` has been recreated, so it is kept too.
+        """
+        stored = self.store.get_serialized(ref)
+        if stored is not None and _is_after(stored, version):
+            return
+        if ref in self._unreadable:
+            self._unreadable.discard(ref)
+            self._observer.unreadable(ref, "")
+        if ref == self._config and self.running:
+            if not self._config_deleted:
+                self._config_rejected = self._config_deleted = True
+                self._observer.configuration(None, (), kept=True)
+            return
+        self._apply_change(ref, stored, None)
+
+    def record_response(self, ref: Ref, obj: StoreItem | None) -> None:
+        """Cache an object from an API response before its watch event arrives.
+
+        The response can also arrive after the watch. If the object is not cached and the watch is
+        past its resourceVersion, it has since been deleted. Caching it would leak it, because the
+        deletion is not delivered twice.
+        """
+        stored, synced = self.store.get_serialized(ref), self._get_synced_version(ref)
+        if obj is None:
+            self._apply_change(ref, stored, None)
+        elif stored is not None or not synced or _is_after(obj, str(synced)):
+            self.put(obj)
+
+    def _get_synced_version(self, ref: Ref) -> int:
+        """Return the resourceVersion that the object's informer has reached, or 0."""
+        kind = (ref.group, ref.kind)
+        candidates = (self._informers.get((kind, namespace)) for namespace in (ref.namespace, ""))
+        return max((informer.synced_version for informer in candidates if informer), default=0)
+
+    def known(self, resource: Resource, namespace: str, label: str = "") -> tuple[Ref, ...]:
+        """Return the cached objects of a kind. An empty namespace or label matches all."""
+        refs = self.store.index.list_refs(resource.identity, namespace or None)
+        if label:
+            refs = (ref for ref in refs if label in labels_of(self.store.get(ref) or {}))
+        return tuple(refs)
+
+    def state(self, informer: Informer, state: InformerState, message: str) -> None:
+        """Record an informer's state, and resync if the kind's availability changed."""
+        kind = informer.resource.identity
+        before = self._states.get((kind, informer.namespace))
+        self._states[kind, informer.namespace] = state
+        self._served_versions[kind] = informer.served_versions
+        if state == "live":
+            self._served.add(kind)
+        elif state == "absent":
+            self._not_served.add(kind)
+        self._update_incomplete()
+        self._observer.kind(informer.resource, informer.namespace, state, message)
+        needs_resync = state in ("live", "absent") or before == "live"
+        if self.running and before not in (None, "starting") and needs_resync:
+            self._reconfigure()
+            self.enqueue_all()
+
+    def _update_incomplete(self) -> None:
+        self.incomplete = frozenset(
+            (*kind, namespace or None)
+            for (kind, namespace), state in self._states.items()
+            if state in ("forbidden", "failing", "starting")
+            or (state == "absent" and kind in self._served)
+        )
+
+    def _reconfigure(self) -> None:
+        absent = self._unwatched | (self._not_served - self._served)
+        if absent != self.settings.absent:
+            self.settings = replace(self.settings, absent=absent)
+            self.store.reconfigure(self.settings)
+
+    def _report_validation(
+        self, ref: Ref, obj: Raw, checked: cache_filter.FilterResult, last_valid: Raw | None
+    ) -> None:
+        if checked.unreadable or ref in self._unreadable:
+            self._observer.unreadable(ref, checked.unreadable)
+            (self._unreadable.add if checked.unreadable else self._unreadable.discard)(ref)
+        if ref == self._config and (checked.refused or self._config_rejected):
+            self._config_deleted = False
+            self._config_rejected = bool(checked.refused)
+            self.misconfigured = self._config_rejected and (last_valid is None)
+            self._observer.configuration(obj, checked.refused, kept=not self.misconfigured)
+
+    def _apply_change(
+        self, ref: Ref, before: SerializedObject | None, after: SerializedObject | None
+    ) -> None:
+        """Update the store and enqueue the objects that depend on the change."""
+        if not self.running and after is not None:
+            self.store.preload(after)
+            return
+        affected = self.store.apply_changes([(ref, after)])
+        if not self.running:
+            return
+        if (ref.group, ref.kind) in self._sources:
+            self._enqueue(ref, _classify_change(before, after))
+        self._observer.moved(ref)
+        dependents = {
+            dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref
+        }
+        if self.store.pending_claims:
+            self._deferred |= dependents
+            if self._claims_task is None:
+                self._claims_task = asyncio.create_task(self._refresh_claims())
+        else:
+            priority = Priority.CHANGE if len(dependents) <= BULK_THRESHOLD else Priority.BULK
+            for dependent in dependents:
+                self._enqueue(dependent, priority)
+
+    async def _refresh_claims(self) -> None:
+        """Recompute host claims in batches, so that a domain change does not block the loop.
+
+        Affected objects are enqueued at the end, so that each is reconciled only once.
+        """
+        while self.store.pending_claims:
+            affected = self.store.refresh_claims()
+            self._deferred |= {dependent for dependent in affected if isinstance(dependent, Ref)}
+            await asyncio.sleep(0)
+        self._claims_task = None
+        deferred, self._deferred = self._deferred, set()
+        for dependent in deferred if self.running else ():
+            self._enqueue(dependent, Priority.BULK)
+
+
+def _is_newer(version: str, uid: str, stored: SerializedObject) -> bool:
+    """Return whether an object is newer than the cached one, or was recreated."""
+    if version == stored.version:
+        return uid != stored.uid
+    try:
+        return int(version or 0) > int(stored.version or 0)
+    except ValueError:  # resourceVersions are officially opaque, so accept any change
+        return True
+
+
+def _is_after(item: StoreItem, version: str) -> bool:
+    """Return whether an object is newer than `version`; False if either is not numeric."""
+    try:
+        return int(serialization.get_identity(item)[1] or 0) > int(version)
+    except ValueError:
+        return False
+
+
+def _classify_change(old: SerializedObject | None, new: SerializedObject | None) -> Priority:
+    """Return EDIT if the spec, labels or annotations changed, otherwise CHANGE."""
+    if old is None or new is None:
+        return Priority.EDIT
+    before, after = old.decode(), new.decode()
+    same = (
+        before.get("spec") == after.get("spec")
+        and labels_of(before) == labels_of(after)
+        and annotations_of(before) == annotations_of(after)
+    )
+    return Priority.CHANGE if same else Priority.EDIT

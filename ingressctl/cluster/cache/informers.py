@@ -1,0 +1,293 @@
+"""Informers: list one kind in pages, then watch it indefinitely.
+
+An informer recovers by itself from dropped or stalled streams, expired resourceVersions,
+throttling, missing CRDs and missing permissions. Cached objects are kept in the meantime.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import random
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from typing import Literal, Protocol
+
+from ingressctl.api.refs import Ref
+from ingressctl.cluster.client import api_errors, codec
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.backoff import Backoff
+from ingressctl.cluster.client.rest import (
+    RestClient,
+    TransportError,
+    decode_response,
+    sleep_unless_stopped,
+)
+from ingressctl.core.store import serialization
+from ingressctl.core.store.serialization import ObjectScanner, StoreItem
+from ingressctl.plan.kinds import Resource
+
+InformerState = Literal["starting", "live", "absent", "forbidden", "failing"]
+"""`live` has a complete list and `absent` is not served.
+
+In the other states the list is missing or stale.
+"""
+
+IDLE_TIMEOUT_SECONDS = 90.0
+"""A watch that is idle for this long is considered dead; bookmarks arrive every minute."""
+
+WATCH_SECONDS = (240, 480)
+"""Range of the server-side watch timeout, randomized so that watches do not end together."""
+
+MAX_WATCH_ERRORS = 5
+"""Consecutive server errors after which a watch is reported as failing and the kind is relisted."""
+
+DISCOVERY_RETRY_SECONDS = 10.0
+"""Interval between checks for a kind that the server does not serve."""
+
+
+class InformerHandler(Protocol):
+    """The receiver of an informer's events."""
+
+    def put(self, item: StoreItem, *, whatever_was: bool = False) -> None:
+        """Handle an added or modified object.
+
+        `whatever_was` means that the server went back in time, as after an etcd restore, so a lower
+        resourceVersion must be accepted.
+        """
+        ...
+
+    def remove(self, ref: Ref, version: str) -> None:
+        """Handle an object that was deleted as of resourceVersion `version`."""
+        ...
+
+    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
+        """Return the cached objects of a kind. An empty namespace or label matches all."""
+        ...
+
+    def state(self, informer: Informer, state: InformerState, message: str) -> None:
+        """Handle a change of the informer's state."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class InformerTiming:
+    """Informer timeouts and retry intervals, in seconds."""
+
+    idle_timeout: float = IDLE_TIMEOUT_SECONDS
+    discovery_retry: float = DISCOVERY_RETRY_SECONDS
+    first_retry: float = 0.2
+    max_retry: float = 30.0
+    catch_up_timeout: float = 10.0
+
+
+class Informer:
+    """Lists and watches `resource` in `namespace`, or in all namespaces if it is empty.
+
+    If `label` is set, only objects with that label are selected.
+    """
+
+    def __init__(
+        self,
+        client: RestClient,
+        resource: Resource,
+        namespace: str,
+        handler: InformerHandler,
+        timing: InformerTiming,
+        label: str = "",
+    ) -> None:
+        self.resource = resource
+        self.namespace = namespace
+        self.state: InformerState = "starting"
+        self._client = client
+        self._handler = handler
+        self._timing = timing
+        self._label = label
+        self._selector_query = {"labelSelector": label} if label else {}
+        self._backoff = Backoff(timing.first_retry, timing.max_retry)
+        self.served_versions: frozenset[str] = frozenset()
+        """The API versions in which the server serves the group."""
+        self._version = self._list_version = ""
+        self._path = ""
+        self._interrupt: asyncio.Timeout | None = None
+        self._errors = 0
+        self._fresh = asyncio.Event()
+        self._packer = ObjectScanner(resource.api_version(resource.versions[0]), resource.kind)
+
+    @property
+    def synced_version(self) -> int:
+        """The last delivered resourceVersion, or 0 if it is unknown or not numeric."""
+        return int(self._version) if self._version.isdecimal() else 0
+
+    async def run(self, stop: asyncio.Event) -> None:
+        """List and watch until `stop` is set."""
+        while not stop.is_set():
+            async with self._allow_interrupt():
+                await sleep_unless_stopped(await self._list_and_watch(stop), stop)
+
+    async def _list_and_watch(self, stop: asyncio.Event) -> float:
+        """Run one list and the watches that follow it; return the delay before the next list."""
+        fresh = self._fresh  # a list proves nothing to a `catch_up` that began after it
+        try:
+            await self._list()
+            fresh.set()
+            await self._watch_until_expired(stop)
+        except ApiStatusError as error:
+            delay = self._handle_error(error)
+        except TransportError as failure:
+            self._set_state("failing", str(failure))
+            delay = self._backoff.next()
+        else:
+            return 0.0
+        if not fresh.is_set() and self._has_nothing_stale():
+            fresh.set()
+        return delay
+
+    def _has_nothing_stale(self) -> bool:
+        """After a failed list: the kind is not served, or is empty and marked as incomplete."""
+        if self.state in ("forbidden", "failing"):
+            return not self._handler.known(self.resource, self.namespace, self._label)
+        return self.state == "absent"
+
+    @property
+    def is_fresh(self) -> bool:
+        """Whether the cache is at least as new as the last call of `catch_up`."""
+        return self._fresh.is_set()
+
+    async def catch_up(self) -> None:
+        """List again, and return once the cache is at least as new as this call.
+
+        A list without a resourceVersion is a consistent read. A watch gives no such proof,
+        because a stalled stream looks the same as an idle one.
+        """
+        self._fresh = asyncio.Event()
+        if self._interrupt is not None and not self._interrupt.expired():
+            self._interrupt.reschedule(0.0)
+        await self._fresh.wait()
+
+    @contextlib.asynccontextmanager
+    async def _allow_interrupt(self) -> AsyncIterator[None]:
+        """Run a block that `catch_up` can interrupt."""
+        try:
+            with contextlib.suppress(TimeoutError):
+                async with asyncio.timeout(None) as self._interrupt:
+                    yield
+        finally:
+            self._interrupt = None
+
+    async def _list(self) -> None:
+        """List all pages, and only then remove cached objects that were not listed."""
+        before, self._version = self._version or self._list_version, ""
+        listed: set[Ref] = set()
+        served = await self._discover_version()
+        self._packer = ObjectScanner(self.resource.api_version(served), self.resource.kind)
+        self._path = self.resource.path(served, self.namespace)
+        async for items, version in self._client.list_pages(
+            self._path, self._decode_item, self._selector_query
+        ):
+            restored = _is_rollback(before, version)
+            for item in items:
+                listed.add(serialization.get_identity(item)[0])
+                self._handler.put(item, whatever_was=restored)
+            self._version = self._list_version = version
+            await asyncio.sleep(0)
+        as_of = before if _is_rollback(before, self._version) else self._version
+        for ref in self._handler.known(self.resource, self.namespace, self._label):
+            if ref not in listed:
+                self._handler.remove(ref, as_of)
+        self._set_state("live", "")
+
+    async def _discover_version(self) -> str:
+        """Return the first supported API version that the server serves."""
+        group, versions = self.resource.group, self.resource.versions
+        if not group:
+            return versions[0]
+        body = await self._client.get(f"/apis/{group}")
+        self.served_versions = frozenset(
+            str(item.get("version")) for item in body.get("versions") or ()
+        )
+        version = next((item for item in versions if item in self.served_versions), "")
+        if not version:
+            raise ApiStatusError(
+                api_errors.NOT_FOUND, f"{group} is not served in a supported version"
+            )
+        return version
+
+    async def _watch_until_expired(self, stop: asyncio.Event) -> None:
+        """Keep reopening the watch from the last resourceVersion until that expires."""
+        self._errors = 0
+        while not stop.is_set():
+            if delay := await self._watch():
+                await sleep_unless_stopped(delay, stop)
+
+    async def _watch(self) -> float:
+        """Consume one watch stream and return the seconds to wait before the next."""
+        before = self._version
+        query = {
+            **self._selector_query,
+            "resourceVersion": before,
+            "allowWatchBookmarks": "true",
+            "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),
+        }
+        lines = self._client.watch(self._path, query, idle_timeout=self._timing.idle_timeout)
+        try:
+            async with contextlib.aclosing(lines):
+                async for line in lines:
+                    self._handle_event(line)
+        except ApiStatusError as error:
+            self._errors += error.status != api_errors.TOO_MANY_REQUESTS
+            if not error.is_transient or self._errors >= MAX_WATCH_ERRORS:
+                raise  # expired, forbidden, removed or broken: fall back to a list
+            return self._backoff.next(error.retry_after)
+        except TransportError:
+            return self._backoff.next()
+        # Back off if streams keep closing without delivering anything.
+        return self._backoff.next() if self._version == before else 0.0
+
+    def _handle_event(self, line: bytes) -> None:
+        """Handle one watch event.
+
+        Raises ApiStatusError for an ERROR event and TransportError for a truncated one.
+        """
+        kind, text = decode_response(line, codec.decode_event)
+        if kind == "ERROR":
+            status = decode_response(text, codec.decode_object)
+            code = int(status.get("code") or 0) or api_errors.GONE
+            raise ApiStatusError(code, str(status.get("message") or "the watch failed"))
+        item = decode_response(text, self._decode_item)
+        # Reset on events rather than on lists, or a forbidden watch would relist in a hot loop.
+        self._backoff.reset()
+        self._errors = 0
+        ref, version, _ = serialization.get_identity(item)
+        self._version = version or self._version
+        if kind == "DELETED":
+            self._handler.remove(ref, self._version)
+        elif kind in ("ADDED", "MODIFIED"):
+            self._handler.put(item)
+
+    def _decode_item(self, text: bytes) -> StoreItem:
+        return codec.decode_item(text, self._packer)
+
+    def _handle_error(self, error: ApiStatusError) -> float:
+        """Update the state for an error response and return the retry delay in seconds."""
+        if error.status == api_errors.NOT_FOUND:
+            self._set_state("absent", error.message)
+            return self._timing.discovery_retry
+        if error.status == api_errors.GONE:
+            return self._backoff.next()
+        state: InformerState = "forbidden" if error.status == api_errors.FORBIDDEN else "failing"
+        self._set_state(state, error.message)
+        return self._backoff.next(error.retry_after)
+
+    def _set_state(self, state: InformerState, message: str) -> None:
+        before, self.state = self.state, state
+        if state != before:
+            self._handler.state(self, state, message)
+
+
+def _is_rollback(before: str, version: str) -> bool:
+    """Return whether a list's resourceVersion is lower than the one seen before."""
+    try:
+        return bool(before) and int(version) < int(before)
+    except ValueError:  # resourceVersions are officially opaque
+        return False

@@ -1,0 +1,1 @@
+"""Kubernetes API clients: kubeconfig loading, HTTP requests, errors and retries."""

@@ -1,0 +1,202 @@
+"""List several kinds from a cluster once, without writing anything.
+
+Kinds that are not served and lists that RBAC denies are reported in the result. They do not fail
+the other lists.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+import aiohttp
+from kubernetes.aio.client.api_client import ApiClient
+
+from ingressctl.api.refs import Kind, Raw
+from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client.api_errors import FORBIDDEN, NOT_FOUND, ApiStatusError
+from ingressctl.cluster.client.connection import (
+    ClusterAccessError,
+    Connection,
+    KubeOptions,
+    connect,
+)
+from ingressctl.cluster.client.reader import ApiReader, select_version
+from ingressctl.plan.kinds import Resource
+
+MAX_CONCURRENT_LISTS = 8
+
+CURRENT_NAMESPACE = "."
+"""Placeholder for the namespace from --namespace or the context. It is not a valid name."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListRequest:
+    """A kind to list in all namespaces, or in the given ones (see `CURRENT_NAMESPACE`)."""
+
+    resource: Resource
+    namespaces: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class AccessDenial:
+    """A list or watch that RBAC denied in `namespace` ("" for all namespaces).
+
+    `fallback_namespace` is the namespace that was listed instead, or "" if there was none.
+    """
+
+    resource: Resource
+    namespace: str
+    reason: str
+    fallback_namespace: str = ""
+    verb: str = "list"
+
+
+@dataclass(frozen=True, slots=True)
+class ListResult:
+    """The listed objects, the kinds that are not served and the denied lists."""
+
+    objects: tuple[Raw, ...]
+    absent: frozenset[Kind]
+    refused: tuple[AccessDenial, ...]
+    namespace: str
+    host: str
+
+
+@dataclass(frozen=True, slots=True)
+class KindResult:
+    """The result of one `ListRequest`."""
+
+    objects: tuple[Raw, ...] = ()
+    refused: tuple[AccessDenial, ...] = ()
+    absent: bool = False
+
+
+def list_objects(
+    requests: Iterable[ListRequest],
+    kube_options: KubeOptions,
+    *,
+    seconds: float | None,
+    default_namespace: str = "",
+) -> ListResult:
+    """Run all requests within a total of `seconds` (None for no timeout).
+
+    If a cluster-wide list is forbidden, `default_namespace` is listed instead. Raises
+    ClusterAccessError if the cluster is unreachable or rejects the credentials.
+    """
+    return asyncio.run(
+        _list_with_timeout(tuple(requests), kube_options, seconds, default_namespace)
+    )
+
+
+async def _list_with_timeout(
+    requests: tuple[ListRequest, ...],
+    kube_options: KubeOptions,
+    seconds: float | None,
+    default_namespace: str,
+) -> ListResult:
+    connection = await connect(kube_options, seconds)
+    try:
+        async with asyncio.timeout(seconds):
+            return await _list_all(requests, kube_options, connection, default_namespace)
+    except TimeoutError:
+        host = connection.configuration.host
+        raise ClusterAccessError(
+            f"the cluster at {host} did not respond within {seconds:g} s"
+        ) from None
+    except (aiohttp.ClientError, OSError, ApiStatusError) as error:
+        raise build_access_error(error, connection) from None
+
+
+def build_access_error(error: Exception, connection: Connection) -> ClusterAccessError:
+    """Convert a failed request into a user-facing error."""
+    host = connection.configuration.host
+    if isinstance(error, ApiStatusError):
+        return ClusterAccessError(f"the cluster at {host} returned {error.status}: {error.message}")
+    return ClusterAccessError(
+        f"the cluster at {host} cannot be reached: {api_errors.describe_failure(error)}"
+    )
+
+
+async def _list_all(
+    requests: tuple[ListRequest, ...],
+    kube_options: KubeOptions,
+    connection: Connection,
+    default_namespace: str,
+) -> ListResult:
+    default_namespace = default_namespace or connection.namespace or "default"
+    async with ApiClient(configuration=connection.configuration) as client:
+        reader = ApiReader(client, kube_options)
+        served = await reader.discover_versions()
+        limit = asyncio.Semaphore(MAX_CONCURRENT_LISTS)
+
+        async def list_one(request: ListRequest) -> KindResult:
+            async with limit:
+                return await _list_kind(reader, request, served, default_namespace)
+
+        outcomes = await asyncio.gather(*map(list_one, requests), return_exceptions=True)
+    results = tuple(_unwrap(item) for item in outcomes)
+    pairs = tuple(zip(requests, results, strict=True))
+    return ListResult(
+        tuple(obj for item in results for obj in item.objects),
+        frozenset(request.resource.identity for request, item in pairs if item.absent),
+        tuple(refused for item in results for refused in item.refused),
+        connection.namespace,
+        str(connection.configuration.host),
+    )
+
+
+def _unwrap(item: KindResult | BaseException) -> KindResult:
+    """Return a gathered result, or raise it if it is an exception."""
+    if isinstance(item, BaseException):
+        raise item
+    return item
+
+
+async def _list_kind(
+    reader: ApiReader,
+    request: ListRequest,
+    served: Mapping[str, frozenset[str]] | None,
+    default_namespace: str,
+) -> KindResult:
+    """List one kind, recording RBAC denials. Raises ApiStatusError."""
+    resource = request.resource
+    version = select_version(resource, served)
+    if not version:
+        return KindResult(absent=True)
+    namespaces = [
+        default_namespace if namespace == CURRENT_NAMESPACE else namespace
+        for namespace in request.namespaces
+    ] or [""]
+    objects: list[Raw] = []
+    refused: list[AccessDenial] = []
+    for namespace in namespaces:
+        try:
+            objects += await reader.list_objects(resource, version, namespace)
+        except ApiStatusError as error:
+            if error.status == NOT_FOUND:
+                return KindResult(absent=True)
+            if error.status != FORBIDDEN:
+                raise
+            fallback = await _list_fallback(
+                reader, resource, version, "" if namespace else default_namespace
+            )
+            objects += fallback or ()
+            fallback_namespace = default_namespace if fallback is not None else ""
+            refused.append(AccessDenial(resource, namespace, error.message, fallback_namespace))
+    return KindResult(tuple(objects), tuple(refused))
+
+
+async def _list_fallback(
+    reader: ApiReader, resource: Resource, version: str, default_namespace: str
+) -> list[Raw] | None:
+    """List one namespace after a cluster-wide denial, or return None if that is denied."""
+    if not (default_namespace and resource.namespaced):
+        return None
+    try:
+        return await reader.list_objects(resource, version, default_namespace)
+    except ApiStatusError as error:
+        if error.status != FORBIDDEN:
+            raise
+        return None

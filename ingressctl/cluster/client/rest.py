@@ -1,0 +1,297 @@
+"""Requests to an API server over the official client's session, decoded by orjson.
+
+The kubeconfig package gives credentials and TLS. The official typed calls cost twenty
+times the CPU of the request itself (measured), so URLs and bodies are made here. Every
+failure is an `Answered`, or a `Lost` when no answer came.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+import time
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
+from datetime import UTC, datetime, timedelta
+from email.utils import parsedate_to_datetime
+from functools import lru_cache
+from types import TracebackType
+from typing import Any, TypeVar
+from urllib.parse import quote, urlencode
+
+import aiohttp
+import orjson
+from kubernetes.aio.client.api_client import ApiClient
+
+from ingressctl.api.refs import Raw
+from ingressctl.cluster.client import api_errors, codec
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.connection import (
+    KubeOptions,
+    build_auth_headers,
+    build_default_headers,
+    connect,
+    open_session,
+    reauthenticate,
+)
+from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
+
+PAGE_SIZE = 500
+APPLY_PATCH = "application/apply-patch+yaml"
+MERGE_PATCH = "application/merge-patch+json"
+JSON = "application/json"
+RELOAD_EVERY = 10.0
+"""Minimum seconds between credential reloads after a 401 response."""
+
+CLOCK_SYNC_SECONDS = 30.0
+"""Interval between measurements of the API server's clock offset."""
+
+T = TypeVar("T")
+
+_log = logging.getLogger(__name__)
+
+RequestObserver = Callable[[str, str, int], None]
+"""Called for every request with the verb, path and status (0 if there was no response)."""
+
+
+class TransportError(Exception):
+    """The connection was refused, dropped or timed out. The message is user-facing."""
+
+
+_TRANSPORT_ERRORS = (aiohttp.ClientError, TimeoutError, OSError, RuntimeError)
+"""Errors that end a request without a response. aiohttp raises RuntimeError when the connection
+closes between two reads of a body.
+"""
+
+
+class RestClient:
+    """A session with one API server, used as an async context manager.
+
+    `seconds` is the timeout of each request except watches. `observe` is called for every request.
+    """
+
+    def __init__(
+        self,
+        kube_options: KubeOptions,
+        *,
+        seconds: float = 30.0,
+        observe: RequestObserver | None = None,
+    ) -> None:
+        self._kube_options = kube_options
+        self._timeout = aiohttp.ClientTimeout(total=seconds)
+        self.observe = observe or _ignore_request
+        self._reloaded_at = -RELOAD_EVERY
+        self._reload_lock = asyncio.Lock()
+        self._clock_due = 0.0
+        self._clock_offset = timedelta()
+        self.host = ""
+        self.namespace = ""
+
+    async def __aenter__(self) -> RestClient:
+        connection = await connect(self._kube_options, self._timeout.total)
+        configuration = connection.configuration
+        self.host, self.namespace = str(configuration.host), connection.namespace
+        self._default_headers = build_default_headers(configuration.context, self._kube_options)
+        self._request_options = configuration.request_options
+        self._api = ApiClient(configuration=configuration)
+        self._session = open_session(self._api)
+        return self
+
+    async def __aexit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        await self._api.close()
+
+    def now(self) -> datetime:
+        """Return the API server's time, for comparison with timestamps in objects.
+
+        The Date header has whole seconds, so the result may lag by a second but is never ahead.
+        """
+        return datetime.now(UTC) + self._clock_offset
+
+    async def get(self, path: str, query: Mapping[str, str] | None = None) -> Raw:
+        """Get one object. Raises ApiStatusError or TransportError."""
+        return await self.send("GET", path, query)
+
+    async def list_pages(
+        self, path: str, read: Callable[[bytes], T], query: Mapping[str, str] | None = None
+    ) -> AsyncIterator[tuple[list[T], str]]:
+        """Yield each page's items, decoded by `read`, and the list's resourceVersion."""
+        params = {"limit": str(PAGE_SIZE), **(query or {})}
+        while True:
+            page = decode_response(await self.send_raw("GET", path, params), codec.decode_page)
+            items = [decode_response(bytes(text), read) for text in page.items or ()]
+            yield items, page.metadata.resourceVersion or ""
+            if not page.metadata.more:
+                return
+            params["continue"] = page.metadata.more
+
+    async def send(
+        self,
+        method: str,
+        path: str,
+        query: Mapping[str, str] | None = None,
+        body: Any = None,
+        content_type: str = JSON,
+    ) -> dict[str, Any]:
+        """Send a request and decode the response. Raises ApiStatusError or TransportError."""
+        return decode_response(
+            await self.send_raw(method, path, query, body, content_type), codec.decode_object
+        )
+
+    async def send_raw(
+        self,
+        method: str,
+        path: str,
+        query: Mapping[str, str] | None = None,
+        body: Any = None,
+        content_type: str = JSON,
+    ) -> bytes:
+        """Send a request and return the raw body. Raises ApiStatusError or TransportError."""
+        data = None if body is None else orjson.dumps(body)
+        for attempt in (1, 2):
+            sent_at = time.monotonic()
+            try:
+                return await self._send(method, path, query, data, content_type)
+            except ApiStatusError as error:
+                if error.status != api_errors.UNAUTHORIZED or attempt == 2:
+                    raise
+                if not await self._reload_credentials(sent_at):
+                    raise
+        raise AssertionError("the second attempt returns or raises")
+
+    async def watch(
+        self,
+        path: str,
+        query: Mapping[str, str],
+        *,
+        idle_timeout: float,
+        on_open: Callable[[], None] = lambda: None,
+    ) -> AsyncGenerator[bytes, None]:
+        """Yield watch lines until the server closes the stream.
+
+        `on_open` is called once the server accepts the watch. A truncated last line is dropped.
+        Raises ApiStatusError, or TransportError if the connection fails or is idle for
+        `idle_timeout` seconds.
+        """
+        timeout = aiohttp.ClientTimeout(total=None, sock_connect=10.0, sock_read=idle_timeout)
+        url = self._build_url(path, {**query, "watch": "true"})
+        started = time.monotonic()
+        headers = await self._build_headers("GET", path, "")
+        try:
+            async with self._session.get(
+                url, headers=headers, timeout=timeout, **self._request_options
+            ) as response:
+                self.observe("watch", path, response.status)
+                if response.status != 200:
+                    data = await response.read()
+                    if response.status == api_errors.UNAUTHORIZED:
+                        await self._reload_credentials(started)
+                    raise api_errors.parse_response(
+                        response.status, response.headers, data, response.reason or ""
+                    )
+                on_open()
+                async for line in codec.read_lines(response.content):
+                    yield line
+        except _TRANSPORT_ERRORS as error:
+            raise TransportError(api_errors.describe_failure(error)) from None
+
+    async def _send(
+        self,
+        method: str,
+        path: str,
+        query: Mapping[str, str] | None,
+        data: bytes | None,
+        content_type: str,
+    ) -> bytes:
+        url = self._build_url(path, query)
+        headers = await self._build_headers(method, path, content_type if data is not None else "")
+        try:
+            async with self._session.request(
+                method,
+                url,
+                headers=headers,
+                data=data,
+                timeout=self._timeout,
+                **self._request_options,
+            ) as response:
+                raw = await response.read()
+                self.observe(method, path, response.status)
+                self._sync_clock(response.headers.get("Date"))
+                if response.status >= 300:
+                    raise api_errors.parse_response(
+                        response.status, response.headers, raw, response.reason or ""
+                    )
+                return raw
+        except _TRANSPORT_ERRORS as error:
+            self.observe(method, path, 0)
+            raise TransportError(api_errors.describe_failure(error)) from None
+
+    def _build_url(self, path: str, query: Mapping[str, str] | None) -> str:
+        suffix = f"?{_encode_query(tuple(query.items()))}" if query else ""
+        return f"{self.host}{quote(path)}{suffix}"
+
+    def _sync_clock(self, date: str | None) -> None:
+        """Update the offset of the server's clock from a Date header, if an update is due."""
+        if date is None or time.monotonic() < self._clock_due:
+            return
+        self._clock_due = time.monotonic() + CLOCK_SYNC_SECONDS
+        with contextlib.suppress(ValueError):
+            self._clock_offset = parsedate_to_datetime(date) - datetime.now(UTC)
+
+    async def _build_headers(
+        self, method: str, path: str, content_type: str
+    ) -> list[tuple[str, str]]:
+        try:
+            headers = await build_auth_headers(self._api, method, path)
+        except OSError as error:
+            raise TransportError(str(error)) from None
+        if content_type:
+            headers["Content-Type"] = content_type
+        return [*headers.items(), *self._default_headers]
+
+    async def _reload_credentials(self, sent_at: float) -> bool:
+        """Reload credentials that may have been rotated, and return whether to retry.
+
+        Reloads are rate-limited. A request sent before the latest reload is simply retried.
+        """
+        async with self._reload_lock:
+            if self._reloaded_at > sent_at:
+                return True
+            if time.monotonic() - self._reloaded_at < RELOAD_EVERY:
+                return False
+            try:
+                await reauthenticate(self._api.configuration, self._kube_options)
+            except KubeconfigError as error:
+                _log.warning("Cannot reload the credentials after a 401 response: %s", error)
+                return False
+            finally:
+                self._reloaded_at = time.monotonic()
+            return True
+
+
+async def sleep_unless_stopped(seconds: float, stop: asyncio.Event) -> None:
+    """Sleep for `seconds`, or until `stop` is set."""
+    with contextlib.suppress(TimeoutError):
+        await asyncio.wait_for(stop.wait(), seconds)
+
+
+@lru_cache(maxsize=64)
+def _encode_query(query: tuple[tuple[str, str], ...]) -> str:
+    """Encode a query. Cached because writes repeat it and encoding is 10% of their CPU."""
+    return urlencode(query)
+
+
+def _ignore_request(verb: str, path: str, status: int) -> None:
+    """Do nothing; this is the default observer."""
+
+
+def decode_response(raw: bytes, read: Callable[[bytes], T]) -> T:
+    """Decode a response body with `read`. Raises TransportError if it is malformed."""
+    try:
+        return read(raw)
+    except ValueError:
+        raise TransportError("the response is truncated or not from an API server") from None

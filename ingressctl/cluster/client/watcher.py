@@ -1,0 +1,271 @@
+"""Watch objects until a condition holds or a timeout expires, for CLI commands.
+
+Each kind is listed and then watched. A closed stream resumes from the last resourceVersion, and an
+expired one (410 Gone) triggers a new list. If RBAC allows list but not watch, the kind is polled
+instead. Nothing is written.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from typing import Any
+
+import aiohttp
+import orjson
+from kubernetes.aio.client.api_client import ApiClient
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cluster.client import codec
+from ingressctl.cluster.client.api_errors import FORBIDDEN, GONE, NOT_FOUND, ApiStatusError
+from ingressctl.cluster.client.backoff import Backoff
+from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions, connect
+from ingressctl.cluster.client.lister import (
+    CURRENT_NAMESPACE,
+    MAX_CONCURRENT_LISTS,
+    AccessDenial,
+    ListRequest,
+    build_access_error,
+)
+from ingressctl.cluster.client.reader import RETRY_STATUSES, ApiReader, select_version
+from ingressctl.plan.kinds import Resource
+
+WATCH_TIMEOUT_SECONDS = 300
+"""Server-side watch timeout, so that a dead stream does not go unnoticed."""
+GRACE_SECONDS = 30
+DEBOUNCE_SECONDS = 0.05
+"""Window for coalescing changes, since controllers usually write several objects together."""
+POLL_SECONDS = 2.0
+INITIAL_BACKOFF, MAX_BACKOFF = 0.1, 5.0
+
+
+@dataclass(frozen=True, slots=True)
+class WatchSnapshot:
+    """The watched objects at one moment, and the lists or watches that RBAC denied."""
+
+    objects: tuple[Raw, ...]
+    refused: tuple[AccessDenial, ...]
+
+
+WatchCondition = Callable[[WatchSnapshot], bool]
+"""Inspects a snapshot and returns True to stop watching."""
+
+
+def watch_until(
+    requests: Iterable[ListRequest],
+    kube_options: KubeOptions,
+    condition: WatchCondition,
+    *,
+    seconds: float,
+    default_namespace: str,
+) -> bool:
+    """Call `condition` initially and after each change, until it returns True.
+
+    Return False if `seconds` elapse first. Raises ClusterAccessError if the initial list fails;
+    later errors are retried until the timeout.
+    """
+    return asyncio.run(
+        _watch_until(tuple(requests), kube_options, condition, seconds, default_namespace)
+    )
+
+
+async def _watch_until(
+    requests: tuple[ListRequest, ...],
+    kube_options: KubeOptions,
+    condition: WatchCondition,
+    seconds: float,
+    default_namespace: str,
+) -> bool:
+    connection = await connect(kube_options)
+    started = False
+    try:
+        async with (
+            asyncio.timeout(seconds),
+            ApiClient(configuration=connection.configuration) as client,
+        ):
+            watches = await _list_initial(
+                requests, ApiReader(client, kube_options), default_namespace
+            )
+            started = True
+            return await _run_watches(watches, condition)
+    except TimeoutError:
+        if started:
+            return False
+        host = connection.configuration.host
+        raise ClusterAccessError(
+            f"the cluster at {host} did not respond within {seconds:g} s"
+        ) from None
+    except (aiohttp.ClientError, OSError, ApiStatusError) as error:
+        raise build_access_error(error, connection) from None
+
+
+async def _list_initial(
+    requests: tuple[ListRequest, ...], reader: ApiReader, default_namespace: str
+) -> list[_KindWatch]:
+    """List every served kind once. Raises ApiStatusError."""
+    served = await reader.discover_versions()
+    changed = asyncio.Event()
+    watches = [
+        _KindWatch(
+            reader,
+            item.resource,
+            version,
+            default_namespace if namespace == CURRENT_NAMESPACE else namespace,
+            changed,
+        )
+        for item in requests
+        if (version := select_version(item.resource, served))
+        for namespace in item.namespaces or ("",)
+    ]
+    limit = asyncio.Semaphore(MAX_CONCURRENT_LISTS)
+
+    async def list_one(watch: _KindWatch) -> None:
+        async with limit:
+            await watch.list()
+
+    results = await asyncio.gather(*map(list_one, watches), return_exceptions=True)
+    for error in results:
+        if error is not None:
+            raise error
+    return watches
+
+
+async def _run_watches(watches: list[_KindWatch], condition: WatchCondition) -> bool:
+    """Run all watches until `condition` returns True."""
+    changed = watches[0].changed if watches else asyncio.Event()
+    tasks = [asyncio.create_task(watch.run()) for watch in watches if watch.is_readable]
+    try:
+        while not condition(_take_snapshot(watches)):
+            await changed.wait()
+            await asyncio.sleep(DEBOUNCE_SECONDS)
+            changed.clear()
+            _raise_task_error(tasks)
+        return True
+    finally:
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+
+def _raise_task_error(tasks: Iterable[asyncio.Task[None]]) -> None:
+    """Re-raise the error of a crashed watch, so that a bug does not look like a long wait."""
+    for task in tasks:
+        if task.done() and not task.cancelled():
+            task.result()
+
+
+def _take_snapshot(watches: Iterable[_KindWatch]) -> WatchSnapshot:
+    watches = tuple(watches)
+    return WatchSnapshot(
+        tuple(obj for watch in watches for obj in watch.objects.values()),
+        tuple(watch.refused for watch in watches if watch.refused is not None),
+    )
+
+
+class _WatchExpiredError(Exception):
+    """The resourceVersion has expired, so the kind must be listed again."""
+
+
+@dataclass(slots=True)
+class _KindWatch:
+    """The current objects of one kind in one namespace."""
+
+    reader: ApiReader
+    resource: Resource
+    version: str
+    namespace: str
+    changed: asyncio.Event
+    objects: dict[Ref, Raw] = field(default_factory=dict)
+    resource_version: str = ""
+    refused: AccessDenial | None = None
+    is_readable: bool = True
+    may_watch: bool = True
+
+    async def list(self) -> None:
+        """List all objects, recording an RBAC denial. Raises ApiStatusError."""
+        try:
+            found, self.resource_version = await self.reader.list_with_version(
+                self.resource, self.version, self.namespace
+            )
+        except ApiStatusError as error:
+            if error.status == FORBIDDEN:
+                self.refused = AccessDenial(self.resource, self.namespace, error.message)
+            elif error.status != NOT_FOUND:  # a group may be served without this kind
+                raise
+            self.is_readable = False
+            return
+        self.objects = {ref_of(obj): obj for obj in found}
+        self.changed.set()
+
+    async def run(self) -> None:
+        """Watch until cancelled, backing off while the API server is unavailable."""
+        backoff = Backoff(INITIAL_BACKOFF, MAX_BACKOFF)
+        while True:
+            try:
+                if self.may_watch:
+                    await self._watch()
+                else:
+                    await asyncio.sleep(POLL_SECONDS)
+                    await self.list()
+                backoff.reset()
+            except _WatchExpiredError:
+                self.resource_version = ""
+            except ApiStatusError as error:
+                self._handle_error(error)
+                await asyncio.sleep(backoff.next())
+            except (aiohttp.ClientError, OSError, ValueError):
+                await asyncio.sleep(backoff.next())  # then resume from the last resourceVersion
+
+    def _handle_error(self, error: ApiStatusError) -> None:
+        """Fall back to polling if watch is forbidden; list again after a permanent error."""
+        if error.status == FORBIDDEN and self.may_watch:
+            self.may_watch = False
+            self.refused = AccessDenial(self.resource, self.namespace, error.message, verb="watch")
+            self.changed.set()
+        elif error.status not in RETRY_STATUSES and error.status != FORBIDDEN:
+            self.resource_version = ""
+
+    async def _watch(self) -> None:
+        """Consume one stream, listing first if there is no resourceVersion.
+
+        Raises _WatchExpiredError or ApiStatusError.
+        """
+        if not self.resource_version:
+            await self.list()
+        query = {
+            "watch": "true",
+            "allowWatchBookmarks": "true",
+            "resourceVersion": self.resource_version,
+            "timeoutSeconds": str(WATCH_TIMEOUT_SECONDS),
+        }
+        path = self.resource.path(self.version, self.namespace)
+        try:
+            async with self.reader.open(
+                path, query, timeout=WATCH_TIMEOUT_SECONDS + GRACE_SECONDS
+            ) as response:
+                async for line in codec.read_lines(response.content):
+                    self._handle_event(orjson.loads(line))
+        except ApiStatusError as error:
+            if error.status == GONE:
+                raise _WatchExpiredError from None
+            raise
+
+    def _handle_event(self, event: dict[str, Any]) -> None:
+        """Apply one watch event. Raises _WatchExpiredError or ApiStatusError."""
+        kind, obj = event.get("type"), event.get("object") or {}
+        if kind == "ERROR":
+            code = int(obj.get("code") or 0)
+            if code == GONE:
+                raise _WatchExpiredError
+            raise ApiStatusError(code, str(obj.get("message") or "the stream ended"))
+        self.resource_version = str(
+            (obj.get("metadata") or {}).get("resourceVersion") or self.resource_version
+        )
+        if kind == "BOOKMARK":
+            return
+        if kind == "DELETED":
+            self.objects.pop(ref_of(obj), None)
+        else:
+            self.objects[ref_of(obj)] = obj
+        self.changed.set()

@@ -1,0 +1,1 @@
+"""The controller behind `ingressctl run`: manager, reconcile loop and leader election."""

@@ -1,0 +1,55 @@
+"""Store the mass-change guard's baseline in a ConfigMap, under one key per installation.
+
+The ConfigMap is in the configuration namespace, so every replica sees it through the same watch
+as the configuration, in the order in which the two were written.
+"""
+
+from __future__ import annotations
+
+import logging
+
+import msgspec
+
+from ingressctl.api.refs import Ref
+from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient
+from ingressctl.plan import rbac
+from ingressctl.plan.guard.baseline import Baseline
+
+LOG = logging.getLogger("ingressctl.guard")
+
+
+class BaselineStore:
+    """Reads from the cache and writes to the API server."""
+
+    def __init__(self, client: RestClient, cache: ClusterCache, key: str) -> None:
+        self.ref = Ref("", "ConfigMap", cache.settings.config_namespace, rbac.BASELINE)
+        self._client = client
+        self._mirror = cache
+        self._key = key
+
+    def load(self) -> Baseline | None:
+        """Return the stored baseline, or None if it is missing or invalid."""
+        text = ((self._mirror.store.get(self.ref) or {}).get("data") or {}).get(self._key)
+        try:
+            return msgspec.json.decode(text, type=Baseline) if text else None
+        except msgspec.DecodeError as error:
+            keys = {"object": str(self.ref), "key": self._key, "error": str(error)}
+            LOG.warning("ignoring an invalid routing baseline", extra={"keys": keys})
+            return None
+
+    async def save(self, baseline: Baseline) -> None:
+        """Write this installation's key. Raises Answered, Lost."""
+        namespace, name = self.ref.namespace, self.ref.name
+        labels = {"app.kubernetes.io/managed-by": "ingressctl"}
+        body = {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": {"name": name, "namespace": namespace, "labels": labels},
+            "data": {self._key: msgspec.json.encode(baseline).decode()},
+        }
+        path = f"/api/v1/namespaces/{namespace}/configmaps/{name}"
+        query = {"fieldManager": f"ingressctl-baseline-{self._key}", "force": "true"}
+        self._mirror.record_response(
+            self.ref, await self._client.send("PATCH", path, query, body, APPLY_PATCH)
+        )

@@ -1,0 +1,95 @@
+"""Report informer state changes and configuration errors as logs, metrics and Events."""
+
+from __future__ import annotations
+
+import logging
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.cache.informers import InformerState
+from ingressctl.cluster.controller.manager_config import RouteServer
+from ingressctl.cluster.telemetry.events import EventRecorder
+from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.core import findings
+from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.settings import Settings
+from ingressctl.plan import cache_filter
+from ingressctl.plan.kinds import Resource
+
+LOG = logging.getLogger("ingressctl.run")
+
+
+class CacheReporter:
+    """The controller's `CacheObserver`."""
+
+    def __init__(
+        self,
+        settings: Settings,
+        metrics: Metrics,
+        recorder: EventRecorder,
+        route_server: RouteServer | None,
+    ) -> None:
+        self._config = cache_filter.get_config_map_ref(settings)
+        self._metrics = metrics
+        self._recorder = recorder
+        self._route_server = route_server
+        self._config_events: list[tuple[Raw, Event]] = []
+        self._live: dict[Resource, dict[str, bool]] = {}
+
+    def kind(self, resource: Resource, namespace: str, state: InformerState, message: str) -> None:
+        """Log an informer's new state and update its metric."""
+        live = self._live.setdefault(resource, {})
+        live[namespace] = state == "live"
+        self._metrics.list_complete.labels(resource.group, resource.kind).set(
+            float(all(live.values()))
+        )
+        keys = {"group": resource.group, "resource": resource.plural, "namespace": namespace}
+        if state == "forbidden":
+            LOG.error(
+                "access to resource is forbidden; grant get, list and watch",
+                extra={"keys": {**keys, "error": message}},
+            )
+        elif state == "failing":
+            LOG.warning("list failed; retrying", extra={"keys": {**keys, "error": message}})
+        else:
+            LOG.info("listed" if state == "live" else "resource not served", extra={"keys": keys})
+
+    def unreadable(self, ref: Ref, text: str) -> None:
+        """Log that an object became unreadable, or readable again if `text` is empty."""
+        keys = {"kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
+        if text:
+            LOG.warning("ignoring unreadable object", extra={"keys": {**keys, "error": text}})
+        else:
+            LOG.info("object is readable again", extra={"keys": keys})
+
+    def configuration(self, obj: Raw | None, refused: tuple[Finding, ...], *, kept: bool) -> None:
+        """Report that the ConfigMap was rejected, deleted or accepted again."""
+        ref, self._config_events = self._config, []
+        self._metrics.routes.record(ref, (), not refused, refused)
+        if obj is None:
+            LOG.error(
+                "configuration deleted; keeping the last valid one",
+                extra={"keys": {"object": str(ref)}},
+            )
+            return
+        if not refused:
+            LOG.info("configuration loaded", extra={"keys": {"object": str(ref)}})
+        consequence = "keeping the last valid configuration" if kept else "no valid fallback exists"
+        for finding in refused:
+            text = findings.format_message(finding)
+            LOG.error(
+                f"configuration rejected; {consequence}",
+                extra={"keys": {"object": str(ref), "path": finding.path, "error": text}},
+            )
+            note = f"{finding.path}: {text}; {consequence}"
+            self._config_events.append((obj, Event("Warning", "ConfigurationRefused", note)))
+        self.record_config_events()
+
+    def record_config_events(self) -> None:
+        """Record the Events for the currently rejected configuration, if any."""
+        for obj, event in self._config_events:
+            self._recorder.record(obj, event)
+
+    def moved(self, ref: Ref) -> None:
+        """Forward Service and EndpointSlice changes to the route server."""
+        if self._route_server is not None and ref.kind in ("Service", "EndpointSlice"):
+            self._route_server.moved(ref)

@@ -1,0 +1,303 @@
+"""Wire up `ingressctl run`: client, informers, leader election, controller, servers.
+
+Shutdown is ordered: reject new writes, let in-flight ones finish, release the Lease, then stop
+everything else. A second signal exits immediately.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import gc
+import logging
+import os
+import signal
+import socket
+import uuid
+from collections.abc import Coroutine, Iterator, Sequence
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+from ingressctl.cluster.cache.informers import Informer
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import RequestObserver, RestClient
+from ingressctl.cluster.controller.cache_reporter import CacheReporter
+from ingressctl.cluster.controller.leader_election import LeaderElector
+from ingressctl.cluster.controller.manager_config import (
+    ManagerConfig,
+    RouteServer,
+    build_options,
+    list_watches,
+    resolve_settings,
+)
+from ingressctl.cluster.controller.reconcile_loop import Controller
+from ingressctl.cluster.telemetry.events import EventRecorder
+from ingressctl.cluster.telemetry.health import HealthServer
+from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.plan import cache_filter, rbac
+
+if TYPE_CHECKING:
+    from ingressctl.cluster.pki.rotation import CertificateRotator
+
+LOG = logging.getLogger("ingressctl.run")
+
+LEASE = rbac.LEASE
+GC_THRESHOLDS = (50_000, 50, 1000)
+"""Cached objects are long-lived.
+
+With the default thresholds the garbage collector rescans them so often that it takes half of the
+CPU time at startup.
+"""
+
+SHUTDOWN_GRACE_SECONDS = 0.5
+"""Time that in-flight writes get to finish before the Lease is released."""
+
+
+async def run(
+    config: ManagerConfig, kube_options: KubeOptions, route_server: RouteServer | None = None
+) -> None:
+    """Run the controller until a signal arrives. Raises ClusterAccessError or ListenError."""
+    gc.set_threshold(*GC_THRESHOLDS)
+    metrics = Metrics()
+    async with RestClient(kube_options, seconds=config.request_seconds) as client:
+        client.observe = _build_request_counter(metrics, client.host)
+        await _Manager(config, client, metrics, route_server).run()
+
+
+def _build_request_counter(metrics: Metrics, host: str) -> RequestObserver:
+    counter, host = cache(metrics.requests.labels), host.partition("://")[2]
+
+    def observe(verb: str, path: str, status: int) -> None:
+        counter(str(status or "<error>"), verb, host).inc()
+
+    return observe
+
+
+class _Manager:
+    """Owns the components of the controller process and their lifecycle."""
+
+    def __init__(
+        self,
+        config: ManagerConfig,
+        client: RestClient,
+        metrics: Metrics,
+        route_server: RouteServer | None,
+    ) -> None:
+        self._config = config
+        self._client = client
+        self._metrics = metrics
+        self._route_server = route_server
+        self._stop = asyncio.Event()
+        self._writes_stopped = asyncio.Event()
+        self._identity = config.identity or f"{socket.gethostname()}_{uuid.uuid4().hex[:8]}"
+        self._namespace = (
+            config.lease_namespace or client.namespace or config.settings.config_namespace
+        )
+        self._elector = LeaderElector(
+            client,
+            namespace=self._namespace,
+            name=LEASE,
+            identity=self._identity,
+            on_change=self._handle_leadership_change,
+            timing=config.lease_timing,
+        )
+        recorder = EventRecorder(
+            client,
+            controller="ingressctl.dev/controller",
+            instance=self._identity,
+            may_write=self._may_write,
+        )
+        self._recorder = recorder
+        self._cache_reporter = CacheReporter(config.settings, metrics, recorder, route_server)
+        self._controller = Controller(
+            client,
+            resolve_settings(config),
+            providers=config.providers,
+            sources=config.sources,
+            options=build_options(config, self._namespace),
+            metrics=metrics,
+            observer=self._cache_reporter,
+            recorder=recorder,
+            may_write=self._may_write,
+            route_sink=route_server,
+        )
+        self._informers = tuple(self._create_informers())
+        self._started = False
+        self._catch_up_task: asyncio.Task[None] | None = None
+
+    async def run(self) -> None:
+        """Run all components until a signal arrives, then shut them down in order."""
+        health_server = HealthServer(self._metrics, self._list_unready_reasons)
+        await health_server.start(
+            health_port=self._config.health_port, metrics_port=self._config.metrics_port
+        )
+        loop = asyncio.get_running_loop()
+        for number in (signal.SIGTERM, signal.SIGINT):
+            loop.add_signal_handler(number, self._handle_signal)
+        loop.add_signal_handler(signal.SIGHUP, self._controller.resync)
+        LOG.info("started", extra={"keys": {"identity": self._identity, "host": self._client.host}})
+        tasks: list[asyncio.Task[None]] = [
+            asyncio.create_task(component) for component in self._create_components()
+        ]
+        election = asyncio.create_task(self._run_election())
+        stopped = asyncio.create_task(self._stop.wait())
+        electing = {election} if self._is_election_enabled else set()
+        try:
+            done, _ = await asyncio.wait(
+                {*tasks, *electing, stopped}, return_when=asyncio.FIRST_COMPLETED
+            )
+            for task in done - {stopped}:
+                task.result()  # a component only exits early because of a bug
+        finally:
+            self._stop.set()
+            await self._controller.close(SHUTDOWN_GRACE_SECONDS)
+            self._writes_stopped.set()
+            await election
+            await _cancel_all(tasks)
+            await self._stop_route_server()
+            await health_server.stop()
+            LOG.info("stopped", extra={"keys": {"identity": self._identity}})
+
+    def _create_components(self) -> Iterator[Coroutine[Any, Any, None]]:
+        yield from map(self._run_informer, self._informers)
+        yield self._recorder.run()
+        yield self._run_controller()
+        if self._route_server is not None:
+            yield self._route_server.serve()
+            yield self._create_rotator(self._route_server).run()
+        if self._config.resync:
+            yield self._resync_periodically()
+
+    async def _run_informer(self, informer: Informer) -> None:
+        """List after the first election attempt, so that its winner need not list twice."""
+        if self._is_election_enabled:
+            await self._elector.attempted.wait()
+        await informer.run(self._stop)
+
+    async def _run_controller(self) -> None:
+        """Run the controller once the cache has synced and the ConfigMap exists."""
+        cluster_cache = self._controller.cache
+        while not cluster_cache.has_synced:
+            await asyncio.sleep(0.02)
+        config, logged = cache_filter.get_config_map_ref(self._config.settings), False
+        while cluster_cache.store.get(config) is None:
+            if not logged:
+                logged = True
+                LOG.warning(
+                    "waiting for the configuration", extra={"keys": {"object": str(config)}}
+                )
+            await asyncio.sleep(0.2)
+        gc.collect(1)  # a full collection would delay the Lease renewal
+        gc.freeze()
+        self._started = True
+        if self._route_server is not None:
+            self._route_server.start(cluster_cache.store, self._controller.requeue)
+        await self._controller.run()
+
+    async def _stop_route_server(self) -> None:
+        if self._route_server is not None:
+            await self._route_server.stop()
+
+    def _create_rotator(self, route_server: RouteServer) -> CertificateRotator:
+        """Create the rotator of the certificates that authenticate proxies and replicas."""
+        from ingressctl.cluster.pki.rotation import CertificateRotator  # noqa: PLC0415 - only proxies need it
+
+        host = f"{rbac.XDS_SERVICE}.{self._namespace}.svc"
+        return CertificateRotator(
+            self._client,
+            namespace=self._namespace,
+            name=rbac.CERTIFICATES,
+            hosts=(host, f"{host}.cluster.local"),
+            may_write=self._may_write,
+            on_change=route_server.trust,
+        )
+
+    async def _resync_periodically(self) -> None:
+        while True:
+            await asyncio.sleep(self._config.resync)
+            self._controller.resync()
+
+    async def _run_election(self) -> None:
+        if self._is_election_enabled:
+            await self._elector.run(self._writes_stopped)
+
+    @property
+    def _is_election_enabled(self) -> bool:
+        return self._config.elect and not self._config.options.dry_run
+
+    def _create_informers(self) -> Iterator[Informer]:
+        """Create and register an informer for each watched kind and namespace."""
+        for resource, namespace, label in list_watches(self._config):
+            informer = Informer(
+                self._client,
+                resource,
+                namespace,
+                self._controller.cache,
+                self._config.timing,
+                label,
+            )
+            self._controller.cache.register(informer)
+            yield informer
+
+    def _may_write(self) -> bool:
+        if self._config.options.dry_run:
+            return False
+        return not self._config.elect or (self._elector.is_leader and self._catch_up_task is None)
+
+    def _handle_leadership_change(self, leading: bool) -> None:
+        self._metrics.leading.labels(LEASE).set(float(leading))
+        LOG.info(
+            "leading" if leading else "not leading", extra={"keys": {"identity": self._identity}}
+        )
+        if self._catch_up_task is not None:
+            self._catch_up_task.cancel()
+        if not leading:
+            self._controller.abort_writes()
+        elif not self._elector.attempted.is_set():  # nothing has been listed yet
+            self._take_over()
+        else:
+            self._catch_up_task = asyncio.create_task(self._catch_up())
+
+    async def _catch_up(self) -> None:
+        """Refresh every cache before the first write: stale data would undo the previous
+        leader's work, and could publish a service that has become private."""
+        async with asyncio.TaskGroup() as group:
+            lists = [group.create_task(informer.catch_up()) for informer in self._informers]
+            while (await asyncio.wait(lists, timeout=self._config.timing.catch_up_timeout))[1]:
+                stale = {one.resource.plural for one in self._informers if not one.is_fresh}
+                LOG.warning(
+                    "the new leader does not write until these resources have been listed",
+                    extra={"keys": {"resources": sorted(stale)}},
+                )
+        self._catch_up_task = None
+        self._take_over()
+
+    def _take_over(self) -> None:
+        """Emit the Events and writes that fell due while there may have been no leader."""
+        self._cache_reporter.record_config_events()
+        self._controller.take_over()
+
+    def _list_unready_reasons(self) -> Sequence[str]:
+        proxies = self._route_server.unready if self._route_server is not None else ""
+        return [reason for reason in (self._describe_startup_wait(), proxies) if reason]
+
+    def _describe_startup_wait(self) -> str:
+        """Return the reason why reconciling has not started, or "" once it has."""
+        if self._started:
+            return ""
+        if not self._controller.cache.has_synced:
+            return f"caches not synced: {', '.join(self._controller.cache.unsynced_kinds)}"
+        return f"waiting for {cache_filter.get_config_map_ref(self._config.settings)}"
+
+    def _handle_signal(self) -> None:
+        if self._stop.is_set():
+            os._exit(1)
+        self._stop.set()
+
+
+async def _cancel_all(tasks: Sequence[asyncio.Task[None]]) -> None:
+    for task in tasks:
+        task.cancel()
+    for task in tasks:
+        with contextlib.suppress(asyncio.CancelledError, Exception):
+            await task

@@ -1,0 +1,134 @@
+"""Configuration of one `ingressctl run` process, and the watches it implies."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Protocol
+
+from ingressctl.api.refs import Kind, Ref
+from ingressctl.cluster.cache.informers import InformerTiming
+from ingressctl.cluster.controller.leader_election import LeaseTiming
+from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
+from ingressctl.cluster.controller.route_publisher import RouteSink
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan import rbac
+from ingressctl.plan.kinds import Resource
+from ingressctl.plan.simulate.engine import Reconcile
+from ingressctl.sources.knative.traffic import KNATIVE_SERVICE
+
+
+class RouteServer(RouteSink, Protocol):
+    """A `RouteSink` run by the manager, which reads Services and endpoints from the cache."""
+
+    @property
+    def unready(self) -> str:
+        """The reason why proxies are not served yet, or "" once they are."""
+        ...
+
+    def start(self, world: World, wake: Callable[[Ref], None]) -> None:
+        """Attach the cluster snapshot and the callback that requeues waiting owners."""
+        ...
+
+    def trust(self, data: Mapping[str, bytes], host: str) -> None:
+        """Switch to the certificates and CAs in `data`; `host` is the TLS server name."""
+        ...
+
+    async def serve(self) -> None:
+        """Serve proxies once the initial sync is complete and a certificate is available."""
+        ...
+
+    def moved(self, ref: Ref) -> None:
+        """Handle a change to a Service or an EndpointSlice."""
+        ...
+
+    async def stop(self) -> None:
+        """Stop serving proxies."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class ManagerConfig:
+    """The manager's configuration.
+
+    A port of 0 disables its server. Empty `namespaces` means all namespaces; otherwise
+    `cluster_scoped` decides whether cluster-scoped kinds are still watched.
+    """
+
+    settings: Settings
+    providers: Mapping[str, Provider]
+    sources: Mapping[Kind, Reconcile]
+    options: ControllerOptions
+    namespaces: tuple[str, ...] = ()
+    knative: bool = True
+    cluster_scoped: bool = True
+    elect: bool = True
+    lease_namespace: str = ""
+    identity: str = ""
+    health_port: int = 8081
+    metrics_port: int = 9090
+    resync: float = 0.0
+    timing: InformerTiming = field(default_factory=InformerTiming)
+    lease_timing: LeaseTiming = field(default_factory=LeaseTiming)
+    request_seconds: float = 30.0
+
+
+def resolve_settings(config: ManagerConfig) -> Settings:
+    """Return the settings, marking Knative Services as absent if they are not watched.
+
+    Otherwise the controller would not see the ones it created, and would create them again at every
+    start.
+    """
+    if any(resource.identity == KNATIVE_SERVICE for resource, _, _ in list_watches(config)):
+        return config.settings
+    return replace(config.settings, absent=config.settings.absent | {KNATIVE_SERVICE})
+
+
+def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:
+    """Return the controller's options, with the guard bound to the installation in `namespace`."""
+    parts: dict[str, Iterable[str]] = {
+        "write": config.settings.write,
+        "namespaces": config.namespaces,
+        "selector": (
+            str((term.key, term.negated, sorted(term.values or ())))
+            for term in config.settings.selector.terms
+        ),
+        "providers": config.providers,
+        "controllers": (kind for _, kind in config.sources),
+    }
+    scope = " ".join(f"{name}={','.join(sorted(values))}" for name, values in parts.items())
+    guard = replace(config.options.guard, installation=namespace, scope=scope)
+    return replace(config.options, guard=guard)
+
+
+def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
+    """Return (resource, namespace, required label) for each watch; "" matches all."""
+    features = rbac.select_features(
+        providers=config.providers, write=config.settings.write, knative=config.knative
+    )
+    roles = rbac.list_roles(config.providers.values())
+    labels: dict[tuple[Resource, str], str] = {}
+    for resource, scope in rbac.list_watched(roles, features):
+        for namespace in _list_namespaces(resource, scope, config):
+            if scope == "everywhere":
+                labels.setdefault(
+                    (resource, namespace), rbac.WATCH_LABELS.get(resource.identity, "")
+                )
+            else:
+                labels[resource, namespace] = ""
+    return ((*key, label) for key, label in labels.items())
+
+
+def _list_namespaces(
+    resource: Resource, scope: rbac.RoleScope, config: ManagerConfig
+) -> tuple[str, ...]:
+    if scope == "config":
+        return (config.settings.config_namespace,)
+    if scope == "knative":
+        return (config.settings.knative_namespace,)
+    if not resource.namespaced:
+        # A namespaced Role cannot grant access to cluster-scoped kinds.
+        return ("",) if config.cluster_scoped or not config.namespaces else ()
+    return config.namespaces or ("",)

@@ -1,0 +1,354 @@
+"""The reconcile loop: dequeue an object, run its reconciler and apply the write plan.
+
+The loop is independent of kinds; a kind is added by registering its reconciler. Replicas that are
+not the leader also reconcile, so that they can serve proxies, but write nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from ingressctl.api.refs import Kind, Raw, Ref, labels_of
+from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.cluster.controller.baseline_store import BaselineStore
+from ingressctl.cluster.controller.gateway_probe import GatewayProber
+from ingressctl.cluster.controller.guard_reporter import GuardReporter
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
+from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
+from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
+from ingressctl.cluster.controller.status_delay import StatusDelay
+from ingressctl.cluster.controller.writer import NotLeaderError, PlanWriter, WriteResult
+from ingressctl.cluster.telemetry import provider_metrics
+from ingressctl.cluster.telemetry.events import EventRecorder
+from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.cluster.workqueue import Priority, WorkQueue
+from ingressctl.core import conditions, route_status
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Lookup
+from ingressctl.plan import registry
+from ingressctl.plan.apply import gateway_probes, planner, served_hosts
+from ingressctl.plan.apply.write_conflicts import ConflictTracker
+from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
+
+WORKERS = 32
+
+BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"))
+
+COOLDOWN_SECONDS = 0.05
+"""Minimum interval between reconciles of one object, unless a user edited it."""
+
+DEBOUNCE_SECONDS = 0.5
+"""Window for coalescing updates while an object's status is deferred.
+
+Gateways accept its routes one at a time, and each would otherwise trigger a reconcile.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class ControllerOptions:
+    """Tuning options for the reconcile loop.
+
+    `settle` is the time in seconds that a route change is given to reach the gateway. `probes`
+    holds the addresses of gateways to probe before reporting Ready.
+    """
+
+    settle: float = 5.0
+    workers: int = WORKERS
+    dry_run: bool = False
+    probes: Mapping[str, str] = field(default_factory=dict)
+    guard: GuardOptions = field(default_factory=GuardOptions)
+
+
+class Controller:
+    """Reconciles the objects of `sources` until its task is cancelled."""
+
+    def __init__(
+        self,
+        client: RestClient,
+        settings: Settings,
+        *,
+        providers: Mapping[str, Provider],
+        sources: Mapping[Kind, Reconcile],
+        options: ControllerOptions,
+        metrics: Metrics,
+        observer: CacheObserver,
+        recorder: EventRecorder,
+        may_write: Callable[[], bool],
+        route_sink: RouteSink | None = None,
+    ) -> None:
+        self._reporter = ReconcileReporter(recorder, metrics)
+        self.queue = WorkQueue(
+            cooldown=COOLDOWN_SECONDS,
+            bulk_limit=max(1, options.workers // 2),
+            throttled_limit=max(1, options.workers // 8),
+            on_add=self._reporter.count_add,
+            on_retry=self._reporter.count_retry,
+        )
+        self._status_delay = StatusDelay()
+        self.cache = ClusterCache(
+            settings,
+            claimants=engine.CLAIMANTS,
+            sources=sources,
+            enqueue=self._enqueue,
+            observer=observer,
+        )
+        self.metrics = metrics
+        metrics.register_queue(self.queue, tuple(kind.lower() for _, kind in sources))
+        self._providers = provider_metrics.instrument_providers(providers, metrics.emit_duration)
+        self._kinds = registry.list_routing_kinds(providers)
+        self._sources = sources
+        self._options = options
+        self._publisher = RoutePublisher(
+            route_sink,
+            can_serve=self._can_serve_proxies,
+            hosts=self._list_served_hosts,
+        )
+        self._guard = MassChangeGuard(
+            options.guard,
+            self.cache,
+            BaselineStore(client, self.cache, options.guard.installation),
+            GuardReporter(recorder, metrics),
+            providers=self._providers,
+            sources=sources,
+            enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
+            may_write=may_write,
+        )
+        self._may_write = may_write
+        self._now = client.now
+        self._conflicts = ConflictTracker()
+        self._prober = GatewayProber(self.requeue)
+        self._writer = PlanWriter(
+            client,
+            update_cache=self.cache.record_response,
+            version=self.cache.select_version,
+            may_write=may_write,
+            conflicts=self._conflicts,
+        )
+
+    async def run(self) -> None:
+        """Run the workers. The cache must already be synced."""
+        for _, kind in self._sources:
+            self.metrics.register_controller(kind.lower(), self._options.workers)
+        await self.cache.start()
+        self._publisher.expect(self.queue.waiting)
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(self._guard.run())
+                for _ in range(self._options.workers):
+                    group.create_task(self._run_worker())
+                group.create_task(
+                    self._publisher.complete_when_unblocked(self.resync, lambda: self.queue.idle)
+                )
+        finally:
+            await self._prober.stop()
+
+    def requeue(self, ref: Ref) -> None:
+        """Requeue an object because something it was waiting for has happened."""
+        self.queue.add(ref, Priority.CHANGE)
+
+    def _enqueue(self, ref: Ref, priority: Priority) -> None:
+        """Enqueue an object after a cache change, debouncing it if its status is deferred."""
+        if ref in self._status_delay and priority is not Priority.EDIT:
+            self.queue.add_after(ref, DEBOUNCE_SECONDS, priority)
+        else:
+            self.queue.add(ref, priority)
+
+    def resync(self) -> None:
+        """Requeue every object."""
+        if self.cache.running:
+            self.cache.enqueue_all()
+
+    def take_over(self) -> None:
+        """Catch up on the writes and Events skipped while this replica was not the leader."""
+        self._reporter.forget_events()
+        self._guard.take_over()
+        self.resync()
+
+    def abort_writes(self) -> None:
+        """Abort all in-flight writes, because another replica may become the leader."""
+        self._writer.abort_writes()
+
+    async def close(self, seconds: float) -> None:
+        """Reject new writes and wait up to `seconds` for in-flight ones."""
+        await self._writer.close(seconds)
+
+    async def _run_worker(self) -> None:
+        while True:
+            ref, waited = await self.queue.get()
+            began = time.monotonic()
+            self._reporter.start_reconcile()
+            try:
+                await self._process(ref)
+                # Yield so that a long queue does not starve the watches. Doing it here, after this
+                # reconcile's allocations are freed, lets the next one reuse the memory.
+                await asyncio.sleep(0)
+            finally:
+                self._publisher.mark_reconciled(ref)
+                self.queue.done(ref)
+                self._reporter.observe_durations(ref, waited, time.monotonic() - began)
+
+    async def _process(self, ref: Ref) -> None:
+        """Reconcile one object, keeping any failure from affecting the others."""
+        try:
+            await self._reconcile(ref)
+        except NotLeaderError:
+            self._reporter.count_result(ref, "success")
+        except (ApiStatusError, TransportError) as error:
+            at_least = error.retry_after if isinstance(error, ApiStatusError) else 0.0
+            delay = self._schedule_retry(ref, at_least)
+            self._reporter.report_api_error(ref, error, delay)
+        except Exception as bug:
+            self._guard.skip(ref)
+            delay = self._schedule_retry(ref)
+            self._reporter.report_internal_error(ref, bug, delay)
+
+    def _schedule_retry(self, ref: Ref, at_least: float = 0.0) -> float:
+        """Reset the status delay, requeue with backoff and return the delay in seconds."""
+        self._status_delay.forget(ref)
+        return self.queue.add_with_backoff(ref, at_least)
+
+    async def _reconcile(self, ref: Ref) -> None:
+        obj = self.cache.store.get(ref)
+        if obj is None or not self._matches_selector(obj):
+            self._forget(ref)
+            return
+        try:
+            result = self._run_reconciler(ref, obj, self._sources[ref.group, ref.kind])
+        except Exception:
+            result = self._run_reconciler(ref, obj, engine.reconcile_after_crash)
+            if not result.errors:
+                await self._write(ref, obj, result)
+                raise
+        self._finish_reconcile(ref, obj, result, *await self._write(ref, obj, result))
+
+    async def _write(
+        self, ref: Ref, obj: Raw, result: ReconcileResult
+    ) -> tuple[planner.WritePlan, WriteResult]:
+        """Send a reconcile result to the proxies and the API server."""
+        self._publisher.publish(obj, result)
+        plan = planner.build_plan(
+            obj,
+            result,
+            self.cache.store,
+            self.cache.settings,
+            kinds=self._kinds,
+            context=self._build_apply_context(result),
+            now=self._now(),
+        )
+        self.cache.store.release_caches()
+        if self._should_defer_status(ref, plan):
+            plan = plan.without_status()
+        leading, dry_run = self._may_write(), self._options.dry_run
+        self._reporter.log_plan(ref, plan, dry_run=dry_run, leading=leading)
+        write_result = WriteResult()
+        if leading and not (dry_run or plan.is_empty):
+            write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
+        if self._options.probes and not self._options.dry_run and self._may_write():
+            self._probe(result, plan)
+        return plan, write_result
+
+    def _should_defer_status(self, ref: Ref, plan: planner.WritePlan) -> bool:
+        """Return whether to hold back the status while gateways process a bulk update."""
+        waits = plan.passing and (plan.routed or ref in self._status_delay)
+        if waits and self.queue.is_bulk(ref):
+            return self._status_delay.defer(ref)
+        self._status_delay.forget(ref)
+        return False
+
+    def _can_serve_proxies(self) -> bool:
+        """Return whether the cache is complete and the configuration valid.
+
+        Proxies drop whatever their first response omits, even if only RBAC is hiding it.
+        """
+        complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
+        return complete and not self.cache.misconfigured
+
+    def _list_served_hosts(self, obj: Raw) -> Iterable[str]:
+        """Return the hosts at which a previous controller may have served the object."""
+        cache = self.cache
+        return served_hosts.list_hosts(obj, cache.store, cache.settings.cluster_domain)
+
+    def _run_reconciler(self, ref: Ref, obj: Raw, reconcile: Reconcile) -> ReconcileResult:
+        """Run a reconciler and record the objects it read as dependencies."""
+        cache = self.cache
+        result = engine.reconcile_one(
+            obj,
+            reconcile,
+            cache.store,
+            cache.settings,
+            now=self._now(),
+            providers=self._providers,
+        )
+        result = self._guard.protect(obj, result, reconcile, self._now())
+        cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
+        return result
+
+    def _probe(self, result: ReconcileResult, plan: planner.WritePlan) -> None:
+        """Probe gateways only while the owner is waiting to become Ready for the first time."""
+        if plan.held:
+            requests = gateway_probes.list_probes(result, self.cache.store, self._options.probes)
+            self._prober.watch(result.ref, requests, restart=plan.routed)
+        else:
+            self._prober.forget(result.ref)
+
+    def _build_apply_context(self, result: ReconcileResult) -> planner.ApplyContext:
+        return planner.ApplyContext(
+            settle=self._options.settle,
+            incomplete=self.cache.incomplete,
+            unacknowledged=self._publisher.find_unacknowledged(result),
+            held=self._publisher.find_draining(result),
+            probed=self._prober.get_result(result.ref),
+        )
+
+    def _finish_reconcile(
+        self,
+        ref: Ref,
+        obj: Raw,
+        result: ReconcileResult,
+        plan: planner.WritePlan,
+        write_result: WriteResult,
+    ) -> None:
+        """Report the result and schedule the object's next reconcile."""
+        all_findings = (*plan.findings, *write_result.findings)
+        ready = _is_ready(plan.status or route_status.decode(obj).get("status") or {}, result)
+        self.metrics.routes.record(ref, result.outcome.routes, ready, all_findings)
+        self._reporter.report_completion(ref, obj, plan, write_result, all_findings)
+        if write_result.refused:
+            self._schedule_retry(ref)
+            return
+        self.queue.reset_backoff(ref)
+        if ref in self._status_delay:
+            self.queue.add_after(ref, self._status_delay.get_remaining(ref))
+        if plan.again is not None:
+            self.queue.add_after(ref, plan.again)
+        conflict_delays = [
+            dict(item.args)["seconds"] for item in all_findings if item.code == "IC7102"
+        ]
+        if conflict_delays:
+            self.queue.add_after(ref, float(min(conflict_delays)))
+
+    def _forget(self, ref: Ref) -> None:
+        self.cache.store.forget(ref)
+        self.metrics.routes.forget(ref)
+        self._status_delay.forget(ref)
+        self._writer.forget(ref)
+        self.queue.forget(ref)
+        self._reporter.forget(ref)
+        self._prober.forget(ref)
+        self._publisher.forget(ref)
+        self._guard.forget(ref)
+
+    def _matches_selector(self, obj: Raw) -> bool:
+        return self.cache.settings.selector.selects(labels_of(obj))
+
+
+def _is_ready(status: Mapping[str, object], result: ReconcileResult) -> bool:
+    kind = result.outcome.answers_for
+    return not kind or conditions.get_status(status, kind) == "True"

@@ -1,0 +1,147 @@
+"""Publish routes that reach proxies over xDS rather than as Kubernetes objects.
+
+The controller publishes each owner's current routes. Proxies get no configuration until every owner
+that existed at startup has been reconciled once. Routes that proxies have not acknowledged delay
+status updates and deletions.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterable
+from typing import Protocol
+
+from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Keep
+from ingressctl.core.pause_annotation import is_paused
+from ingressctl.plan.simulate.engine import ReconcileResult
+
+POLL_SECONDS = 0.1
+"""Polling interval while the initial sync is blocked."""
+
+
+class RouteSink(Protocol):
+    """A server that delivers routes directly to proxies, such as the built-in xDS server."""
+
+    def carry(
+        self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
+    ) -> None:
+        """Replace the owner's routes, retaining the previous ones that `keep` selects.
+
+        `hosts` are the hosts at which this or an earlier process may have served the owner.
+        """
+        ...
+
+    def forget(self, owner: Ref) -> None:
+        """Remove the routes of a deleted owner."""
+        ...
+
+    def complete(self) -> None:
+        """Signal that every object present at startup has been reconciled once."""
+        ...
+
+    def unacknowledged(self, owner: Ref) -> bool:
+        """Return whether any proxy has yet to acknowledge the owner's latest routes."""
+        ...
+
+    def held(self, owner: Ref, service: tuple[str, str]) -> bool:
+        """Return whether any proxy may still send requests to a Service (namespace, name).
+
+        The owner is requeued once the Service has drained.
+        """
+        ...
+
+
+class RoutePublisher:
+    """The controller's interface to an optional `RouteSink`; a no-op without one.
+
+    `can_serve` reports whether the configuration is valid and the required lists are complete.
+    `hosts` returns the hosts at which an owner may have been served.
+    """
+
+    def __init__(
+        self,
+        sink: RouteSink | None,
+        *,
+        can_serve: Callable[[], bool],
+        hosts: Callable[[Raw], Iterable[str]],
+    ) -> None:
+        self._sink = sink
+        self._can_serve = can_serve
+        self._hosts = hosts
+        self._unreconciled: set[Ref] = set()
+        self._uids: dict[Ref, str] = {}
+        self._is_complete = False
+        self._blocked = asyncio.Event()
+
+    def expect(self, owners: Iterable[Ref]) -> None:
+        """Record the owners that must be reconciled before proxies are served."""
+        self._unreconciled = set(owners)
+        self._check_initial_sync()
+
+    def mark_reconciled(self, owner: Ref) -> None:
+        """Record that an owner has been reconciled at least once."""
+        self._unreconciled.discard(owner)
+        self._check_initial_sync()
+
+    async def complete_when_unblocked(
+        self, resync: Callable[[], None], is_idle: Callable[[], bool]
+    ) -> None:
+        """Finish an initial sync that an invalid configuration or incomplete list blocked.
+
+        Until then proxies keep their current configuration, which this process does not know.
+        `resync` requeues every owner, and the sync is complete once `is_idle` returns True.
+        """
+        await self._blocked.wait()
+        while not self._can_serve():
+            await asyncio.sleep(POLL_SECONDS)
+        resync()
+        while not is_idle():
+            await asyncio.sleep(POLL_SECONDS)
+        self._complete()
+
+    def publish(self, obj: Raw, result: ReconcileResult) -> None:
+        """Publish an owner's current routes."""
+        if self._sink is not None:
+            uid = uid_of(obj)
+            if self._uids.get(result.ref, uid) != uid:  # recreated since the last reconcile
+                self._sink.forget(result.ref)
+            self._uids[result.ref] = uid
+            keep = Keep(everything=True, frozen=True) if is_paused(obj) else result.outcome.keep
+            hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
+            self._sink.carry(result.ref, result.emission.routes, keep, hosts=hosts)
+            self.mark_reconciled(result.ref)
+
+    def forget(self, owner: Ref) -> None:
+        """Remove the routes of a deleted owner."""
+        if self._sink is not None:
+            self._uids.pop(owner, None)
+            self._sink.forget(owner)
+
+    def find_unacknowledged(self, result: ReconcileResult) -> frozenset[Ref]:
+        """Return a set with the owner if proxies have not acknowledged its latest routes."""
+        if self._sink is None or not self._sink.unacknowledged(result.ref):
+            return frozenset()
+        return frozenset({result.ref})
+
+    def find_draining(self, result: ReconcileResult) -> frozenset[tuple[str, str]]:
+        """Return (namespace, name) of stale objects that may still receive requests."""
+        if self._sink is None:
+            return frozenset()
+        services = ((ref.namespace, ref.name) for ref in result.settlement.deleted)
+        return frozenset(service for service in services if self._sink.held(result.ref, service))
+
+    def _check_initial_sync(self) -> None:
+        """Complete the sync immediately if possible, before a plan checks for ACKs."""
+        if self._sink is None or self._unreconciled or self._is_complete or self._blocked.is_set():
+            return
+        if self._can_serve():
+            self._complete()
+        else:
+            self._blocked.set()
+
+    def _complete(self) -> None:
+        self._is_complete = True
+        if self._sink is not None:
+            self._sink.complete()

@@ -1,0 +1,425 @@
+"""Execute an owner's write plan: staged applies, then the status, then deletions.
+
+Responses are cached immediately, so a lagging watch does not cause a duplicate write. A rejected
+request skips the stages after it. Nothing is sent while `may_write` returns False, and a replica
+that loses the Lease aborts its in-flight requests.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+from collections.abc import Callable, Coroutine, Iterable, Mapping
+from dataclasses import dataclass, field
+from functools import partial
+from http import HTTPStatus
+from typing import Any
+
+from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of
+from ingressctl.cluster.client import api_errors, codec
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, decode_response
+from ingressctl.core import conditions, findings, route_status
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.outcome import Finding
+from ingressctl.core.store import serialization
+from ingressctl.core.store.serialization import ObjectScanner, StoreItem
+from ingressctl.plan import kinds, rbac
+from ingressctl.plan.apply.planner import Apply, WritePlan
+from ingressctl.plan.apply.safe_pruning import Delete
+from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
+from ingressctl.plan.apply.write_conflicts import (
+    ConflictTracker,
+    WriteAction,
+    build_cleanup_patch,
+    build_merge_patch,
+)
+from ingressctl.plan.simulate import sync_and_prune, workload_updates
+
+MAX_CONCURRENT_WRITES = 32
+"""API Priority and Fairness gives one client about this many seats."""
+
+MAX_CONCURRENT_BULK_WRITES = MAX_CONCURRENT_WRITES - 4
+"""Bulk work leaves a few slots free for user edits."""
+
+REJECTION_REASONS = {
+    "IC5101": "ObjectNotOwned",
+    "IC7102": "ObjectContested",
+    "IC7103": "WriteWithoutEffect",
+    "IC7104": "WriteRefused",
+}
+"""The condition reason for each finding code that reports a rejected write."""
+
+MAX_TRACKED_DELETES = 10_000
+"""The number of deletions remembered to avoid sending them twice."""
+
+
+class NotLeaderError(Exception):
+    """The replica is no longer allowed to write."""
+
+
+@dataclass(slots=True)
+class WriteResult:
+    """The findings, rejected objects and number of writes from executing a plan."""
+
+    findings: list[Finding] = field(default_factory=list)
+    refused: list[Ref] = field(default_factory=list)
+    writes: int = 0
+    skipped_ports: list[Ref] = field(default_factory=list)
+    """Services whose ports were not updated because of a conflict with another writer."""
+
+
+CacheUpdater = Callable[[Ref, StoreItem | None], None]
+"""Caches an object from an API response; None means that it does not exist."""
+
+VersionSelector = Callable[[Kind, str], str]
+"""Returns the API version to write a kind in, given the version it was rendered in."""
+
+
+class PlanWriter:
+    """Executes write plans under the field manager of the owner's controller."""
+
+    def __init__(
+        self,
+        client: RestClient,
+        *,
+        update_cache: CacheUpdater,
+        version: VersionSelector,
+        may_write: Callable[[], bool],
+        conflicts: ConflictTracker,
+    ) -> None:
+        self._client = client
+        self._update_cache = update_cache
+        self._select_version = version
+        self._may_write = may_write
+        self._conflicts = conflicts
+        self._status_conflicts = StatusConflictTracker()
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT_WRITES)
+        self._bulk_slots = asyncio.Semaphore(MAX_CONCURRENT_BULK_WRITES)
+        self._deleted: dict[Ref, str] = {}
+        self._in_flight: set[asyncio.Timeout] = set()
+        self._closed = False
+
+    def abort_writes(self) -> None:
+        """Abort all in-flight requests, because another replica may become the leader."""
+        for timeout in self._in_flight:
+            timeout.reschedule(0.0)
+
+    async def close(self, seconds: float) -> None:
+        """Reject new writes and wait up to `seconds` for in-flight ones."""
+        self._closed = True
+        end = time.monotonic() + seconds
+        while self._in_flight and time.monotonic() < end:
+            await asyncio.sleep(0.01)
+
+    async def execute(self, plan: WritePlan, obj: Raw, *, bulk: bool = False) -> WriteResult:
+        """Execute the plan for `obj`, with lower concurrency if it is `bulk` work.
+
+        Raises ApiStatusError or TransportError for retryable failures, and NotLeaderError.
+        """
+        result = WriteResult()
+        manager = managed_fields.get_manager_name(ref_of(obj).kind)
+        run_all = partial(_run_all, limiter=self._bulk_slots if bulk else contextlib.nullcontext())
+        await run_all(
+            partial(self._delete, delete, result) for delete in plan.deletes if delete.first
+        )
+        for stage in plan.stages:
+            await run_all(partial(self._apply, apply, owner_of(obj), result) for apply in stage)
+            if plan.routed:  # routes must not move to ports that were not written
+                result.refused += result.skipped_ports
+            if result.refused:
+                break
+        if plan.status is not None or result.refused:
+            new_status = _status_to_store(plan, obj, result)
+            await run_all([partial(self._patch_status, obj, new_status, manager, result)])
+        if not result.refused:
+            await run_all(
+                partial(self._delete, delete, result) for delete in plan.deletes if not delete.first
+            )
+        return result
+
+    def forget(self, ref: Ref) -> None:
+        """Drop the conflict history of a deleted owner."""
+        self._status_conflicts.forget(ref)
+        self._conflicts.forget_all(ref)
+
+    async def _apply(self, apply: Apply, owner: Owner, result: WriteResult) -> None:
+        if await self._has_uncached_conflict(apply, owner):
+            result.refused.append(apply.ref)
+            result.findings.append(sync_and_prune.report_not_owned(apply.ref, owner))
+            return
+        manager = managed_fields.get_manager_name(owner.ref.kind)
+        action = self._conflicts.decide(apply, owner.ref, time.monotonic())
+        if action == "leave":
+            result.findings += self._conflicts.get_findings(apply.ref)
+            if apply.changes_ports:
+                result.skipped_ports.append(apply.ref)
+            return
+        try:
+            stored = await self._apply_over_stale_fields(apply, manager)
+            if action == "trim" and apply.uid:
+                stored = await self._remove_leftover_fields(apply, stored, manager)
+        except ApiStatusError as error:
+            self._conflicts.forget(apply.ref)
+            if error.is_transient:
+                raise
+            await self._handle_apply_error(apply, error, result)
+            return
+        except BaseException:
+            self._conflicts.forget(apply.ref)
+            raise
+        result.writes += 1
+        self._record_write(apply.ref, stored, action)
+
+    async def _has_uncached_conflict(self, apply: Apply, owner: Owner) -> bool:
+        """Return whether another owner's uncached object has the name of one to create.
+
+        This can happen for kinds that are watched by label. Server-side apply would not detect it,
+        because it merges objects whose fields do not conflict.
+        """
+        if apply.uid or apply.ref[:2] not in rbac.WATCH_LABELS:
+            return False
+        stored = await self._read(apply.ref, str(apply.body.get("apiVersion")))
+        return stored is not None and not owner.controls(stored)
+
+    async def _apply_over_stale_fields(self, apply: Apply, manager: str) -> StoreItem:
+        """Apply an object that may still have fields of a previous field manager.
+
+        Server-side apply keeps those fields. The merged workload can be invalid (two ports with
+        one name, two handlers in a probe) or wrong (a REST port with a gRPC appProtocol).
+        """
+        if apply.changes_ports:
+            await self._replace_spec(apply, manager)
+            return await self._send_apply(apply, manager)
+        try:
+            return await self._send_apply(apply, manager)
+        except ApiStatusError as error:
+            is_invalid = error.status == HTTPStatus.UNPROCESSABLE_ENTITY
+            if not (is_invalid and apply.uid and workload_updates.is_workload(apply.body)):
+                raise
+        await self._replace_spec(apply, manager)
+        return await self._send_apply(apply, manager)
+
+    async def _replace_spec(self, apply: Apply, manager: str) -> None:
+        """Write the spec as a JSON merge patch, which replaces lists instead of merging them."""
+        if spec := build_cleanup_patch(apply).get("spec"):
+            _, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
+            patch = {"metadata": {"uid": apply.uid}, "spec": spec}
+            await self._send("PATCH", path, {"fieldManager": manager}, patch, MERGE_PATCH)
+
+    async def _send_apply(self, apply: Apply, manager: str) -> StoreItem:
+        """Send a server-side apply.
+
+        A create is not forced, so an object that another client created meanwhile causes a
+        conflict. An update of an owned object is forced and pinned to its UID.
+        """
+        api_version, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
+        meta = dict(apply.body.get("metadata") or {})
+        query = {"fieldManager": manager, "fieldValidation": "Ignore"}
+        if apply.uid:
+            meta["uid"] = apply.uid
+            query["force"] = "true"
+        if apply.version:
+            meta["resourceVersion"] = apply.version
+        body = {**apply.body, "apiVersion": api_version, "metadata": meta}
+        return _decode_item(
+            await self._send("PATCH", path, query, body, APPLY_PATCH), api_version, apply.ref
+        )
+
+    async def _remove_leftover_fields(
+        self, apply: Apply, stored: StoreItem, manager: str
+    ) -> StoreItem:
+        """Remove the fields that other field managers left on an owned object."""
+        patch = build_cleanup_patch(apply)
+        if not patch:
+            return stored
+        meta = {**patch.get("metadata", {}), "uid": apply.uid}
+        api_version, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
+        query = {"fieldManager": manager}
+        response = await self._send("PATCH", path, query, {**patch, "metadata": meta}, MERGE_PATCH)
+        return _decode_item(response, api_version, apply.ref)
+
+    async def _handle_apply_error(
+        self, apply: Apply, error: ApiStatusError, result: WriteResult
+    ) -> None:
+        """Refresh a stale cache entry and raise for a retry, or else record the rejection."""
+        if error.status == api_errors.CONFLICT or (
+            apply.uid and error.status == api_errors.NOT_FOUND
+        ):
+            await self.refresh(apply.ref, str(apply.body.get("apiVersion")))
+            raise ApiStatusError(error.status, error.message, reason="Stale")
+        result.refused.append(apply.ref)
+        result.findings.append(
+            Finding.of("IC7104", apply.ref, object=str(apply.ref), text=error.message)
+        )
+
+    async def refresh(self, ref: Ref, api_version: str) -> None:
+        """Reread an object that another client changed, and update the cache."""
+        self._update_cache(ref, await self._read(ref, api_version))
+
+    async def _read(self, ref: Ref, api_version: str) -> Raw | None:
+        _, path = self._resolve_path(ref, api_version)
+        try:
+            return await self._client.get(path)
+        except ApiStatusError as error:
+            if error.status != api_errors.NOT_FOUND:
+                raise
+            return None
+
+    async def _patch_status(
+        self, obj: Raw, status: Mapping[str, Any] | None, manager: str, result: WriteResult
+    ) -> None:
+        stored = obj.get("status") or {}
+        if status is None or status == stored:
+            return
+        ref, meta = ref_of(obj), obj["metadata"]
+        if not self._status_conflicts.should_write(obj, status, time.monotonic()):
+            result.findings += self._status_conflicts.get_findings(ref)
+            return
+        api_version, path = self._resolve_path(ref, str(obj.get("apiVersion")))
+        body = {
+            "metadata": {"resourceVersion": meta.get("resourceVersion"), "uid": meta.get("uid")},
+            "status": build_merge_patch(status, stored),
+        }
+        query = {"fieldManager": manager}
+        try:
+            response = await self._send("PATCH", f"{path}/status", query, body, MERGE_PATCH)
+            new = _decode_item(response, api_version, ref)
+        except ApiStatusError as error:
+            self._status_conflicts.forget(ref)
+            if error.is_transient or error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
+                await self.refresh(ref, str(obj.get("apiVersion")))
+                raise
+            result.refused.append(ref)
+            text = f"status update: {error.message}"
+            result.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
+            return
+        except BaseException:
+            self._status_conflicts.forget(ref)
+            raise
+        result.writes += 1
+        self._status_conflicts.record_write(serialization.deserialize(new))
+        self._update_cache(ref, new)
+
+    async def _delete(self, delete: Delete, result: WriteResult) -> None:
+        if self._deleted.get(delete.ref) == delete.uid:
+            return  # already terminating, held by a finalizer or grace period
+        _, path = self._resolve_path(delete.ref, "")
+        options = {
+            "kind": "DeleteOptions",
+            "apiVersion": "v1",
+            "preconditions": {"uid": delete.uid},
+            "propagationPolicy": "Background",
+        }
+        try:
+            await self._send("DELETE", path, {}, options)
+        except ApiStatusError as error:
+            if error.status in (api_errors.NOT_FOUND, api_errors.CONFLICT):
+                await self.refresh(delete.ref, "")
+                return
+            if error.is_transient:
+                raise
+            result.refused.append(delete.ref)
+            text = f"deletion: {error.message}"
+            result.findings.append(
+                Finding.of("IC7104", delete.ref, object=str(delete.ref), text=text)
+            )
+            return
+        result.writes += 1
+        if len(self._deleted) >= MAX_TRACKED_DELETES:
+            self._deleted.clear()
+        self._deleted[delete.ref] = delete.uid
+        self._conflicts.forget(delete.ref)
+
+    def _record_write(self, ref: Ref, stored: StoreItem, action: WriteAction) -> None:
+        self._conflicts.record_write(ref, stored, action)
+        self._update_cache(ref, stored)
+
+    def _resolve_path(self, ref: Ref, api_version: str) -> tuple[str, str]:
+        """Return the apiVersion to write an object in, and its URL path."""
+        resource = kinds.BY_IDENTITY[ref.group, ref.kind]
+        version = self._select_version(resource.identity, api_version.rpartition("/")[2])
+        path = resource.path(version, ref.namespace)
+        return resource.api_version(version), f"{path}/{ref.name}"
+
+    async def _send(
+        self,
+        method: str,
+        path: str,
+        query: Mapping[str, str],
+        body: Any,
+        content_type: str = "application/json",
+    ) -> bytes:
+        async with self._slots:
+            if self._closed or not self._may_write():
+                raise NotLeaderError
+            try:
+                async with asyncio.timeout(None) as timeout:
+                    self._in_flight.add(timeout)
+                    return await self._client.send_raw(method, path, query, body, content_type)
+            except TimeoutError:
+                raise NotLeaderError from None
+            finally:
+                self._in_flight.discard(timeout)
+
+
+def _decode_item(response: bytes, api_version: str, ref: Ref) -> StoreItem:
+    """Decode the object in a write response. Raises TransportError."""
+    return decode_response(
+        response, partial(codec.decode_item, packer=ObjectScanner(api_version, ref.kind))
+    )
+
+
+async def _run_all(
+    writes: Iterable[Callable[[], Coroutine[Any, Any, None]]],
+    *,
+    limiter: contextlib.AbstractAsyncContextManager[None],
+) -> None:
+    """Run writes concurrently and raise the first error, in input order.
+
+    All writes are awaited even if one fails, so that none outlives its reconcile.
+    """
+
+    async def run_one(write: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        async with limiter:
+            await write()
+
+    pending = list(writes)
+    if len(pending) == 1:
+        await run_one(pending[0])  # a separate task would cost two event loop iterations
+        return
+    for result in await asyncio.gather(*map(run_one, pending), return_exceptions=True):
+        if result is not None:
+            raise result
+
+
+def _status_to_store(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+    """Beside KServe, the result differs from the stored status only in its annotations."""
+    if not plan.beside_kserve:
+        return _build_status(plan, obj, result)
+    status = _build_status(plan, route_status.decode(obj, beside_kserve=True), result)
+    return None if status is None else route_status.encode(obj, status)
+
+
+def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+    """Return the planned status, marked as not ready if any write was rejected."""
+    status = plan.status
+    if not (result.refused and plan.answers_for):
+        return status
+    stored = obj.get("status") or {}
+    causes = [
+        finding
+        for finding in result.findings
+        if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
+    ]
+    new_status = conditions.mark_false(
+        status if status is not None else stored,
+        plan.answers_for,
+        reason=REJECTION_REASONS[causes[0].code],
+        message="; ".join(map(findings.format_message, causes)),
+    )
+    new_status = dict(conditions.restore_transition_times(new_status, stored))
+    return conditions.stamp_transition_times(
+        new_status, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    )

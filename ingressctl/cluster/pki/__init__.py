@@ -1,0 +1,1 @@
+"""Certificates for mutual TLS between the controller and its Envoy gateways."""

@@ -1,0 +1,1 @@
+"""Logging, Prometheus metrics, Kubernetes Events and health endpoints."""

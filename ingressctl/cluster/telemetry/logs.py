@@ -1,0 +1,76 @@
+"""Structured logging: JSON lines in a cluster, key=value on a terminal.
+
+Messages are constant strings. Pass variable data as ``extra={"keys": {...}}``.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import sys
+from datetime import UTC, datetime
+from typing import Any, Literal
+
+import orjson
+
+LogFormat = Literal["json", "text"]
+
+LIBRARIES = ("aiohttp", "asyncio", "kubernetes")
+"""Library loggers, limited to WARNING and above because lower levels may leak credentials."""
+
+
+def configure(log_format: LogFormat, level: str) -> None:
+    """Log to stderr at `level` (debug, info, warning or error) and above."""
+    handler = logging.StreamHandler(sys.stderr)
+    handler.setFormatter(_JsonFormatter() if log_format == "json" else _TextFormatter())
+    for name, min_level in {
+        "ingressctl": level.upper(),
+        **dict.fromkeys(LIBRARIES, "WARNING"),
+    }.items():
+        logger = logging.getLogger(name)
+        logger.handlers[:] = [handler]
+        logger.propagate = False
+        logger.setLevel(min_level)
+
+
+class _JsonFormatter(logging.Formatter):
+    def format(self, record: logging.LogRecord) -> str:
+        """Format the record as one line of JSON."""
+        return orjson.dumps(
+            {
+                "ts": _format_time(record),
+                "level": record.levelname.lower(),
+                "logger": record.name,
+                "msg": record.getMessage(),
+                **_collect_fields(record, self),
+            },
+            default=str,
+        ).decode()
+
+
+class _TextFormatter(logging.Formatter):
+    def format(self, record: logging.LogRecord) -> str:
+        """Format the record as time, level, message and key=value pairs."""
+        pairs = " ".join(
+            f"{key}={_format_value(value)}" for key, value in _collect_fields(record, self).items()
+        )
+        return (
+            f"{_format_time(record)} {record.levelname:<7} {record.getMessage()} {pairs}".rstrip()
+        )
+
+
+def _format_time(record: logging.LogRecord) -> str:
+    when = datetime.fromtimestamp(record.created, UTC)
+    return when.strftime("%Y-%m-%dT%H:%M:%S.") + f"{when.microsecond // 1000:03d}Z"
+
+
+def _collect_fields(record: logging.LogRecord, formatter: logging.Formatter) -> dict[str, Any]:
+    keys: dict[str, Any] = dict(getattr(record, "keys", {}))
+    if record.exc_info:
+        keys["trace"] = formatter.formatException(record.exc_info)
+    return keys
+
+
+def _format_value(value: Any) -> str:
+    text = value if isinstance(value, str) else json.dumps(value, default=str)
+    return json.dumps(text) if not text or any(c in text for c in ' "=\n') else text

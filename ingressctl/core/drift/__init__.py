@@ -1,0 +1,1 @@
+"""Drift detection: spec comparison and field ownership from managedFields."""

@@ -1,0 +1,129 @@
+"""Query field ownership from an object's managedFields.
+
+Labels and annotations are merged by key: keys set by ingressctl or KServe track the
+InferenceService, and other managers' keys are preserved. To save memory, the object store replaces
+the managedFields list with a JSON digest. The functions here accept both forms.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+import msgspec
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.drift import field_sets
+from ingressctl.core.values import Value
+
+PREFIX = "ingressctl-"
+"""Prefix of ingressctl's field manager names."""
+
+KSERVE_MANAGERS = frozenset({"manager", "kserve-controller-manager"})
+"""KServe's field manager names, which come from its binary or image name."""
+
+MERGED = ("labels", "annotations")
+
+
+_NO_FIELDS = msgspec.Raw(b"{}")
+
+
+class _MetadataFields(Value, frozen=True, omit_defaults=True):
+    labels: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:labels")
+    annotations: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:annotations")
+
+
+class _FieldsV1(Value, frozen=True, omit_defaults=True):
+    metadata: _MetadataFields = msgspec.field(default=_MetadataFields(), name="f:metadata")
+    spec: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:spec")
+
+
+class _ManagedFieldsEntry(Value, frozen=True, omit_defaults=True):
+    """The relevant parts of a managedFields entry. Field sets stay undecoded."""
+
+    manager: str = ""
+    operation: str = "Apply"
+    time: str | None = None
+    subresource: str = ""
+    fieldsV1: _FieldsV1 = _FieldsV1()
+
+    @property
+    def is_ingressctl(self) -> bool:
+        return self.manager.startswith(PREFIX)
+
+
+_ENTRIES = msgspec.json.Decoder(tuple[_ManagedFieldsEntry, ...])
+
+
+def get_manager_name(kind: str) -> str:
+    """Return the field manager name of ingressctl's controller for a kind."""
+    return f"{PREFIX}{kind.lower()}"
+
+
+def get_owned_keys(obj: Raw, field: str) -> frozenset[str]:
+    """Return the `labels` or `annotations` keys that ingressctl or KServe manages."""
+    found: set[str] = set()
+    for entry in _read_entries(obj):
+        if entry.is_ingressctl or entry.manager in KSERVE_MANAGERS:
+            found |= field_sets.parse(bytes(getattr(entry.fieldsV1.metadata, field))).names
+    return frozenset(found)
+
+
+def has_stale_fields(obj: Raw, desired: Raw) -> bool:
+    """Return whether ingressctl applied spec fields that are no longer desired."""
+    for entry in _read_entries(obj):
+        if entry.operation == "Apply" and entry.is_ingressctl and not entry.subresource:
+            owned = field_sets.parse(bytes(entry.fieldsV1.spec))
+            if field_sets.has_extra_fields(owned, desired.get("spec") or {}):
+                return True
+    return False
+
+
+def get_last_write_time(obj: Raw) -> datetime | None:
+    """Return when ingressctl last changed the object, to the second, ignoring status."""
+    times = [
+        item.time
+        for item in _read_entries(obj)
+        if item.time and item.is_ingressctl and not item.subresource
+    ]
+    return datetime.fromisoformat(max(times)) if times else None
+
+
+def list_other_managers(obj: Raw, subresource: str = "") -> tuple[str, ...]:
+    """Return the other field managers of an object or subresource, most recent first."""
+    entries = [
+        item
+        for item in _read_entries(obj)
+        if not item.is_ingressctl and item.subresource == subresource
+    ]
+    entries.sort(key=lambda entry: entry.time or "", reverse=True)
+    return tuple(dict.fromkeys(entry.manager for entry in entries))
+
+
+def compact(obj: Raw) -> Raw:
+    """Return the object with its managedFields replaced by a digest."""
+    text = _get_json(obj)
+    if not text:
+        return obj
+    return {**obj, "metadata": {**obj["metadata"], "managedFields": build_digest(text)}}
+
+
+def build_digest(text: bytes | str) -> str:
+    """Reduce JSON-encoded managedFields to the parts that this module reads."""
+    return msgspec.json.encode(_parse_entries(text)).decode()
+
+
+def _read_entries(obj: Raw) -> tuple[_ManagedFieldsEntry, ...]:
+    text = _get_json(obj)
+    return _parse_entries(text) if text else ()
+
+
+def _get_json(obj: Raw) -> bytes | str:
+    value = (obj.get("metadata") or {}).get("managedFields") or ""
+    return value if isinstance(value, str) else msgspec.json.encode(value)
+
+
+def _parse_entries(text: bytes | str) -> tuple[_ManagedFieldsEntry, ...]:
+    try:
+        return _ENTRIES.decode(text)
+    except ValueError:  # manifests may have malformed managedFields; assume no owners
+        return ()

@@ -1,1 +1,0 @@
-"""What all of KServe's kinds have in common: configuration, mode, hosts, visibility, metadata."""

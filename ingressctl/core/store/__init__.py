@@ -1,0 +1,1 @@
+"""The in-memory object store, with its indexes and dependency tracking."""

@@ -1,0 +1,133 @@
+"""Map a changed object to the reconciles and derived values that depend on it.
+
+Dependencies come from recorded lookups, so there are no hand-written watch mappings. A get depends
+on its object, a list on the objects that match it before or after a change, a ConfigMap lookup on
+one key, and a claim lookup on its host. A check for any object of a kind depends on the first being
+created and the last being deleted. Lookups that found nothing count too.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.store.serialization import SerializedObject
+from ingressctl.core.values import Value
+from ingressctl.core.world import Lookup
+
+Dependent = Hashable
+"""The Ref of a reconciled object, or the key of a derived value."""
+
+Key = tuple[Any, ...]
+Labels = tuple[tuple[str, str], ...]
+KindScope = tuple[str, str, str | None]
+"""(group, kind, namespace). A namespace of None means all namespaces."""
+
+
+class ObjectChange(Value, frozen=True):
+    """An object before and after a change. None means that it does not exist.
+
+    `flipped` lists the scopes that gained their first object or lost their last.
+    """
+
+    ref: Ref
+    old: SerializedObject | None
+    new: SerializedObject | None
+    flipped: tuple[KindScope, ...] = ()
+
+
+class DependencyTracker:
+    """An index from lookups to their dependents. Not thread-safe."""
+
+    def __init__(self) -> None:
+        self._lookups: dict[Dependent, tuple[Lookup, ...]] = {}
+        self._dependents: dict[str, dict[Key, dict[Dependent, None]]] = defaultdict(dict)
+        """Keyed by a lookup's `what` and `key`. Keys without dependents are removed."""
+        self._selectors: dict[KindScope, set[Labels]] = {}
+        """The label selectors of the recorded list lookups."""
+
+    def __len__(self) -> int:
+        """Return the number of distinct lookups."""
+        return sum(map(len, self._dependents.values()))
+
+    def record(self, dependent: Dependent, lookups: Iterable[Lookup]) -> None:
+        """Replace the lookups recorded for `dependent`."""
+        new = tuple(lookups)
+        if new == self._lookups.get(dependent):
+            return
+        self.forget(dependent)
+        self._lookups[dependent] = new
+        for lookup in new:
+            self._dependents[lookup.what].setdefault(lookup.key, {})[dependent] = None
+            if lookup.what == "list":
+                self._selectors.setdefault(lookup.key[:3], set()).add(lookup.key[3])
+
+    def forget(self, dependent: Dependent) -> None:
+        """Remove the lookups recorded for `dependent`."""
+        for lookup in self._lookups.pop(dependent, ()):
+            dependents = self._dependents[lookup.what].get(lookup.key)
+            if dependents is not None:
+                dependents.pop(dependent, None)
+                if not dependents:
+                    self._remove_lookup(lookup)
+
+    def find_affected(self, change: ObjectChange) -> set[Dependent]:
+        """Return the dependents whose lookup results may differ after `change`."""
+        found: set[Dependent] = set()
+        for what, key in self._iter_affected_lookups(change):
+            found.update(self._dependents[what].get(key, ()))
+        return found
+
+    def find_host_dependents(self, hosts: Iterable[str]) -> set[Dependent]:
+        """Return the dependents that looked up the claims on any of `hosts`."""
+        dependents = self._dependents["claims"]
+        return {dependent for host in hosts for dependent in dependents.get((host,), ())}
+
+    def _iter_affected_lookups(self, change: ObjectChange) -> Iterator[tuple[str, Key]]:
+        """Yield `what` and `key` for each lookup that `change` affects."""
+        ref = change.ref
+        yield "get", ref
+        if (change.old is None) != (change.new is None):
+            yield "exists", ref
+        for scope in change.flipped:
+            yield "holds", scope
+        for state in (change.old, change.new):
+            if state is not None and state.controller is not None:
+                yield "owned", state.controller
+        for scope in (ref[:3], (ref.group, ref.kind, None)):
+            if scope in self._selectors:
+                selectors = _iter_matching_selectors(self._selectors[scope], change)
+                yield from (("list", (*scope, labels)) for labels in selectors)
+        if ref[:2] == ("", "ConfigMap"):
+            yield from (
+                ("config", (ref.namespace, ref.name, key)) for key in _iter_changed_keys(change)
+            )
+
+    def _remove_lookup(self, lookup: Lookup) -> None:
+        del self._dependents[lookup.what][lookup.key]
+        if lookup.what == "list":
+            scope = lookup.key[:3]
+            self._selectors[scope].discard(lookup.key[3])
+            if not self._selectors[scope]:
+                del self._selectors[scope]
+
+
+def _iter_matching_selectors(selectors: Iterable[Labels], change: ObjectChange) -> Iterator[Labels]:
+    """Yield the selectors that match the object before or after the change."""
+    label_sets = [labels_of(state.decode()).items() for state in (change.old, change.new) if state]
+    for labels in selectors:
+        required = set(labels)
+        if any(required <= items for items in label_sets):
+            yield labels
+
+
+def _iter_changed_keys(change: ObjectChange) -> Iterator[str]:
+    """Yield the ConfigMap data keys whose values changed."""
+    before, after = _get_data(change.old), _get_data(change.new)
+    return (key for key in {*before, *after} if before.get(key) != after.get(key))
+
+
+def _get_data(state: SerializedObject | None) -> Raw:
+    return {} if state is None else state.decode().get("data") or {}

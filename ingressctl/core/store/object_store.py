@@ -1,0 +1,329 @@
+"""A mutable World that tracks a cluster and changes only between reconciles.
+
+Each update returns the dependents to re-queue. Objects are stored as JSON bytes, which take about a
+tenth of the memory of dictionaries and a few microseconds to decode.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.settings import Settings
+from ingressctl.core.store import serialization
+from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
+from ingressctl.core.store.indexes import MutableIndex
+from ingressctl.core.store.serialization import SerializedObject, StoreItem
+from ingressctl.core.world import Claim, Claimant, Derivations, Lookup, Reads, World, precedence
+
+CLAIM_BATCH_SIZE = 256
+"""Number of objects whose claims are recomputed during an update.
+
+The rest wait for `refresh_claims`, because ten thousand would take seconds.
+"""
+
+MAX_DECODED_OBJECTS = 1024
+"""Maximum size of the cache of decoded objects."""
+
+MAX_CLAIM_MEMO_SIZE = 16
+"""Memo size at which temporary caches are released while computing claims."""
+
+
+class LazyObjectMap(Mapping[Ref, Raw]):
+    """A mapping that stores serialized objects and decodes them on access.
+
+    A decoded object outlives a reconcile only if the previous reconcile had it too. Freeing the
+    rest lets later decodes reuse memory that is still in the CPU cache.
+    """
+
+    __slots__ = ("_before", "_recent", "packed")
+
+    def __init__(self) -> None:
+        self.packed: dict[Ref, SerializedObject] = {}
+        self._recent: dict[Ref, Raw] = {}
+        self._before: frozenset[Ref] = frozenset()
+
+    def __getitem__(self, ref: Ref) -> Raw:
+        found: Raw | None = self.get(ref)
+        if found is None:
+            raise KeyError(ref)
+        return found
+
+    def get(self, ref: Ref, default: Any = None) -> Any:
+        """Return the decoded object, or `default`."""
+        found = self._recent.get(ref)
+        if found is not None:
+            return found
+        packed = self.packed.get(ref)
+        if packed is None:
+            return default
+        if len(self._recent) >= MAX_DECODED_OBJECTS:
+            self._recent.clear()
+        found = self._recent[ref] = packed.decode()
+        return found
+
+    def evict_decoded(self) -> None:
+        """Evict the objects that were decoded only for the last reconcile."""
+        before, self._before = self._before, frozenset(self._recent)
+        self._recent = {ref: self._recent[ref] for ref in before & self._before}
+
+    def __contains__(self, ref: object) -> bool:
+        return ref in self.packed
+
+    def __iter__(self) -> Iterator[Ref]:
+        return iter(self.packed)
+
+    def __len__(self) -> int:
+        return len(self.packed)
+
+    def put(self, new: SerializedObject) -> None:
+        """Store an object."""
+        self.packed[new.ref] = new
+        self._recent.pop(new.ref, None)
+
+    def drop(self, ref: Ref) -> None:
+        """Remove an object if it exists."""
+        self.packed.pop(ref, None)
+        self._recent.pop(ref, None)
+
+
+class _DerivedKey(NamedTuple):
+    """The dependent that represents a derived value."""
+
+    key: Any
+
+
+class _ClaimsKey(NamedTuple):
+    """The dependent that represents one object's host claims."""
+
+    ref: Ref
+
+
+class _TrackedDerivations(Derivations):
+    """A cache of derived values that records their dependencies."""
+
+    def __init__(self, dependencies: DependencyTracker) -> None:
+        super().__init__()
+        self._dependencies = dependencies
+
+    def __setitem__(self, key: Any, derivation: tuple[Any, Mapping[Lookup, None]]) -> None:
+        super().__setitem__(key, derivation)
+        self._dependencies.record(_DerivedKey(key), derivation[1])
+
+
+class ObjectStore(World):
+    """The last known state of a cluster's objects, with dependencies and host claims."""
+
+    __slots__ = (
+        "_claimants",
+        "_claiming",
+        "_held",
+        "_hosts",
+        "_live",
+        "_pending",
+        "_settings",
+        "_stored",
+        "dependencies",
+    )
+
+    def __init__(self, settings: Settings, claimants: tuple[Claimant, ...] = ()) -> None:
+        self._stored = LazyObjectMap()
+        self._live = MutableIndex()
+        super().__init__(self._stored, self._live)
+        self.dependencies = DependencyTracker()
+        self.derivations = _TrackedDerivations(self.dependencies)
+        self._settings = settings
+        self._claimants = claimants
+        self._claiming = frozenset(claimant.kind for claimant in claimants)
+        self._held: dict[Ref, tuple[Claim, ...]] | None = None
+        self._hosts: dict[str, tuple[Claim, ...]] = {}
+        self._pending: dict[Ref, None] = {}
+
+    def get_serialized(self, ref: Ref) -> SerializedObject | None:
+        """Return an object without decoding it, or None."""
+        return self._stored.packed.get(ref)
+
+    def preload(self, new: SerializedObject) -> None:
+        """Store an object without computing the affected dependents."""
+        self._live.put(self.get_serialized(new.ref), new)
+        self._stored.put(new)
+
+    def release_caches(self) -> None:
+        """Free the values that were decoded or memoized for the last reconcile only."""
+        self.memo.clear()
+        self._stored.evict_decoded()
+
+    def apply_changes(self, changes: Iterable[tuple[Ref, StoreItem | None]]) -> set[Dependent]:
+        """Store or delete (None) objects and return the dependents to re-queue."""
+        affected: set[Dependent] = set()
+        for ref, item in changes:
+            new = None if item is None else serialization.serialize(item)
+            affected |= self.dependencies.find_affected(self._put(ref, new))
+            self._invalidate_claims(ref, new, affected)
+        self.memo.clear()
+        return self._propagate(affected)
+
+    def schedule_claims(self) -> None:
+        """Queue all claims for `refresh_claims`, so the first lookup need not compute them."""
+        if self._held is None:
+            self._held = {}
+            for claimant in self._claimants:
+                self._pending.update(dict.fromkeys(self.index.list_refs(claimant.kind, None)))
+
+    @property
+    def pending_claims(self) -> int:
+        """The number of objects whose claims are out of date."""
+        return len(self._pending)
+
+    def refresh_claims(self, limit: int = CLAIM_BATCH_SIZE) -> set[Dependent]:
+        """Recompute a batch of pending claims and return the affected dependents."""
+        batch = [ref for ref, _ in zip(self._pending, range(limit), strict=False)]
+        for ref in batch:
+            del self._pending[ref]
+        return self._update_claims(batch)
+
+    def reconfigure(self, settings: Settings) -> None:
+        """Switch to new settings and invalidate all claims and derived values."""
+        self._settings = settings
+        self._held = None
+        self._hosts = {}
+        self._pending = {}
+        for key in tuple(self.derivations):
+            del self.derivations[key]
+            self.dependencies.forget(_DerivedKey(key))
+        self.memo.clear()
+
+    def record_lookups(self, dependent: Dependent, lookups: Iterable[Lookup]) -> None:
+        """Record the lookups of a dependent's latest reconcile."""
+        self.dependencies.record(dependent, lookups)
+
+    def forget(self, dependent: Dependent) -> None:
+        """Remove the lookups recorded for a dependent."""
+        self.dependencies.forget(dependent)
+
+    def get_owned_hosts(self, ref: Ref, published: Iterable[str]) -> frozenset[str]:
+        """Return the claimed and `published` hosts that no other object wins.
+
+        Only the claims computed so far are considered.
+        """
+        claimed = (claim.host for claim in (self._held or {}).get(ref, ()))
+        return frozenset(
+            host
+            for host in (*published, *claimed)
+            if host not in self._hosts or self._hosts[host][0].holder == ref
+        )
+
+    def claims(
+        self, host: str, *, settings: Settings, claimants: tuple[Claimant, ...]
+    ) -> tuple[Claim, ...]:
+        """Return the claims on a host, from an incremental index if the settings match."""
+        if settings is not self._settings or claimants is not self._claimants:
+            return super().claims(host, settings=settings, claimants=claimants)
+        if self._held is None:
+            self.schedule_claims()
+            while self._pending:
+                self.refresh_claims()
+        return self._hosts.get(host, ())
+
+    def _put(self, ref: Ref, new: SerializedObject | None) -> ObjectChange:
+        old = self.get_serialized(ref)
+        flipped: tuple[KindScope, ...] = ()
+        if new is not None:
+            flipped = self._find_empty_scopes(ref) if old is None else ()
+            self.preload(new)
+        elif old is not None:
+            self._stored.drop(ref)
+            self._live.remove(old)
+            flipped = self._find_empty_scopes(ref)
+        return ObjectChange(ref, old, new, flipped)
+
+    def _find_empty_scopes(self, ref: Ref) -> tuple[KindScope, ...]:
+        """Return the scopes (namespace, cluster) that have no object of this kind."""
+        kind = ref[:2]
+        if self._live.has_any(kind, ref.namespace):
+            return ()
+        return (ref[:3],) if self._live.has_any(kind, None) else (ref[:3], (*kind, None))
+
+    def _invalidate_claims(
+        self, ref: Ref, new: SerializedObject | None, affected: set[Dependent]
+    ) -> None:
+        """Mark a changed object's claims as stale, or withdraw them if it was deleted."""
+        if self._held is None or ref[:2] not in self._claiming:
+            return
+        if new is None:
+            self.dependencies.forget(_ClaimsKey(ref))
+            affected |= self.dependencies.find_host_dependents(self._replace_claims(ref, ()))
+        else:
+            affected.add(_ClaimsKey(ref))
+
+    def _propagate(self, affected: set[Dependent]) -> set[Dependent]:
+        """Invalidate derived values, update claims and return the dependents to re-queue."""
+        to_requeue = set()
+        claiming = []
+        for dependent in affected:
+            if isinstance(dependent, _DerivedKey):
+                self.derivations.pop(dependent.key, None)
+                self.dependencies.forget(dependent)
+            elif isinstance(dependent, _ClaimsKey):
+                claiming.append(dependent.ref)
+            else:
+                to_requeue.add(dependent)
+        if not claiming:
+            return to_requeue
+        self._pending.update(dict.fromkeys(claiming[CLAIM_BATCH_SIZE:]))
+        return to_requeue | self._update_claims(claiming[:CLAIM_BATCH_SIZE])
+
+    def _update_claims(self, refs: Iterable[Ref]) -> set[Dependent]:
+        """Recompute the objects' claims and return the dependents of the changed hosts."""
+        existing = [ref for ref in refs if ref in self._stored]
+        affected: set[Dependent] = set()
+        for claimant in self._claimants if existing else ():
+            matching = [ref for ref in existing if ref[:2] == claimant.kind]
+            affected |= self.dependencies.find_host_dependents(
+                self._recompute_claims(claimant, matching)
+            )
+        return affected
+
+    def _recompute_claims(self, claimant: Claimant, refs: Iterable[Ref]) -> set[str]:
+        """Recompute claims for objects of one kind and return the hosts that changed."""
+        hosts: set[str] = set()
+        for ref in tuple(refs):
+            reads = Reads(self, self._settings, providers={})
+            claims = _collect_claims(claimant, self._stored[ref], reads)
+            self.dependencies.record(_ClaimsKey(ref), reads.lookups)
+            hosts |= self._replace_claims(ref, claims)
+            if len(self.memo) > MAX_CLAIM_MEMO_SIZE:
+                self.release_caches()
+        return hosts
+
+    def _replace_claims(self, ref: Ref, claims: tuple[Claim, ...]) -> set[str]:
+        held: dict[Ref, tuple[Claim, ...]] = self._held if self._held is not None else {}
+        old = held.pop(ref, ())
+        if claims:
+            held[ref] = claims
+        if old == claims:
+            return set()
+        for claim in old:
+            self._withdraw(claim)
+        for claim in claims:
+            others = self._hosts.get(claim.host)
+            ranked = sorted({*others, claim}, key=precedence) if others else (claim,)
+            self._hosts[claim.host] = tuple(ranked)
+        return {claim.host for claim in (*old, *claims)}
+
+    def _withdraw(self, claim: Claim) -> None:
+        others = tuple(other for other in self._hosts.pop(claim.host, ()) if other != claim)
+        if others:
+            self._hosts[claim.host] = others
+
+
+def _collect_claims(claimant: Claimant, obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+    """Return an object's claims, or none if the claimant fails.
+
+    The object's own reconcile reports the error, and other objects are unaffected.
+    """
+    try:
+        return claimant.of(obj, reads)
+    except Exception:
+        return ()

@@ -1,0 +1,61 @@
+"""Read hosts and weights from stored routes, which a forged status cannot affect."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Owner, ref_of
+from ingressctl.core.world import Reads
+
+
+def has_host(owner: Owner, name: str, reads: Reads) -> bool:
+    """Return whether the host appears in one of the owner's stored routes.
+
+    The whole spec is searched, because template providers can put hosts in any field.
+    """
+    pattern = re.compile(rf"(?<![\w.-]){re.escape(name)}(?![\w.-])", re.IGNORECASE)
+    return any(_has_match(spec, pattern) for spec in _list_route_specs(owner, reads))
+
+
+def get_weight(owner: Owner, service: str, reads: Reads) -> int | None:
+    """Return the Service's highest weight in the stored routes, or None if unknown."""
+    specs = _list_route_specs(owner, reads)
+    if specs and not has_service_reference(specs, service):
+        return 0
+    return max(_iter_weights(specs, service), default=None)
+
+
+def has_service_reference(value: Any, name: str) -> bool:
+    """Return whether any nested string is the Service name or a host starting with it."""
+    if isinstance(value, str):
+        return value == name or value.startswith(f"{name}.")
+    return any(has_service_reference(part, name) for part in _get_children(value))
+
+
+def _list_route_specs(owner: Owner, reads: Reads) -> list[Any]:
+    kinds = {kind for provider in reads.providers.values() for kind in provider.kinds} - {
+        ("", "Service")
+    }
+    return [obj.get("spec") for obj in reads.owned(owner) if ref_of(obj)[:2] in kinds]
+
+
+def _iter_weights(value: Any, service: str) -> Iterator[int]:
+    own = value.get("weight") if isinstance(value, Mapping) else None
+    if isinstance(own, int) and has_service_reference(value, service):
+        yield own
+    for part in _get_children(value):
+        yield from _iter_weights(part, service)
+
+
+def _has_match(value: Any, host: re.Pattern[str]) -> bool:
+    if isinstance(value, str):
+        return bool(host.search(value))
+    return any(_has_match(part, host) for part in _get_children(value))
+
+
+def _get_children(value: Any) -> Iterable[Any]:
+    if isinstance(value, Mapping):
+        return value.values()
+    return value if isinstance(value, list | tuple) else ()

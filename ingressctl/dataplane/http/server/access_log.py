@@ -1,0 +1,115 @@
+"""A JSON access log with one line per request.
+
+Lines are buffered and flushed several times a second, because a system call per line would cost
+more than formatting it.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from datetime import UTC, datetime
+from typing import BinaryIO
+
+import orjson
+
+from ingressctl.dataplane.http.interfaces import Request
+from ingressctl.dataplane.http.server.http_server import RequestObserver
+
+FLUSH_SECONDS = 0.2
+FLUSH_BYTES = 65_536
+"""Buffer size that triggers an immediate flush."""
+
+
+class AccessLog:
+    """A RequestObserver that logs each request and forwards the events to a delegate."""
+
+    def __init__(self, delegate: RequestObserver, out: BinaryIO | None = None) -> None:
+        self._delegate = delegate
+        self._out = out or sys.stdout.buffer
+        self._loop = asyncio.get_running_loop()
+        self._lines: list[bytes] = []
+        self._size = 0
+        self._timer: asyncio.TimerHandle | None = None
+
+    def begun(self) -> None:
+        """Forward the start of a request."""
+        self._delegate.begun()
+
+    def ended(
+        self, request: Request, status: int, size: int, seconds: float, cause: str = ""
+    ) -> None:
+        """Log a finished request. Status 0 means that the client disconnected."""
+        self._delegate.ended(request, status, size, seconds, cause)
+        sizes = {"bytes_in": len(request.body), "bytes_out": size, "seconds": round(seconds, 6)}
+        cause_field = {"cause": cause} if cause else {}
+        request_fields, header_fields = _get_request_fields(request), _get_header_fields(request)
+        self._write(
+            {
+                "ts": _format_timestamp(),
+                **request_fields,
+                "status": status,
+                **cause_field,
+                **sizes,
+                **header_fields,
+            }
+        )
+
+    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
+        """Log a request that was rejected before it reached the handler."""
+        self._delegate.refused(status, cause, request)
+        request_fields, header_fields = (
+            (_get_request_fields(request), _get_header_fields(request)) if request else ({}, {})
+        )
+        self._write(
+            {
+                "ts": _format_timestamp(),
+                **request_fields,
+                "status": status,
+                "cause": cause,
+                **header_fields,
+            }
+        )
+
+    def _write(self, entry: dict[str, object]) -> None:
+        line = orjson.dumps(entry, option=orjson.OPT_APPEND_NEWLINE)
+        self._lines.append(line)
+        self._size += len(line)
+        if self._size >= FLUSH_BYTES:
+            self.flush()
+        elif self._timer is None:
+            self._timer = self._loop.call_later(FLUSH_SECONDS, self.flush)
+
+    def flush(self) -> None:
+        """Write the buffered lines."""
+        if self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+        if self._lines:
+            self._out.write(b"".join(self._lines))
+            self._out.flush()
+            self._lines = []
+            self._size = 0
+
+
+def _get_request_fields(request: Request) -> dict[str, str]:
+    path = request.target.partition(b"?")[0]
+    return {"method": request.method.decode("latin-1"), "path": path.decode("latin-1")}
+
+
+def _get_header_fields(request: Request) -> dict[str, str]:
+    """Return the request ID, trace context and user agent, where present."""
+    kept = (field for field in request.headers if field[0] in _LOGGED_HEADERS)
+    return {_LOGGED_HEADERS[name]: value.decode("latin-1") for name, value in kept}
+
+
+def _format_timestamp() -> str:
+    now = datetime.now(UTC)
+    return now.strftime("%Y-%m-%dT%H:%M:%S.") + f"{now.microsecond // 1000:03d}Z"
+
+
+_LOGGED_HEADERS = {
+    b"x-request-id": "request_id",
+    b"traceparent": "traceparent",
+    b"user-agent": "user_agent",
+}

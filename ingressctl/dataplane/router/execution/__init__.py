@@ -1,0 +1,1 @@
+"""Compilation of a graph spec into nodes and steps, and their execution."""

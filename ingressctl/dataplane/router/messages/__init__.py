@@ -1,0 +1,1 @@
+"""Processing of headers and bodies on their way between the client and the steps."""

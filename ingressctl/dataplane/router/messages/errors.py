@@ -1,0 +1,51 @@
+"""Graph execution errors and the responses that report them.
+
+Bodies use KServe's format: a constant `error` and a one-sentence `cause`. The cause never contains
+a backend's IP address.
+"""
+
+from __future__ import annotations
+
+from typing import Literal
+
+import orjson
+
+from ingressctl.dataplane.http.interfaces import Response, UpstreamError
+
+JSON = (b"content-type", b"application/json")
+
+ErrorKind = Literal["step", "route", "input", "graph"]
+"""A failed call, an unmatched Switch, an unreadable request, or an invalid graph."""
+
+
+class NodeError(Exception):
+    """A node failed. If `fixed` is set, the status is used in every compatibility mode."""
+
+    def __init__(self, kind: ErrorKind, status: int, cause: str, *, fixed: bool = False) -> None:
+        super().__init__(cause)
+        self.kind = kind
+        self.status = status
+        self.cause = cause
+        self.fixed = fixed
+
+
+def from_upstream_error(failure: UpstreamError, label: str) -> NodeError:
+    """Convert a failed call to a NodeError: 504 for a timeout, otherwise 502."""
+    status = 504 if failure.failure == "late" else 502
+    return NodeError("step", status, f"{label}: {failure.text}")
+
+
+def encode_body(cause: str) -> bytes:
+    """Encode the JSON body of an error response."""
+    return orjson.dumps({"error": "Failed to process request", "cause": cause})
+
+
+def build_response(status: int, cause: str) -> Response:
+    """Build an error response."""
+    return Response(status, (JSON,), encode_body(cause), cause=cause)
+
+
+def encode_ensemble_member(failure: NodeError) -> bytes:
+    """Encode the value that represents a failed Soft step in an Ensemble's response."""
+    error = {"error": "Failed to process request", "cause": failure.cause, "status": failure.status}
+    return orjson.dumps(error)

@@ -1,0 +1,1 @@
+"""The router's processes: startup, graph reloading, metrics and shutdown."""

@@ -1,0 +1,167 @@
+"""Loading and validation of the router's graph, and change detection for its file."""
+
+from __future__ import annotations
+
+import logging
+import os
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferencegraphs import Spec
+from ingressctl.api.switches import Switch
+from ingressctl.core.differences import Compat
+from ingressctl.dataplane.router.runtime import graph_decoder
+
+MAX_GRAPH_BYTES = 4 * 1024 * 1024
+"""Size limit for a graph file: four times the limit of a ConfigMap."""
+
+LOG = logging.getLogger("ingressctl.router")
+
+
+@dataclass(frozen=True, slots=True)
+class InvalidGraphError(Exception):
+    """The graph cannot be served. `problems` holds (message, suggested fix) pairs."""
+
+    problems: tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
+class LoadedGraph:
+    """A valid graph, with a message for each unknown field."""
+
+    spec: Spec
+    unknown: tuple[str, ...] = ()
+
+
+def parse(text: bytes, compat: Compat, *, name: str) -> LoadedGraph:
+    """Parse a spec or a full InferenceGraph from JSON or YAML. Raises InvalidGraphError.
+
+    `name` is the file or flag to mention in error messages.
+    """
+    try:
+        return _parse_and_validate(text, compat, name)
+    except (RecursionError, ValueError) as error:  # such as a number of thousands of digits
+        raise InvalidGraphError(
+            ((f"{name}: the graph cannot be read: {error}", "correct the graph"),)
+        ) from None
+
+
+def _parse_and_validate(text: bytes, compat: Compat, name: str) -> LoadedGraph:
+    obj = _decode_object(text, name)
+    spec = _parse_spec(obj.get("spec"), compat)
+    from ingressctl.api.admission import graphs  # noqa: PLC0415
+    from ingressctl.api.schemas import unknown_fields  # noqa: PLC0415 - slow to import
+
+    refusals = graphs.validate_for_router(spec, differs=compat.differs)
+    if refusals:
+        problems = (
+            (_prefix_path(refusal.path, refusal.message), refusal.remedy) for refusal in refusals
+        )
+        raise InvalidGraphError(tuple(problems))
+    return LoadedGraph(
+        spec, tuple(_describe_unknown_field(*field) for field in unknown_fields.find(obj))
+    )
+
+
+def warn_unknown_fields(unknown: Iterable[str]) -> None:
+    """Log unknown fields. They are not errors, because a newer version may define them."""
+    for text in unknown:
+        LOG.warning("the graph has an unknown field", extra={"keys": {"field": text}})
+
+
+def _describe_unknown_field(path: str, name: str, known: str) -> str:
+    return f"{path}: did you mean {known}?" if known else path
+
+
+def _prefix_path(path: str, message: str) -> str:
+    return f"{path}: {message}" if path and path not in message else message
+
+
+def _decode_object(text: bytes, name: str) -> Mapping[str, Any]:
+    """Decode the text, wrapping a bare spec in an object. Raises InvalidGraphError."""
+    try:
+        raw = graph_decoder.decode(text, name)
+    except graph_decoder.GraphSyntaxError as error:
+        raise InvalidGraphError(((error.cause, error.remedy),)) from None
+    if isinstance(raw, Mapping) and raw.get("kind") == "InferenceGraph":
+        return raw
+    return {"kind": "InferenceGraph", "spec": raw}
+
+
+def _parse_spec(raw: Any, compat: Compat) -> Spec:
+    try:
+        return inferencegraphs.parse_spec(raw if raw is not None else {})
+    except RecursionError:
+        raise InvalidGraphError(
+            (("the graph is nested too deeply", "correct the graph"),)
+        ) from None
+    except msgspec.ValidationError as error:
+        lenient = (
+            None
+            if compat.differs(Switch.GRAPH_VALIDATE_ENUMS)
+            else inferencegraphs.parse_lenient({"spec": raw})
+        )
+        if lenient is not None:
+            return lenient
+        problems = _describe_schema_errors(raw) or ((str(error), "correct the field"),)
+        raise InvalidGraphError(
+            tuple((f"the graph cannot be read: {text}", remedy) for text, remedy in problems)
+        ) from None
+
+
+def _describe_schema_errors(raw: Any) -> tuple[tuple[str, str], ...]:
+    """Return admission's message and suggested fix for each schema error."""
+    from ingressctl.api.admission import schema  # noqa: PLC0415 - slow to import
+    from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph  # noqa: PLC0415
+
+    _, refusals = schema.parse(InferenceGraph, {"metadata": {}, "spec": raw})
+    return tuple(
+        (refusal.message.partition(" is invalid: ")[2], refusal.remedy) for refusal in refusals
+    )
+
+
+class GraphFile:
+    """A graph file that may be replaced by a symlink swap, as in a ConfigMap volume."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self.name = str(path)
+        self._seen: tuple[int, ...] = ()
+
+    def read(self) -> bytes:
+        """Return the content. Raises OSError, or InvalidGraphError for an unsuitable file."""
+        self._seen = self._read_fingerprint()
+        if not self._path.is_file():  # opening a pipe or device could block forever
+            raise InvalidGraphError(
+                ((f"{self.name} is not a regular file", "pass a JSON or YAML file"),)
+            )
+        with open(self._path, "rb", opener=_open_nonblocking) as file:
+            text = file.read(MAX_GRAPH_BYTES + 1)
+        if len(text) > MAX_GRAPH_BYTES:
+            raise InvalidGraphError(
+                (
+                    (
+                        f"{self.name} is larger than {MAX_GRAPH_BYTES >> 20} MiB",
+                        "pass a file with a single graph; a ConfigMap holds at most 1 MiB",
+                    ),
+                )
+            )
+        return text
+
+    def has_changed(self) -> bool:
+        """Return whether the file changed since the last read. Raises OSError if missing."""
+        return self._read_fingerprint() != self._seen
+
+    def _read_fingerprint(self) -> tuple[int, ...]:
+        stat = os.stat(self._path)
+        return (stat.st_dev, stat.st_ino, stat.st_mtime_ns, stat.st_size)
+
+
+def _open_nonblocking(path: str, flags: int) -> int:
+    """Open without blocking, in case the file has just been replaced by a pipe."""
+    return os.open(path, flags | os.O_NONBLOCK)

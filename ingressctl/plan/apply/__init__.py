@@ -1,0 +1,1 @@
+"""Turn a reconcile result into ordered writes and safe deletions for the controller."""

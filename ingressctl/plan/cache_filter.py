@@ -1,0 +1,67 @@
+"""Validate and trim cluster objects before they enter the controller's cache.
+
+`managedFields` is reduced to a digest. A malformed object is skipped and reported, and an invalid
+ConfigMap does not replace the last valid one.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve import config_checks
+from ingressctl.api.refs import Kind, Raw, Ref, ref_of
+from ingressctl.api.schemas import shapes, statuses
+from ingressctl.api.switches import Switch
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.values import Value
+from ingressctl.plan import kinds
+from ingressctl.sources.kserve.common import configuration
+
+
+class FilterResult(Value, frozen=True):
+    """The object to cache, or None to cache nothing.
+
+    `unreadable` explains why the object is malformed. `refused` holds the errors of an invalid
+    ConfigMap.
+    """
+
+    obj: Raw | None
+    unreadable: str = ""
+    refused: tuple[Finding, ...] = ()
+
+
+def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> FilterResult:
+    """Decide what to cache for a created or updated object.
+
+    An invalid ConfigMap is replaced by `last_valid`. If there is none, it is cached anyway and each
+    owner reports the error.
+    """
+    obj = statuses.sanitize(obj)
+    error = shapes.find_type_error(obj)
+    if error is not None and error.ref[:2] != kinds.INFERENCE_SERVICE:
+        return FilterResult(None, unreadable=f"{error}; the object is ignored")
+    ref = ref_of(obj)
+    if ref != get_config_map_ref(settings):
+        return FilterResult(managed_fields.compact(obj))
+    data = obj.get("data") or {}
+    errors = (
+        *config_checks.find_errors(
+            data, gateway_optional=settings.compat.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+        ),
+        *config_checks.find_domain_template_errors(data),
+    )
+    refused = tuple(configuration.build_invalid_key_finding(ref, error) for error in errors)
+    return FilterResult(
+        (last_valid if refused else None) or managed_fields.compact(obj), refused=refused
+    )
+
+
+def get_config_map_ref(settings: Settings) -> Ref:
+    """Return the reference to KServe's ConfigMap."""
+    return Ref("", "ConfigMap", settings.config_namespace, configuration.NAME)
+
+
+def get_versions(kind: Kind) -> tuple[str, ...]:
+    """Return the known API versions of a kind, most preferred first."""
+    resource = kinds.BY_IDENTITY.get(kind)
+    return resource.versions if resource else ()

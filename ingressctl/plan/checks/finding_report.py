@@ -1,0 +1,192 @@
+"""Suppress, group and compare findings before they are printed.
+
+`--ignore CODE[=KIND/NS/NAME]` and the ``ingressctl.dev/ignore`` annotation suppress findings. An
+unused suppression is itself reported, so that obsolete ones get removed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from ingressctl.api.refs import Ref, annotations_of, ref_of
+from ingressctl.core import findings as table
+from ingressctl.core.outcome import Fault, Finding, Level, Origin
+from ingressctl.core.world import World
+from ingressctl.plan.simulate.engine import ReconcileResult
+
+ANNOTATION = "ingressctl.dev/ignore"
+LEVELS: tuple[Level, ...] = ("info", "warning", "error")
+
+
+PROVIDER_FAILURE_CODES = frozenset({"IC4101", "IC4160"})
+"""Finding codes that mean the provider failed to generate an owner's objects."""
+
+
+class SuppressionError(ValueError):
+    """An --ignore value has an unknown code. The message is user-facing."""
+
+
+@dataclass(frozen=True, slots=True)
+class Suppression:
+    """Suppresses a finding code for one object, or for all if `target` is empty."""
+
+    code: str
+    target: str
+    source: str
+    ref: Ref | None = None
+    """The annotated object, if the suppression comes from an annotation."""
+
+    def matches(self, finding: Finding) -> bool:
+        """Return whether the finding is suppressed."""
+        if finding.code != self.code:
+            return False
+        if self.ref is not None:
+            return self.ref in finding.refs
+        return not self.target or any(_format_target(ref) == self.target for ref in finding.refs)
+
+
+def _format_target(ref: Ref) -> str:
+    return "/".join(part for part in (ref.kind, ref.namespace, ref.name) if part).lower()
+
+
+def parse_ignore(text: str) -> Suppression:
+    """Parse ``IC3004`` or ``IC3004=Kind/namespace/name``. Raises SuppressionError."""
+    code, _, target = text.partition("=")
+    if code not in table.TABLE:
+        raise SuppressionError(f"{code!r} is not a known finding code")
+    return Suppression(code, target.lower(), f"--ignore {text}")
+
+
+def read_suppressions(world: World) -> Iterator[Suppression]:
+    """Yield the suppressions from each object's comma-separated annotation."""
+    for obj in world:
+        text = annotations_of(obj).get(ANNOTATION)
+        for code in (text or "").replace(",", " ").split():
+            ref = ref_of(obj)
+            yield Suppression(code, "", f"annotation {ANNOTATION}: {code} of {ref}", ref)
+
+
+def apply_suppressions(
+    findings: Iterable[Finding], ignores: Iterable[Suppression], *, report_unused: bool
+) -> tuple[Finding, ...]:
+    """Drop suppressed findings, and optionally report unused suppressions."""
+    by_code: dict[str, list[Suppression]] = {}
+    for ignore in ignores:
+        by_code.setdefault(ignore.code, []).append(ignore)
+    used: set[Suppression] = set()
+    kept: list[Finding] = []
+    for finding in findings:
+        hits = [item for item in by_code.get(finding.code, ()) if item.matches(finding)]
+        used.update(hits)
+        if not hits:
+            kept.append(finding)
+    if report_unused:
+        all_ignores = (item for items in by_code.values() for item in items)
+        kept.extend(_report_unused(item) for item in all_ignores if item not in used)
+    return tuple(kept)
+
+
+def _report_unused(ignore: Suppression) -> Finding:
+    refs = (ignore.ref,) if ignore.ref else ()
+    return Finding.of("IC1501", *refs, written=ignore.source)
+
+
+def add_origins(findings: Iterable[Finding], origins: Mapping[Ref, Origin]) -> tuple[Finding, ...]:
+    """Give each finding the file and line of its first object with a known origin."""
+    return tuple(_add_origin(finding, origins) for finding in findings)
+
+
+def _add_origin(finding: Finding, origins: Mapping[Ref, Origin]) -> Finding:
+    if finding.origin is not None:
+        return finding
+    origin = next((origins[ref] for ref in finding.refs if ref in origins), None)
+    return replace(finding, origin=origin) if origin else finding
+
+
+@dataclass(frozen=True, slots=True)
+class FindingGroup:
+    """A finding and the other objects that have the same finding."""
+
+    finding: Finding
+    others: tuple[Ref, ...]
+
+
+def group_findings(findings: Iterable[Finding]) -> tuple[FindingGroup, ...]:
+    """Group findings with the same code and message, led by the one about a ConfigMap.
+
+    An invalid template is then reported once, however many services it affects.
+    """
+    groups: dict[tuple[str, str], list[Finding]] = {}
+    for finding in findings:
+        groups.setdefault((finding.code, table.format_message(finding)), []).append(finding)
+    return tuple(_build_group(group) for group in groups.values())
+
+
+def _build_group(group: list[Finding]) -> FindingGroup:
+    first = next((item for item in group if _is_about_config_map(item)), group[0])
+    others = (ref for item in group if item is not first for ref in item.refs[:1])
+    return FindingGroup(first, tuple(dict.fromkeys(others)))
+
+
+def _is_about_config_map(finding: Finding) -> bool:
+    return any(ref.kind == "ConfigMap" for ref in finding.refs)
+
+
+def has_level(findings: Iterable[Finding], level: Level) -> bool:
+    """Return whether any finding is at least as severe as `level`."""
+    threshold = LEVELS.index(level)
+    return any(LEVELS.index(table.get_level(finding)) >= threshold for finding in findings)
+
+
+def has_provider_failure(findings: Iterable[Finding]) -> bool:
+    """Return whether any finding reports a provider failure."""
+    return any(finding.code in PROVIDER_FAILURE_CODES for finding in findings)
+
+
+def list_failures(result: ReconcileResult) -> tuple[Finding, ...]:
+    """Return the findings that explain a failed reconcile or a provider failure."""
+    return tuple(
+        finding
+        for finding in result.findings
+        if finding.code in PROVIDER_FAILURE_CODES
+        or (result.errors and table.get_level(finding) == "error")
+    )
+
+
+def is_reported(ref: Ref, error: Fault, findings: Iterable[Finding]) -> bool:
+    """Return whether an error finding already covers a reconcile error."""
+    for finding in findings:
+        if table.get_level(finding) != "error":
+            continue
+        text, own = table.format_message(finding), finding.refs[:1] == (ref,)
+        if own and (error.message in (text, f"{ref}: {text}") or text in error.message):
+            return True
+        if error.where == "config" and text == error.message:
+            return True
+    return False
+
+
+def count(findings: Iterable[Finding], level: Level) -> int:
+    """Count the finding groups at exactly this level."""
+    return sum(table.get_level(group.finding) == level for group in group_findings(findings))
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The findings that a change introduces, fixes and leaves unchanged."""
+
+    introduced: tuple[Finding, ...]
+    fixed: tuple[Finding, ...]
+    unchanged: tuple[Finding, ...]
+
+
+def compare(before: Iterable[Finding], after: Iterable[Finding]) -> Comparison:
+    """Compare two sets of findings, ignoring their file and line."""
+    old = {replace(finding, origin=None): finding for finding in before}
+    new = {replace(finding, origin=None): finding for finding in after}
+    return Comparison(
+        tuple(finding for key, finding in new.items() if key not in old),
+        tuple(finding for key, finding in old.items() if key not in new),
+        tuple(finding for key, finding in new.items() if key in old),
+    )

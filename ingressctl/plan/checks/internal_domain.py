@@ -1,0 +1,53 @@
+"""Detect services that are cluster-local only because of Knative's default domain.
+
+Since Knative 1.8, the domain is cluster-internal unless config-domain sets another. The URL in the
+status is used if there is one; otherwise it is computed from the ConfigMap.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+    InferenceService,
+)
+from ingressctl.api.refs import Ref
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
+
+
+def check_service(service: InferenceService, reads: Reads) -> Finding | None:
+    """Return a finding if a Knative-mode service is internal because of its domain."""
+    if CLUSTER_LOCAL in map(service.labels.get, (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)):
+        return None
+    domain = f"svc.{reads.settings.cluster_domain}"
+    url = _get_status_url(service) or _predict_url(service, reads)
+    if not url.rstrip("/").endswith(f".{domain}"):
+        return None
+    config_ref = Ref("", "ConfigMap", reads.settings.knative_namespace, "config-domain")
+    refs = (service.ref,) if reads.get(config_ref) is None else (service.ref, config_ref)
+    return Finding.of("IC2011", *refs, domain=domain, url=url)
+
+
+def _get_status_url(service: InferenceService) -> str:
+    components = service.status.get("components") or {}
+    return str((components.get(service.entry) or {}).get("url") or "")
+
+
+def _predict_url(service: InferenceService, reads: Reads) -> str:
+    """Return the URL that Knative will assign, or "" if it cannot be computed."""
+    name = service.object_name(service.entry)
+    try:
+        host = knative_hosts.render_host(
+            name,
+            service.namespace,
+            labels=service.labels,
+            annotations=service.annotations,
+            reads=reads,
+        )
+    except (naming.NameFault, configmaps.ConfigError):
+        return ""
+    return f"http://{host}"

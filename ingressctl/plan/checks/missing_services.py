@@ -1,0 +1,18 @@
+"""Detect backend Services that do not exist (finding IC3307)."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.world import World
+
+SERVICE = ("", "Service")
+
+UNAVAILABLE_STATUS = 503
+"""HTTP status for a missing backend. Gateway API implementations return 500 instead."""
+
+
+def describe_if_missing(namespace: str, name: str, world: World) -> str:
+    """Return a message if the Service is missing from a known namespace, else ""."""
+    if not world.holds(SERVICE, namespace) or world.get(Ref(*SERVICE, namespace, name)):
+        return ""
+    return f"Service {namespace}/{name} is not in the input"

@@ -1,0 +1,97 @@
+"""Run all checks and merge their findings with those of admission and reconciling.
+
+The result is sorted so that the output is deterministic.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterable, Iterator
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.checks import (
+    backends,
+    canaries,
+    configuration,
+    finding_report,
+    gateways,
+    graphs,
+    inputs,
+    listeners,
+    names,
+    shadowing,
+    snapshot,
+    timeouts,
+    visibility,
+)
+from ingressctl.plan.simulate import admission_review
+from ingressctl.plan.simulate.engine import Simulation
+
+Check = Callable[[snapshot.CheckContext], Iterable[Finding]]
+CHECKS: tuple[Check, ...] = (
+    inputs.check,
+    configuration.check,
+    names.check,
+    visibility.check,
+    canaries.check,
+    timeouts.check,
+    gateways.check,
+    listeners.check,
+    shadowing.check,
+    backends.check,
+    graphs.check,
+)
+
+
+def collect_findings(
+    simulation: Simulation, *, base: World, settings: Settings
+) -> tuple[Finding, ...]:
+    """Return all findings for a simulation, deduplicated and sorted by code and object."""
+    findings = [finding for result in simulation.steps for finding in result.findings]
+    findings += _run_admission(base, settings)
+    findings += _run_checks(simulation, base, settings)
+    findings += _report_remaining_errors(simulation, findings)
+    return tuple(sorted(dict.fromkeys(findings), key=get_sort_key))
+
+
+def check_objects(
+    refs: Container[Ref], simulation: Simulation, *, base: World, settings: Settings
+) -> tuple[Finding, ...]:
+    """Return the check findings for `refs` and the objects generated from them."""
+    owners = snapshot.map_owners(simulation)
+    findings = (
+        finding
+        for finding in _run_checks(simulation, base, settings)
+        if any(ref in refs or owners.get(ref) in refs for ref in finding.refs)
+    )
+    return tuple(sorted(dict.fromkeys(findings), key=get_sort_key))
+
+
+def _run_checks(simulation: Simulation, base: World, settings: Settings) -> Iterator[Finding]:
+    context = snapshot.build_context(simulation, base=base, settings=settings)
+    return (finding for check in CHECKS for finding in check(context))
+
+
+def _report_remaining_errors(
+    simulation: Simulation, findings: Iterable[Finding]
+) -> tuple[Finding, ...]:
+    """Return findings for the reconcile errors that no other finding covers."""
+    reported = tuple(findings)
+    return tuple(
+        Finding.of("IC1304", result.ref, path=error.path, text=error.message)
+        for result in simulation.steps
+        for error in result.errors
+        if not finding_report.is_reported(result.ref, error, reported)
+    )
+
+
+def _run_admission(base: World, settings: Settings) -> Iterator[Finding]:
+    for obj in base:
+        yield from admission_review.collect_findings(obj, world=base, settings=settings)
+
+
+def get_sort_key(finding: Finding) -> tuple[str, tuple[str, ...], str, str]:
+    """Return the key that sorts findings for display."""
+    return (finding.code, tuple(map(str, finding.refs)), finding.path, str(finding.args))

@@ -1,0 +1,1 @@
+"""Report an object's readiness, owner chain, routes and traffic splits."""

@@ -1,0 +1,299 @@
+"""Collect an object's root cause, owner chain, traffic splits, URLs and managers.
+
+An object from a cluster is described as it is, and is reconciled once only to collect findings. An
+object that exists only in manifests is described as it would be after reconciling.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
+from ingressctl.core import findings as table
+from ingressctl.core import route_status
+from ingressctl.core.outcome import Finding
+from ingressctl.core.pause_annotation import PAUSED
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table
+from ingressctl.core.world import Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.apply.safe_pruning import list_read_scopes
+from ingressctl.plan.checks import runner
+from ingressctl.plan.describe import owner_chain, ready_state, route_rows, traffic_splits
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.route_rows import RouteRow
+from ingressctl.plan.describe.traffic_splits import TrafficSplit
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.simulate import admission_review, engine
+from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
+
+STATUS = "status"
+
+
+@dataclass(frozen=True, slots=True)
+class RootCause:
+    """The object that blocks readiness, its reason and message, and a suggested fix."""
+
+    ref: Ref
+    reason: str
+    message: str
+    help: str = ""
+
+    @property
+    def text(self) -> str:
+        """``Kind namespace/name: Reason: message``."""
+        return ": ".join(part for part in (str(self.ref), self.detail) if part)
+
+    @property
+    def detail(self) -> str:
+        """``Reason: message``, or "" if both are empty."""
+        return ": ".join(part for part in (self.reason, self.message) if part)
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectUrl:
+    """A URL of the object. `note` gives its purpose and is empty for the main URL."""
+
+    text: str
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FieldManager:
+    """An entry of `managedFields`. `subresource` is empty for the main resource."""
+
+    name: str
+    subresource: str
+    operation: str
+    time: str
+
+
+@dataclass(frozen=True, slots=True)
+class Description:
+    """Everything that `describe` reports about one object."""
+
+    obj: Raw
+    node: OwnerNode
+    owners: tuple[OwnerNode, ...]
+    cause: RootCause | None
+    urls: tuple[ObjectUrl, ...]
+    splits: tuple[TrafficSplit, ...]
+    rows: tuple[RouteRow, ...]
+    findings: tuple[Finding, ...]
+    managers: tuple[FieldManager, ...]
+    paused: str
+    step: ReconcileResult | None
+    world: World
+
+    @property
+    def ref(self) -> Ref:
+        """The object's identity."""
+        return self.node.ref
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether the object is Ready, or reports no readiness and has no blocker."""
+        return self.cause is None
+
+
+def describe(
+    obj: Raw,
+    world: World,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    extra_tables: tuple[Table, ...] = (),
+    forbidden: frozenset[Kind] = frozenset(),
+) -> Description:
+    """Describe an object in a snapshot.
+
+    `forbidden` lists the kinds that the user may not read. Their absence is not an error.
+    """
+    root = owner_chain.find_root(obj, world)
+    is_live = overlay.is_live(root)
+    simulation = engine.run(
+        world,
+        settings,
+        now=now,
+        providers=providers,
+        only=frozenset((ref_of(root),)),
+        passes=1 if is_live else engine.MAX_PASSES,
+    )
+    result = next(iter(simulation.steps), None)
+    snapshot = world if is_live else simulation.world
+    if is_live and settings.beside_kserve and result and result.status:
+        snapshot = snapshot.overlay((route_status.mark_pending(root, result.status),))
+    obj, root = (snapshot.get(ref_of(item)) or item for item in (obj, root))
+    missing = (
+        result.settlement.created
+        if result and is_live and ready_state.get_state(root).is_unready
+        else ()
+    )
+    node = owner_chain.build_tree(obj, snapshot, missing=missing)
+    reported = _collect_findings(node, root, result, simulation, world, settings)
+    if result and _has_forbidden_runtimes(result, forbidden):
+        reported = tuple(item for item in reported if item.code != "IC3001")
+    rows = _list_routes(node, Reads(snapshot, settings, providers=providers), extra_tables)
+    return Description(
+        obj,
+        node,
+        tuple(_list_owner_nodes(obj, snapshot)),
+        _find_cause(
+            node, reported, result if ref_of(root) == node.ref else None, is_partial=bool(forbidden)
+        ),
+        tuple(dict.fromkeys(_list_urls(obj, rows))),
+        traffic_splits.find(node, rows, snapshot),
+        rows,
+        reported,
+        tuple(_list_managers(obj)),
+        annotations_of(obj).get(PAUSED, ""),
+        result,
+        snapshot,
+    )
+
+
+def _list_owner_nodes(obj: Raw, world: World) -> Iterator[OwnerNode]:
+    """Yield the owners, starting with the direct one."""
+    for ref in owner_chain.list_owners(obj, world):
+        owner = world.get(ref)
+        unread = ReadyState("", "NotThere", "the object does not exist or cannot be read")
+        yield OwnerNode(ref, owner, ready_state.get_state(owner) if owner is not None else unread)
+
+
+def _collect_findings(
+    node: OwnerNode,
+    root: Raw,
+    result: ReconcileResult | None,
+    simulation: engine.Simulation,
+    world: World,
+    settings: Settings,
+) -> tuple[Finding, ...]:
+    """Return the findings for the object and its descendants, except shared gateways."""
+    concerned = frozenset(item.ref for item in node.walk() if not _is_shared(item.ref, node))
+    reported = result.findings if result else ()
+    if ref_of(root) == node.ref:
+        reported = (
+            *reported,
+            *admission_review.find_rejections(root, world=world, settings=settings),
+        )
+    else:
+        reported = tuple(item for item in reported if any(ref in concerned for ref in item.refs))
+    checked = runner.check_objects(concerned, simulation, base=world, settings=settings)
+    return tuple(sorted(dict.fromkeys((*reported, *checked)), key=runner.get_sort_key))
+
+
+def _has_forbidden_runtimes(result: ReconcileResult, forbidden: frozenset[Kind]) -> bool:
+    """Return whether the reconcile looked up runtimes that the user may not read."""
+    unreadable = forbidden & {runtime_selection.NAMESPACED, runtime_selection.CLUSTER}
+    return any(space[:2] in unreadable for space in list_read_scopes(result))
+
+
+def _is_shared(ref: Ref, node: OwnerNode) -> bool:
+    """Return whether `ref` is a gateway or class, other than the described object."""
+    shared = (owner_chain.ISTIO_GATEWAY, owner_chain.GATEWAY, owner_chain.INGRESS_CLASS)
+    return ref != node.ref and ref[:2] in shared
+
+
+def _list_routes(
+    node: OwnerNode, reads: Reads, extra_tables: tuple[Table, ...]
+) -> tuple[RouteRow, ...]:
+    """Return the routes of the object and its descendants."""
+    descendants = frozenset(item.ref for item in node.walk())
+    kinds = registry.list_routing_kinds(reads.providers)
+    if not extra_tables and not any(ref[:2] in kinds for ref in descendants):
+        return ()
+    tables = route_rows.build_tables(reads, extra_tables)
+    return route_rows.list_rows(tables, reads, include=lambda ref: ref in descendants)
+
+
+def _find_cause(
+    node: OwnerNode,
+    reported: tuple[Finding, ...],
+    result: ReconcileResult | None,
+    *,
+    is_partial: bool,
+) -> RootCause | None:
+    """Return the root cause if the object is not ready.
+
+    A failed descendant takes precedence, then a reconcile or check error, then a pending object.
+    """
+    found = owner_chain.find_root_cause(node)
+    if found is None and (node.state.status == "True" or result is None):
+        return None
+    failed = found is not None and found.state.status == "False" and found.ref != node.ref
+    if found is not None and (failed or is_partial):
+        return _to_cause(found)
+    for error in result.errors if result else ():
+        return RootCause(node.ref, "", error.message)
+    first_error = next((item for item in reported if table.get_level(item) == "error"), None)
+    if first_error is not None:
+        ref = first_error.refs[0] if first_error.refs else node.ref
+        return RootCause(
+            ref, first_error.code, table.format_message(first_error), table.format_help(first_error)
+        )
+    return _to_cause(found) if found is not None else None
+
+
+def _to_cause(node: OwnerNode) -> RootCause:
+    return RootCause(
+        node.ref, node.state.reason, node.state.message.strip(), _suggest_next_step(node)
+    )
+
+
+def _suggest_next_step(node: OwnerNode) -> str:
+    """Suggest how to investigate further, or return ""."""
+    ref = node.ref
+    if ref.kind == "Pod":
+        if node.state.reason in ("CrashLoopBackOff", "Error", "OOMKilled"):
+            return f"kubectl -n {ref.namespace} logs {ref.name} --all-containers --previous"
+        return f"kubectl -n {ref.namespace} describe pod {ref.name}"
+    if node.obj is None or node.state == ready_state.NO_STATUS:
+        kind_name = display_kind(ref.group, ref.kind)
+        return f"check that the {kind_name} controller is running and read its logs"
+    if ref.kind in ("Deployment", "ReplicaSet", "Revision"):
+        return f"kubectl -n {ref.namespace} get events --sort-by=.lastTimestamp"
+    return ""
+
+
+def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
+    status = route_status.decode(obj).get("status") or {}
+    ref = ref_of(obj)
+    if status.get("url"):
+        yield ObjectUrl(str(status["url"]))
+    internal_url = (status.get("address") or {}).get("url")
+    if internal_url:
+        yield ObjectUrl(str(internal_url), "in the cluster")
+    components = status.get("components") if ref[:2] == INFERENCE_SERVICE else None
+    tables: list[tuple[str, Mapping[str, Any]]] = [("", status)]
+    for name, component in (components or {}).items():
+        if component.get("url"):
+            yield ObjectUrl(str(component["url"]), name)
+        tables.append((f"{name} ", component))
+    for name, holder in tables:
+        for entry in holder.get("traffic") or ():
+            if entry.get("tag") and entry.get("url"):
+                yield ObjectUrl(str(entry["url"]), f"{name}#{entry['tag']}")
+    if not status.get("url") and ref[:2] != INFERENCE_SERVICE:
+        yield from (ObjectUrl(f"http://{row.host}") for row in rows if row.source == ref)
+
+
+def _list_managers(obj: Raw) -> Iterator[FieldManager]:
+    """Yield the latest entry for each field manager and subresource."""
+    latest: dict[tuple[str, str], FieldManager] = {}
+    for item in (obj.get("metadata") or {}).get("managedFields") or ():
+        name, subresource = str(item.get("manager") or ""), str(item.get("subresource") or "")
+        writer = FieldManager(
+            name, subresource, str(item.get("operation") or ""), str(item.get("time") or "")
+        )
+        before = latest.get((name, subresource))
+        if before is None or before.time < writer.time:
+            latest[name, subresource] = writer
+    yield from sorted(latest.values(), key=lambda item: (item.subresource, item.time, item.name))

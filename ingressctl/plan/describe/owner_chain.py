@@ -1,0 +1,186 @@
+"""Build an object's ownership tree and find the root cause when it is not ready.
+
+Children are found by owner reference, or by label across namespaces. The children of a route
+include its gateways. The root cause is the deepest object that is not ready, because its ancestors
+only repeat its state.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from ingressctl.api.refs import (
+    Owner,
+    Raw,
+    Ref,
+    controller_of,
+    group_of,
+    labels_of,
+    owner_of,
+    ref_of,
+)
+from ingressctl.core.world import Kind, World
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.kind_names import KNATIVE
+
+ISTIO_GATEWAY: Kind = ("networking.istio.io", "Gateway")
+GATEWAY: Kind = ("gateway.networking.k8s.io", "Gateway")
+VIRTUAL_SERVICE: Kind = ("networking.istio.io", "VirtualService")
+INGRESS_CLASS: Kind = ("networking.k8s.io", "IngressClass")
+KNATIVE_ROUTE: Kind = (KNATIVE, "Route")
+ROUTE_LABELS = ("serving.knative.dev/route", "serving.knative.dev/routeNamespace")
+MISSING = ReadyState("Unknown", "NotThere", "the object has not been created yet")
+MAX_DEPTH = 12
+
+
+@dataclass(frozen=True, slots=True)
+class OwnerNode:
+    """An object, its readiness and its children. `obj` is None if it does not exist."""
+
+    ref: Ref
+    obj: Raw | None
+    state: ReadyState
+    children: tuple[OwnerNode, ...] = ()
+
+    def walk(self) -> Iterator[OwnerNode]:
+        """Yield this node and its descendants in pre-order."""
+        yield self
+        for node in self.children:
+            yield from node.walk()
+
+
+def list_owners(obj: Raw, world: World) -> tuple[Ref, ...]:
+    """Return the object's owners, from the direct owner up to the root."""
+    found: list[Ref] = []
+    current: Raw | None = obj
+    while current is not None and len(found) < MAX_DEPTH:
+        ref = _find_owner(current)
+        if ref is None or ref in found:
+            break
+        found.append(ref)
+        current = world.get(ref)
+    return tuple(found)
+
+
+def _find_owner(obj: Raw) -> Ref | None:
+    """Return the controller, else the first owner, else the Knative Route in the labels."""
+    metadata = obj.get("metadata") or {}
+    reference = controller_of(obj) or next(iter(metadata.get("ownerReferences") or ()), None)
+    if reference is not None:
+        group = group_of(str(reference.get("apiVersion") or ""))
+        own_namespace = str(metadata.get("namespace") or "")
+        return Ref(
+            group, str(reference.get("kind") or ""), own_namespace, str(reference.get("name") or "")
+        )
+    route, namespace = (labels_of(obj).get(label, "") for label in ROUTE_LABELS)
+    if route and ref_of(obj)[:2] != KNATIVE_ROUTE:
+        return Ref(*KNATIVE_ROUTE, namespace or ref_of(obj).namespace, route)
+    return None
+
+
+def find_root(obj: Raw, world: World) -> Raw:
+    """Return the topmost owner that exists, or the object itself."""
+    existing = [found for found in map(world.get, list_owners(obj, world)) if found is not None]
+    return existing[-1] if existing else obj
+
+
+def build_tree(obj: Raw, world: World, *, missing: Iterable[Raw] = ()) -> OwnerNode:
+    """Return the object's tree. `missing` lists desired objects that may not exist yet."""
+    desired = {ref_of(item): item for item in missing if world.get(ref_of(item)) is None}
+    return _build_node(obj, _ChildFinder(world, tuple(desired.values())), frozenset())
+
+
+class _ChildFinder:
+    """Finds the existing and missing children of an object."""
+
+    def __init__(self, world: World, missing: tuple[Raw, ...]) -> None:
+        self.world = world
+        self.missing = missing
+
+    def list_owned(self, obj: Raw) -> Iterator[Raw]:
+        yield from self.world.owned(owner_of(obj))
+        ref = ref_of(obj)
+        if ref[:2] == KNATIVE_ROUTE:
+            labels = dict(zip(ROUTE_LABELS, (ref.name, ref.namespace), strict=True))
+            for other in self.world.list(VIRTUAL_SERVICE, None, labels):
+                if controller_of(other) is None:
+                    yield other
+
+    def list_missing(self, owner: Owner) -> Iterator[Ref]:
+        return (ref_of(item) for item in self.missing if owner.controls(item))
+
+
+def _build_node(obj: Raw, finder: _ChildFinder, seen: frozenset[Ref]) -> OwnerNode:
+    ref = ref_of(obj)
+    state = ready_state.get_state(obj)
+    if ref in seen or len(seen) >= MAX_DEPTH:
+        return OwnerNode(ref, obj, state)
+    seen |= {ref}
+    children = [
+        _build_node(item, finder, seen)
+        for item in finder.list_owned(obj)
+        if ref_of(item) not in seen
+    ]
+    children += [OwnerNode(item, None, MISSING) for item in finder.list_missing(owner_of(obj))]
+    children += _list_gateway_nodes(obj, finder.world)
+    return OwnerNode(ref, obj, state, tuple(sorted(children, key=_get_sort_key)))
+
+
+def _get_sort_key(node: OwnerNode) -> tuple[bool, str, str, str]:
+    """Sort by kind and name, with gateways last."""
+    return (node.ref[:2] in (ISTIO_GATEWAY, GATEWAY, INGRESS_CLASS), node.ref.kind, *node.ref[2:])
+
+
+def _list_gateway_nodes(obj: Raw, world: World) -> Iterator[OwnerNode]:
+    """Yield a route's existing gateways or IngressClass. Checks report missing ones."""
+    for ref in dict.fromkeys(_list_gateway_refs(obj)):
+        found = world.get(ref)
+        if found is not None:
+            yield OwnerNode(ref, found, ready_state.get_state(found))
+
+
+def _list_gateway_refs(obj: Raw) -> Iterator[Ref]:
+    ref, spec = ref_of(obj), obj.get("spec") or {}
+    if ref[:2] == VIRTUAL_SERVICE:
+        for name in _to_strings(spec.get("gateways")):
+            namespace, _, gateway_name = name.rpartition("/")
+            if gateway_name != "mesh":
+                yield Ref(*ISTIO_GATEWAY, namespace or ref.namespace, gateway_name)
+    elif ref.group == GATEWAY[0]:
+        for parent in spec.get("parentRefs") or ():
+            namespace = str(parent.get("namespace") or ref.namespace)
+            yield Ref(*GATEWAY, namespace, str(parent.get("name") or ""))
+    elif ref.kind == "Ingress" and spec.get("ingressClassName"):
+        yield Ref(*INGRESS_CLASS, "", str(spec["ingressClassName"]))
+
+
+def _to_strings(value: Any) -> Iterator[str]:
+    return (str(item) for item in value or ())
+
+
+def find_root_cause(node: OwnerNode) -> OwnerNode | None:
+    """Return the deepest unready object, preferring a failed one to a pending one.
+
+    Return None if every object is ready or reports no readiness.
+    """
+    deepest = [(depth, found) for depth, found in _find_unready_leaves(node, 0)]
+    if not deepest:
+        return None
+    return max(deepest, key=lambda item: (item[1].state.status == "False", item[0]))[1]
+
+
+def _find_unready_leaves(node: OwnerNode, depth: int) -> Iterator[tuple[int, OwnerNode]]:
+    """Yield the unready objects that have no unready descendants, with their depth.
+
+    The descendants of a ready object, such as an old revision, are ignored.
+    """
+    if not node.state.is_unready and node.state.status:
+        return
+    children = [end for item in node.children for end in _find_unready_leaves(item, depth + 1)]
+    if children:
+        yield from children
+    elif node.state.is_unready:
+        yield depth, node

@@ -1,0 +1,190 @@
+"""Flatten route tables into one row per host, rule and backend.
+
+The rows come from all routing objects in the snapshot, not only the generated ones.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
+from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.world import Reads
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.routing.host_tables import HostTables
+
+NONE = "<none>"
+UNKNOWN = "<unknown>"
+MATCH_ALL_REGEXES = frozenset(("^/.*$", "/.*", ".*", "^.*$"))
+"""Regular expressions that match every path."""
+
+
+HOST_HEADERS = frozenset((":authority", "host"))
+"""Header matches to omit because they repeat the HOST column."""
+
+
+@dataclass(frozen=True, slots=True)
+class RouteRow:
+    """One backend of a rule at a host. `weight` is None if nothing is forwarded.
+
+    `ready` is the readiness that the route or its gateway reports.
+    """
+
+    source: Ref
+    host: str
+    rule: str
+    backend: str
+    weight: float | None
+    provider: str
+    ready: str
+    gateways: tuple[str, ...]
+    reason: str = ""
+    """The reason the gateway rejected the route or cannot reach the backend."""
+
+    @property
+    def percent(self) -> str:
+        """The weight formatted as a percentage."""
+        return NONE if self.weight is None else f"{self.weight * 100:g}"
+
+
+def build_tables(reads: Reads, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
+    """Return all route tables of the snapshot."""
+    return HostTables(reads, extra_tables).build_all()
+
+
+def list_rows(
+    route_tables: Iterable[Table], reads: Reads, *, include: Callable[[Ref], bool] = lambda _: True
+) -> tuple[RouteRow, ...]:
+    """Return the rows of included objects, sorted by namespace, host and rule order."""
+    merged: dict[tuple[Ref, str, str, str], RouteRow] = {}
+    for table in route_tables:
+        for row in (*_list_accepted(table, reads, include), *_list_rejected(table, include)):
+            key = (row.source, row.host, row.rule, row.backend)
+            before = merged.get(key)
+            merged[key] = row if before is None else _merge_rows(before, row)
+    return tuple(sorted(merged.values(), key=lambda row: (row.source.namespace, row.host)))
+
+
+def _merge_rows(first: RouteRow, other: RouteRow) -> RouteRow:
+    """Merge one rule's rows from two gateways, preferring an accepted row."""
+    kept = other if first.reason and not other.reason else first
+    entries = tuple(dict.fromkeys((*first.gateways, *other.gateways)))
+    return RouteRow(
+        kept.source,
+        kept.host,
+        kept.rule,
+        kept.backend,
+        kept.weight,
+        kept.provider,
+        kept.ready,
+        entries,
+        kept.reason,
+    )
+
+
+def _list_accepted(
+    table: Table, reads: Reads, include: Callable[[Ref], bool]
+) -> Iterator[RouteRow]:
+    for virtual_host in table.hosts:
+        for rule in virtual_host.rules:
+            if include(rule.source):
+                yield from _expand_rule(table.provider, virtual_host, rule, reads)
+
+
+def _expand_rule(
+    provider: str, virtual_host: VirtualHost, rule: TableRule, reads: Reads
+) -> Iterator[RouteRow]:
+    ready = _get_ready(rule.source, reads)
+    rejected = {item.split: item for item in rule.refused}
+    for host in virtual_host.hosts:
+        prefix = (rule.source, host or "*", format_matches(rule))
+        for split, share in rule.shares():
+            rejection = rejected.get(split)
+            name = format_backend(split, rule.source)
+            yield RouteRow(
+                *prefix,
+                name,
+                share,
+                provider,
+                "False" if rejection else ready,
+                virtual_host.entries,
+                rejection.reason if rejection else "",
+            )
+        if not rule.shares():
+            yield RouteRow(
+                *prefix, _format_direct_response(rule), None, provider, ready, virtual_host.entries
+            )
+
+
+def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[RouteRow]:
+    for refusal in table.refusals:
+        if include(refusal.source):
+            yield from _expand_rejection(table.provider, refusal)
+
+
+def _expand_rejection(provider: str, refusal: Refusal) -> Iterator[RouteRow]:
+    entries = (refusal.entry,) if refusal.entry else ()
+    for host in refusal.hosts or ("*",):
+        yield RouteRow(
+            refusal.source, host, NONE, NONE, None, provider, "False", entries, refusal.reason
+        )
+
+
+def _get_ready(source: Ref, reads: Reads) -> str:
+    obj = reads.get(source)
+    return (ready_state.get_state(obj).status if obj is not None else "") or UNKNOWN
+
+
+def _format_direct_response(rule: TableRule) -> str:
+    redirect = next((item for item in rule.filters if isinstance(item, Redirect)), None)
+    return f"redirect:{redirect.status}" if redirect else f"status:{rule.status}"
+
+
+def format_backend(split: Split, source: Ref) -> str:
+    """Return ``name:port``, adding the namespace if it differs from the route's."""
+    target = split.target
+    port = f":{split.port}" if split.port else ""
+    if not isinstance(target, Service):
+        return f"{target.host}{port}"
+    namespace_suffix = "" if target.namespace == source.namespace else f".{target.namespace}"
+    return f"{target.name}{namespace_suffix}{port}"
+
+
+def format_matches(rule: TableRule) -> str:
+    """Format a rule's first match and the number of additional ones."""
+    first, *rest = rule.matches or (None,)
+    text = format_match(first) if first else "/*"
+    return f"{text}+{len(rest)}" if rest else text
+
+
+def format_match(table_match: TableMatch) -> str:
+    """Format a match without spaces, as in ``POST:/v1/models/*,x-user=me``."""
+    inner = table_match.match
+    method = f"{inner.method}:" if inner.method else ""
+    parts = [
+        _format_header(item)
+        for item in (*inner.headers, *table_match.query)
+        if item.name not in HOST_HEADERS
+    ]
+    parts += [f"!{_format_header(item)}" for item in table_match.without]
+    return "".join(f"{method}{','.join([_format_path(table_match), *parts])}".split())
+
+
+def _format_path(table_match: TableMatch) -> str:
+    path = table_match.match.path
+    if path is None:
+        return "/*"
+    if path.kind == "regex":
+        return "/*" if path.value in MATCH_ALL_REGEXES else f"~{path.value}"
+    if path.kind == "exact":
+        return path.value
+    if path.value.endswith("/") or table_match.prefix == "character":
+        return f"{path.value}*"
+    return f"{path.value}/*"
+
+
+def _format_header(item: HeaderMatch) -> str:
+    operator = {"exact": "=", "regex": "~", "prefix": "^", "present": ""}[item.kind]
+    return f"{item.name}{operator}{item.value}"

@@ -1,0 +1,171 @@
+"""Compare an object's desired traffic split with the one being served.
+
+In Standard mode, the desired split comes from `spec.canary` and the actual one from the routes that
+a gateway accepted. In Knative mode, they come from each Knative Service's `spec.traffic` and
+`status.traffic`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.world import World
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.route_rows import RouteRow
+from ingressctl.plan.kind_names import KNATIVE
+from ingressctl.sources.kserve.inferenceservice.workloads import handover
+
+KNATIVE_SERVICE = (KNATIVE, "Service")
+REVISION = (KNATIVE, "Revision")
+DEPLOYMENT = ("apps", "Deployment")
+FULL_PERCENT = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Share:
+    """A backend's desired and served percentage, each None if unknown.
+
+    `role` is "stable", "canary", "leaving", or "" for a Knative traffic target.
+    """
+
+    name: str
+    desired: float | None
+    served: float | None
+    state: ReadyState
+    role: str = ""
+    tag: str = ""
+    url: str = ""
+    note: str = ""
+
+    @property
+    def marker(self) -> str:
+        """The `kn` marker: ``%`` serving, ``+`` ready but idle, ``!`` failed, ``?`` unknown."""
+        if self.state.status == "False":
+            return "!"
+        if self.state.status != "True":
+            return "?"
+        return "%" if self.served else "+"
+
+
+@dataclass(frozen=True, slots=True)
+class TrafficSplit:
+    """The traffic shares of an InferenceService or a Knative Service."""
+
+    owner: Ref
+    shares: tuple[Share, ...]
+
+
+def find(node: OwnerNode, rows: Iterable[RouteRow], world: World) -> tuple[TrafficSplit, ...]:
+    """Return the traffic splits of an object or of the Knative Services it owns."""
+    knative_splits = tuple(
+        TrafficSplit(item.ref, tuple(_list_knative_shares(item.obj, world)))
+        for item in node.walk()
+        if item.ref[:2] == KNATIVE_SERVICE and item.obj is not None
+    )
+    if knative_splits or node.obj is None or node.ref[:2] != INFERENCE_SERVICE:
+        return knative_splits
+    try:
+        service = InferenceService(node.obj)
+    except FieldTypeError:
+        return ()
+    shares = tuple(_list_status_shares(service)) or tuple(
+        _list_standard_shares(service, tuple(rows), world)
+    )
+    return (TrafficSplit(node.ref, shares),)
+
+
+def _list_standard_shares(
+    service: InferenceService, rows: tuple[RouteRow, ...], world: World
+) -> Iterator[Share]:
+    """Yield the shares of the stable predictor and its canaries."""
+    canaries = {service.canary_name(item): item.trafficPercent for item in service.canaries}
+    stable = service.object_name("predictor")
+    desired = {stable: FULL_PERCENT - sum(canaries.values()), **canaries}
+    running = handover.iter_predictor_names(world.owned(service.owner))
+    others = [name for name in running if name not in desired]
+    served = _compute_served_percents((*desired, *others), rows)
+    desired |= {name: 0 for name in others if served.get(name)}
+    for name, percent in desired.items():
+        deployment = world.get(Ref(*DEPLOYMENT, service.namespace, name))
+        state = (
+            ready_state.get_state(deployment) if deployment is not None else ready_state.UNREPORTED
+        )
+        role = "stable" if name == stable else "canary" if name in canaries else "leaving"
+        yield Share(name, percent, served.get(name), state, role)
+
+
+def _compute_served_percents(
+    names: tuple[str, ...], rows: tuple[RouteRow, ...]
+) -> Mapping[str, float]:
+    """Return the percentages of the accepted rule that covers the most backends."""
+    rules: dict[tuple[Any, ...], dict[str, float]] = {}
+    for row in rows:
+        name = row.backend.partition(":")[0].partition(".")[0]
+        if name in names and row.weight is not None and row.ready != "False":
+            rule = rules.setdefault((row.source, row.host, row.rule), {})
+            rule[name] = rule.get(name, 0) + row.weight * FULL_PERCENT
+    best = max(rules.values(), key=len, default=None)
+    return {} if best is None else {name: best.get(name, 0) for name in names}
+
+
+def _list_status_shares(service: InferenceService) -> Iterator[Share]:
+    """Yield the shares in the predictor's status, for when no Knative Service is found."""
+    component = (service.status.get("components") or {}).get("predictor") or {}
+    canary = service.spec.predictor.canaryTrafficPercent
+    for entry in component.get("traffic") or ():
+        latest = bool(entry.get("latestRevision"))
+        desired = None if canary is None else canary if latest else FULL_PERCENT - canary
+        yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)
+
+
+def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:
+    """Yield the targets in the spec, then those that appear only in the status."""
+    status = obj.get("status") or {}
+    served = list(status.get("traffic") or ())
+    for entry in (obj.get("spec") or {}).get("traffic") or ({"latestRevision": True},):
+        found = next((item for item in served if _is_same_target(entry, item)), None)
+        if found is not None:
+            served.remove(found)
+        latest = {"revisionName": status.get("latestCreatedRevisionName")}
+        full = {**(latest if entry.get("latestRevision") else {}), **entry, **(found or {})}
+        percent = (found or {}).get("percent") or 0
+        desired = entry.get(
+            "percent", FULL_PERCENT if "percent" not in entry and not entry.get("tag") else 0
+        )
+        state = _get_revision_state(obj, full, world)
+        yield _build_share(full, desired, percent if status.get("traffic") else None, state)
+    for entry in served:
+        yield _build_share(
+            entry, 0, entry.get("percent") or 0, _get_revision_state(obj, entry, world)
+        )
+
+
+def _is_same_target(desired: Mapping[str, Any], served: Mapping[str, Any]) -> bool:
+    if (desired.get("tag") or "") != (served.get("tag") or ""):
+        return False
+    if desired.get("revisionName"):
+        return bool(desired["revisionName"] == served.get("revisionName"))
+    return bool(served.get("latestRevision"))
+
+
+def _get_revision_state(obj: Raw, entry: Mapping[str, Any], world: World) -> ReadyState:
+    name = str(entry.get("revisionName") or "")
+    found = world.get(Ref(*REVISION, ref_of(obj).namespace, name))
+    return ready_state.get_state(found) if found is not None else ready_state.UNREPORTED
+
+
+def _build_share(
+    entry: Mapping[str, Any], desired: float | None, served: float | None, state: ReadyState
+) -> Share:
+    revision = str(entry.get("revisionName") or "")
+    latest = bool(entry.get("latestRevision"))
+    name = f"@latest ({revision or '<pending>'})" if latest else revision
+    tag, url = str(entry.get("tag") or ""), str(entry.get("url") or "")
+    return Share(name, desired, served, state, tag=tag, url=url)

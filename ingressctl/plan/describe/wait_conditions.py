@@ -1,0 +1,253 @@
+"""Decide whether a `wait` has succeeded, should continue, or can never succeed.
+
+A failure is terminal if it needs the user to act: an admission rejection, a missing CRD, an invalid
+ConfigMap, a name or host conflict, or an exceeded progress deadline. A missing image, node, runtime
+or gateway is not terminal, nor is a conflicting object that is being deleted.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.refs import Ref, controller_ref, ref_of
+from ingressctl.core import findings as table
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan import kind_names
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.inspector import Description, RootCause
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.simulate import admission_review
+from ingressctl.sources.kserve.inferenceservice.rejection import KNATIVE_MISSING
+
+TERMINAL_REASONS = frozenset(
+    (
+        "ProgressDeadlineExceeded",
+        "HostInUse",
+        "InvalidImageName",
+        "ErrImageNeverPull",
+        "ContainerMissing",
+        "NotAllowedByListeners",
+        "NoMatchingListenerHostname",
+        "InvalidKind",
+        "UnsupportedValue",
+        "RefNotPermitted",
+        "InvalidGraph",
+        "InvalidConfiguration",
+        "InvalidAutoscaler",
+        "InvalidHost",
+        "ProtocolNotSupported",
+        "RouteLimitExceeded",
+        "InvalidSpec",
+        KNATIVE_MISSING,
+    )
+)
+"""Condition and container reasons that do not resolve without user action."""
+
+TERMINAL_CODES = admission_review.REJECTION_CODES | {
+    "IC1102",
+    "IC2101",
+    "IC4101",
+    "IC4160",
+    "IC4201",
+}
+"""Finding codes that do not resolve without user action."""
+
+FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
+"""The `modelStatus.transitionStatus` values of a model that cannot load."""
+
+_FOR = re.compile(r"condition=(?P<type>[A-Za-z0-9./_-]+)(?:=(?P<status>True|False|Unknown))?")
+
+
+class WaitConditionError(ValueError):
+    """The --for value is invalid. The message is user-facing."""
+
+
+@dataclass(frozen=True, slots=True)
+class WaitCondition:
+    """A condition type and the status to wait for."""
+
+    type: str = "Ready"
+    status: str = "True"
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether this is Ready=True."""
+        return self.type.lower() == "ready" and self.status == "True"
+
+
+def parse(text: str) -> WaitCondition:
+    """Parse ``condition=TYPE[=STATUS]``. Raises WaitConditionError."""
+    found = _FOR.fullmatch(text.strip())
+    if found is None:
+        raise WaitConditionError(f"{text!r} is not a valid condition")
+    return WaitCondition(found["type"], found["status"] or "True")
+
+
+@dataclass(frozen=True, slots=True)
+class WaitStatus:
+    """Whether the condition is met and, if not, the cause and whether it is terminal."""
+
+    met: bool
+    cause: RootCause | None = None
+    is_terminal: bool = False
+
+
+def evaluate(description: Description, expected: WaitCondition, settings: Settings) -> WaitStatus:
+    """Evaluate the wait condition against an object's description."""
+    state = _read_condition(description, expected)
+    if state.status == expected.status:
+        return WaitStatus(True)
+    if not expected.is_ready:
+        return WaitStatus(
+            False,
+            RootCause(
+                description.ref, f"{expected.type} is {state.status or '<unset>'}", state.text
+            ),
+        )
+    terminal = next(_find_terminal_causes(description, settings), None)
+    if terminal is not None:
+        return WaitStatus(False, terminal, is_terminal=True)
+    return WaitStatus(
+        False, description.cause or RootCause(description.ref, "", "no Ready condition is reported")
+    )
+
+
+def is_unsupported(description: Description, expected: WaitCondition) -> bool:
+    """Return whether this waits for Ready on a kind that never reports readiness."""
+    kind = description.ref[:2]
+    return (
+        expected.is_ready
+        and not ready_state.has_readiness(kind)
+        and not ready_state.get_conditions(description.obj)
+    )
+
+
+def _read_condition(description: Description, expected: WaitCondition) -> ReadyState:
+    """Read Ready in the kind's own way, and any other condition by type."""
+    actual = ready_state.get_condition(description.obj, expected.type)
+    if expected.type.lower() == "ready" and not actual.status:
+        return description.node.state
+    if expected.is_ready and description.node.state.reason == "StatusOutdated":
+        return description.node.state
+    return actual
+
+
+def _find_terminal_causes(description: Description, settings: Settings) -> Iterator[RootCause]:
+    """Yield the terminal failures, most severe first."""
+    for finding in description.findings:
+        if finding.code in TERMINAL_CODES or (
+            finding.code == "IC5101" and _is_lasting_conflict(finding.refs[0], description)
+        ):
+            ref = finding.refs[0] if finding.refs else description.ref
+            yield RootCause(
+                ref, finding.code, table.format_message(finding), table.format_help(finding)
+            )
+    for error in (
+        description.step.errors
+        if description.step and description.step.ref == description.ref
+        else ()
+    ):
+        if error.where in ("config", "admission"):
+            yield RootCause(description.ref, "", error.message)
+    for event in (
+        description.step.outcome.events
+        if description.step and description.step.ref == description.ref
+        else ()
+    ):
+        if event.reason == KNATIVE_MISSING:
+            yield RootCause(description.ref, event.reason, event.message)
+    yield from _find_missing_crds(description, settings)
+    yield from _find_model_failure(description)
+    canaries = _list_canary_deployments(description)
+    yield from (
+        _to_cause(node)
+        for node in _walk_unready(description.node, canaries)
+        if _is_terminal(node, description)
+    )
+
+
+def _find_missing_crds(description: Description, settings: Settings) -> Iterator[RootCause]:
+    desired = (
+        description.step.emission.objects
+        if description.step and description.step.ref == description.ref
+        else ()
+    )
+    for kind in dict.fromkeys(ref_of(obj)[:2] for obj in desired):
+        resource = kind_names.BY_IDENTITY.get(kind)
+        if kind in settings.absent and resource is not None:
+            name = kind_names.format_plural(resource)
+            yield RootCause(
+                description.ref, "", f"the cluster does not serve {name}, which its routes require",
+                f"install the CRD for {name}, or choose another provider",
+            )  # fmt: skip
+
+
+def _find_model_failure(description: Description) -> Iterator[RootCause]:
+    if description.ref[:2] != INFERENCE_SERVICE:
+        return
+    status = (description.obj.get("status") or {}).get("modelStatus") or {}
+    if (status.get("lastFailureInfo") or {}).get("reason") == "NoSupportingRuntime":
+        return  # KServe does not clear this once the runtime exists
+    if status.get("transitionStatus") in FAILED_MODELS:
+        info = status.get("lastFailureInfo") or {}
+        reason = str(info.get("reason") or status["transitionStatus"])
+        yield RootCause(description.ref, reason, str(info.get("message") or ""))
+
+
+def _list_canary_deployments(description: Description) -> frozenset[Ref]:
+    """Return the canary Deployments, which do not affect the service's readiness."""
+    return frozenset(
+        Ref("apps", "Deployment", item.owner.namespace, share.name)
+        for item in description.splits
+        for share in item.shares
+        if share.role == "canary"
+    )
+
+
+def _walk_unready(node: OwnerNode, excluded: frozenset[Ref]) -> Iterator[OwnerNode]:
+    """Yield nodes bottom-up, skipping the subtrees of ready objects."""
+    if node.ref in excluded or node.state.status == "True":
+        return
+    for item in node.children:
+        yield from _walk_unready(item, excluded)
+    yield node
+
+
+def _is_terminal(node: OwnerNode, description: Description) -> bool:
+    state = node.state
+    if state.reason == "ObjectNotOwned":  # the status can outlive the conflicting object
+        return any(
+            _is_lasting_conflict(ref, description)
+            for ref in _find_mentioned_refs(state.message, description.world)
+        )
+    return state.status == "False" and state.reason in TERMINAL_REASONS
+
+
+def _find_mentioned_refs(message: str, world: World) -> Iterator[Ref]:
+    """Yield the objects in a status message, the only record of workload conflicts."""
+    words = f" {message.replace(',', ' ')} "
+    return (ref for ref in map(ref_of, world) if f" {ref} " in words)
+
+
+def _is_lasting_conflict(ref: Ref, description: Description) -> bool:
+    """Return whether a conflicting object will remain.
+
+    It will not if it is being deleted, or if it belongs to a previous owner of the same name and
+    will be garbage collected.
+    """
+    obj, owner = (
+        description.world.get(ref),
+        description.owners[-1].ref if description.owners else description.ref,
+    )
+    if obj is None or obj["metadata"].get("deletionTimestamp"):
+        return False
+    return owner not in (ref, controller_ref(obj))
+
+
+def _to_cause(node: OwnerNode) -> RootCause:
+    return RootCause(node.ref, node.state.reason, node.state.message.strip())

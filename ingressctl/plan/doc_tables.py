@@ -1,0 +1,126 @@
+"""Generate Markdown tables for the documentation from tables in the code."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from ingressctl.core import differences, findings
+from ingressctl.core.ports import EVERYTHING, Provider
+from ingressctl.plan import rbac
+
+CAPABILITIES: Mapping[str, str] = {
+    "weights": "canary weights",
+    "path-rewrite": "path template (prefix stripped)",
+    "exact-path": "exact paths (`:explain` of one model)",
+    "regex-path": "regex paths (`:explain` of any model)",
+    "regex-rewrite": "regex rewrites",
+    "header-match": "header matches (gRPC alongside REST)",
+    "method-match": "method matches",
+    "grpc": "gRPC to the backend",
+    "set-headers": "setting request headers",
+    "split-headers": "per-backend headers",
+    "host-rewrite": "Host rewrite",
+    "timeout": "per-rule timeout",
+    "retries-off": "disabling retries",
+    "wildcard-host": "wildcard hosts",
+    "external-target": "targets in other namespaces",
+    "local-entry": "in-cluster gateway",
+    "mesh": "mesh sidecars",
+}
+"""A description of each provider capability, most commonly needed first."""
+
+
+def format_switches() -> str:
+    """Return the table of compatibility switches."""
+    return _format_differences(differences.TABLE)
+
+
+def format_fixed_differences() -> str:
+    """Return the table of differences that apply under every `--compat` setting."""
+    return _format_differences(differences.ALWAYS)
+
+
+def _format_differences(table: Iterable[differences.Difference]) -> str:
+    rows = [
+        (f"`{row.id}`", ", ".join(row.ids[1:]), row.reference, row.better, row.why) for row in table
+    ]
+    return format_table(("id", "also", "the reference", "ingressctl", "why"), rows)
+
+
+def format_providers(providers: Mapping[str, Provider]) -> str:
+    """Return the table of provider capabilities. Using a missing one reports IC4001."""
+    names = sorted(providers)
+    rows = [
+        (text, *("yes" if key in providers[name].capabilities else "-" for name in names))
+        for key, text in CAPABILITIES.items()
+    ]
+    return format_table(("", *(f"`{name}`" for name in names)), rows)
+
+
+SCOPES: Mapping[rbac.RoleScope, str] = {
+    "everywhere": "watched namespaces",
+    "config": "namespace of KServe's configuration",
+    "knative": "`knative-serving`",
+    "own": "the controller's namespace",
+}
+
+
+def format_roles(providers: Mapping[str, Provider]) -> str:
+    """Return the table of the chart's roles and their permissions."""
+    rows = [
+        (
+            f"`{role.name}`",
+            SCOPES[role.scope],
+            "; ".join(_format_resource(rule) for rule in role.rules if rbac.READ[0] in rule.verbs),
+            "; ".join(_format_writes(rule) for rule in role.rules if _list_write_verbs(rule)),
+        )
+        for role in rbac.list_roles(providers.values())
+    ]
+    return format_table(("role", "scope", "reads", "writes"), rows)
+
+
+def _list_write_verbs(rule: rbac.PolicyRule) -> list[str]:
+    return [verb for verb in rule.verbs if verb not in rbac.READ]
+
+
+def _format_writes(rule: rbac.PolicyRule) -> str:
+    return f"{_format_resource(rule)}: {', '.join(_list_write_verbs(rule))}"
+
+
+def _format_resource(rule: rbac.PolicyRule) -> str:
+    """Format a resource, adding its group if a core resource has the same name."""
+    shared = rule.group and rule.resource == "services"
+    names_suffix = f" `{'`, `'.join(rule.names)}`" if rule.names else ""
+    return (
+        f"{rule.resource}.{rule.group}{names_suffix}"
+        if shared
+        else f"{rule.resource}{names_suffix}"
+    )
+
+
+def format_reports() -> str:
+    """Return the table that maps user-reported problems to finding codes."""
+    by_report: dict[str, list[str]] = {}
+    for row in findings.TABLE.values():
+        for report in row.reports:
+            by_report.setdefault(report, []).append(f"`{row.code}` {row.title}")
+    rows = [
+        (report, "; ".join(sorted(by_report[report])))
+        for report in sorted(by_report, key=lambda report: int(report[1:]))
+    ]
+    return format_table(("report", "found as"), rows)
+
+
+def format_table(headers: tuple[str, ...], rows: Iterable[Iterable[str]]) -> str:
+    """Format a Markdown table, escaping pipes in cells."""
+    lines = [_format_row(headers), _format_row("---" for _ in headers)]
+    return "\n".join([*lines, *(_format_row(row) for row in rows)]) + "\n"
+
+
+def _format_row(cells: Iterable[str]) -> str:
+    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+
+
+def find_undescribed() -> frozenset[str]:
+    """Return the capabilities that are missing from `CAPABILITIES`."""
+    return EVERYTHING - set(CAPABILITIES)

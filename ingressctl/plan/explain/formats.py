@@ -1,0 +1,173 @@
+"""Format a request trace as text or JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from ingressctl.core import findings
+from ingressctl.core.outcome import Finding
+from ingressctl.core.table import Hop, Loss, NoRoute
+from ingressctl.plan.explain import hop_timeouts
+from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
+
+INDENT = "  "
+
+
+def render_text(explanation: Explanation, *, trace: bool = False) -> str:
+    """Format the request's path, indented by hop. `trace` adds the rules that lost."""
+    request = explanation.request
+    lines = [f"{request.method} {request.scheme}://{request.host}{request.path}", ""]
+    if explanation.private:
+        lines += ["Reachable only inside the cluster: no public gateway serves this host.", ""]
+    if not explanation.attempts:
+        lines += ["No gateway found for this request.", ""]
+    for attempt in explanation.attempts:
+        lines += [*_format_attempt(attempt, "", trace), *_format_effective_timeouts(attempt), ""]
+    lines += [*explanation.hints, *([""] if explanation.hints else [])]
+    lines += [line for finding in explanation.findings for line in _format_finding(finding)]
+    return "\n".join(lines).rstrip() + "\n"
+
+
+def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]:
+    gateways = ", ".join((attempt.entry or "any gateway", *attempt.also))
+    yield f"{indent}at {gateways} ({attempt.provider})"
+    inner = indent + INDENT
+    answer = attempt.answer
+    if isinstance(answer, NoRoute):
+        yield f"{inner}{answer.status}: {_format_no_route(answer)}"
+    else:
+        yield from (f"{inner}{line}" for line in _format_hop(attempt, answer))
+        for branch in attempt.branches:
+            yield from _format_branch(branch, inner, trace)
+    if trace:
+        yield from (f"{inner}skipped: {line}" for line in map(_format_skipped_rule, answer.losers))
+
+
+def _format_no_route(answer: NoRoute) -> str:
+    if answer.virtual_host:
+        return f"no rule of host {answer.virtual_host} matches"
+    reasons = dict.fromkeys(loss.reason for loss in answer.losers)
+    return "; ".join(reasons) or "no route matches this host"
+
+
+def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
+    rule, request = hop.rule, attempt.request
+    yield f"rule     {rule.source} {rule.name}, host {hop.virtual_host}"
+    if hop.host != request.host:
+        yield f"host     {request.host} -> {hop.host}"
+    if hop.path != request.path:
+        yield f"path     {request.path} -> {hop.path}"
+    for name, value in hop.headers.items():
+        if request.headers.get(name) != value:
+            yield f"header   {name}: {value}"
+    if rule.status:
+        yield f"returns  {rule.status}"
+    elif attempt.limit is not None:
+        yield f"timeout  {attempt.limit.text}"
+
+
+def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
+    note = _format_branch_note(branch)
+    yield f"{indent}{_format_percent(branch.share):>5}  {branch.backend}{note}"
+    if branch.then is not None:
+        yield from _format_attempt(branch.then, indent + INDENT * 2, trace)
+
+
+def _format_branch_note(branch: Branch) -> str:
+    if branch.status:
+        return f"  returns {branch.status}: {branch.reason}"
+    return f"  ({branch.reason})" if branch.reason else ""
+
+
+def _format_percent(share: float) -> str:
+    return f"{100 * share:.4g} %"
+
+
+def _format_effective_timeouts(attempt: Attempt) -> Iterator[str]:
+    """Yield the timeout that expires first on each path."""
+    found = {hop_timeouts.find_shortest(leaf) for leaf in iter_leaves(attempt)}
+    for limit in sorted((item for item in found if item), key=lambda item: item.where):
+        yield f"{INDENT}times out after {limit.text}: {limit.where}"
+
+
+def _format_skipped_rule(loss: Loss) -> str:
+    return f"{loss.source} {loss.rule}: {loss.reason}".replace(" :", ":")
+
+
+def _format_finding(finding: Finding) -> Iterator[str]:
+    level = findings.get_level(finding)
+    subject = f"({finding.refs[0]}) " if finding.refs else ""
+    yield f"{level} [{finding.code}] {subject}{findings.format_message(finding)}"
+    remedy = findings.format_help(finding)
+    if remedy:
+        yield f"{INDENT}help: {remedy}"
+
+
+def as_json(explanation: Explanation) -> dict[str, Any]:
+    """Convert the trace to JSON values, always including the rules that lost."""
+    request = explanation.request
+    return {
+        "request": {
+            "method": request.method,
+            "scheme": request.scheme,
+            "host": request.host,
+            "path": request.path,
+            "headers": dict(request.headers),
+        },
+        "private": explanation.private,
+        "attempts": [_attempt_to_json(attempt) for attempt in explanation.attempts],
+        "hints": list(explanation.hints),
+        "findings": [_finding_to_json(finding) for finding in explanation.findings],
+    }
+
+
+def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
+    answer = attempt.answer
+    body: dict[str, Any] = {
+        "entry": attempt.entry,
+        "also": list(attempt.also),
+        "provider": attempt.provider,
+        "status": attempt.status or None,
+        "virtualHost": answer.virtual_host or None,
+        "losers": [
+            {"object": str(loss.source), "rule": loss.rule, "reason": loss.reason}
+            for loss in answer.losers
+        ],
+    }
+    if isinstance(answer, Hop):
+        body |= {
+            "object": str(answer.rule.source),
+            "rule": answer.rule.name,
+            "host": answer.host,
+            "path": answer.path,
+            "headers": dict(answer.headers),
+            "limit": attempt.limit.text if attempt.limit else None,
+            "limitSeconds": attempt.limit.seconds if attempt.limit else None,
+            "backends": [_branch_to_json(branch) for branch in attempt.branches],
+        }
+    return body
+
+
+def _branch_to_json(branch: Branch) -> dict[str, Any]:
+    return {
+        "backend": branch.backend,
+        "share": branch.share,
+        "role": branch.split.role,
+        "host": branch.host,
+        "headers": dict(branch.headers),
+        "status": branch.status or None,
+        "reason": branch.reason or None,
+        "limitSeconds": branch.limit.seconds if branch.limit else None,
+        "then": _attempt_to_json(branch.then) if branch.then else None,
+    }
+
+
+def _finding_to_json(finding: Finding) -> dict[str, Any]:
+    return {
+        "code": finding.code,
+        "level": findings.get_level(finding),
+        "objects": [str(ref) for ref in finding.refs],
+        "message": findings.format_message(finding),
+        "help": findings.format_help(finding) or None,
+    }

@@ -1,0 +1,118 @@
+"""Select the gateways at which a request is traced."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.plan.routing import cluster_dns, gateway_topology
+from ingressctl.plan.routing.gateway_topology import GatewayTopology
+
+TableGateway = tuple[Table, str]
+"""A route table and the name of one of its gateways."""
+
+DEFAULT_PORTS = {"http": 80, "https": 443}
+"""The default port of each URL scheme."""
+
+
+class UnknownEntry(ValueError):
+    """The gateway that the user named does not exist. The message is user-facing."""
+
+    def __init__(self, via: str, known: Iterable[str]) -> None:
+        names = ", ".join(sorted(set(known) - {""})) or "none"
+        super().__init__(f"unknown gateway {via!r}; known gateways: {names}")
+
+
+def select_gateways(
+    request: Request, via: str, tables: tuple[Table, ...], topology: GatewayTopology
+) -> tuple[list[TableGateway], bool]:
+    """Return the gateways to trace, and whether the request is only served in-cluster.
+
+    Public gateways that serve the host are preferred unless only a private gateway has a matching
+    rule. The port is ignored here so that a wrong port does not make a host look private. A host
+    that no gateway serves may still be the DNS name of a Service.
+    """
+    request = replace(request, port=0)
+    if via:
+        return _find_named(via, tables), False
+    gateways = [(table, entry) for table in tables for entry in table.entries or ("",)]
+    public = [gateway for gateway in gateways if gateway[1] not in topology.private]
+    private = [gateway for gateway in gateways if gateway[1] in topology.private]
+    private_matches = [gateway for gateway in private if _has_matching_rule(gateway, request)]
+    public_with_host = [gateway for gateway in public if _has_host(gateway, request)]
+    if private_matches and not any(
+        _has_matching_rule(gateway, request) for gateway in public_with_host
+    ):
+        return [
+            *private_matches,
+            *(gateway for gateway in public if _has_rejected_route(gateway, request)),
+        ], True
+    private_with_host = [gateway for gateway in private if _has_host(gateway, request)]
+    if not public_with_host and private_with_host:
+        return private_with_host, True
+    if not public_with_host and cluster_dns.is_service(request, topology.reads):
+        return _find_named(gateway_topology.MESH, tables), True
+    return public_with_host or [gateway for gateway in public if gateway[1]], False
+
+
+def group_equivalent(
+    gateways: list[TableGateway], request: Request, topology: GatewayTopology
+) -> list[tuple[TableGateway, list[str]]]:
+    """Group gateways that share the same virtual hosts, so each group is traced once."""
+    first: dict[tuple[int, ...], int] = {}
+    groups: list[tuple[TableGateway, list[str]]] = []
+    for table, entry in gateways:
+        hosts = table.candidates(address_to_gateway(request, entry, topology))
+        shared = tuple(id(virtual_host) for _, virtual_host in hosts)
+        if shared and shared in first:
+            groups[first[shared]][1].append(entry)
+            continue
+        first[shared] = len(groups)
+        groups.append(((table, entry), []))
+    return groups
+
+
+def _has_host(gateway: TableGateway, request: Request) -> bool:
+    table, entry = gateway
+    return next(table.candidates(replace(request, entry=entry)), None) is not None
+
+
+def _has_matching_rule(gateway: TableGateway, request: Request) -> bool:
+    table, entry = gateway
+    return isinstance(table.answer(replace(request, entry=entry)), Hop)
+
+
+def _has_rejected_route(gateway: TableGateway, request: Request) -> bool:
+    """Return whether a route for the host exists but the gateway did not admit it."""
+    table, entry = gateway
+    answer = table.answer(replace(request, entry=entry))
+    return isinstance(answer, NoRoute) and not answer.virtual_host and bool(answer.losers)
+
+
+def _find_named(via: str, tables: tuple[Table, ...]) -> list[TableGateway]:
+    """Return the tables that have the gateway, or else the first table of that type."""
+    gateway_type, name = gateway_topology.parse_via(via)
+    candidates = [
+        table
+        for table in tables
+        if not gateway_type or (table.provider == "ingress") == (gateway_type == "ingress")
+    ]
+    known = [table for table in candidates if name in table.entries]
+    return [(table, name) for table in known or candidates[:1]]
+
+
+def is_known(via: str, tables: Iterable[Table], topology: GatewayTopology) -> bool:
+    """Return whether a route table or the configuration mentions the gateway."""
+    _, name = gateway_topology.parse_via(via)
+    return name in topology.configured or any(name in table.entries for table in tables)
+
+
+def address_to_gateway(request: Request, entry: str, topology: GatewayTopology) -> Request:
+    """Return the request as it arrives at a gateway, with the port filled in.
+
+    The port is ignored for a private gateway, whose Service port may differ from the listener's.
+    """
+    if entry in topology.private:
+        return replace(request, entry=entry, port=0)
+    return replace(request, entry=entry, port=request.port or DEFAULT_PORTS[request.scheme])

@@ -1,0 +1,165 @@
+"""Find the InferenceGraphs that a request reaches and resolve their step URLs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from urllib.parse import urlsplit
+
+import msgspec
+
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Node, Spec, Step
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import naming, route_status
+from ingressctl.core.model import Service
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.describe import owner_chain
+from ingressctl.plan.explain.model import Branch, Explanation, iter_leaves
+from ingressctl.plan.routing import cluster_dns
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
+from ingressctl.sources.kserve.inferencegraph.scope import KNATIVE_SERVICE
+
+_REVISION = re.compile(r"-\d{5}(-private)?$")
+
+UrlMapper = Callable[[str], str]
+"""Maps a step's URL to the URL to call instead."""
+
+
+class ResolvedGraph(Value, frozen=True):
+    """A graph in which every step that calls a service has a URL.
+
+    `propagate` is the router's PROPAGATE_HEADERS value, or None if it is unset.
+    """
+
+    ref: Ref
+    spec: Spec
+    propagate: str | None
+    stopped: bool = False
+
+
+def find_reached(explanation: Explanation, world: World) -> tuple[Raw, ...]:
+    """Return the graphs whose routers a traced request can reach, in gateway order."""
+    found: dict[Ref, Raw] = {}
+    for attempt in explanation.attempts:
+        for leaf in iter_leaves(attempt):
+            graph = _find_by_branch(leaf.branch, world)
+            if graph is not None:
+                found[ref_of(graph)] = graph
+    return tuple(found.values())
+
+
+def _find_by_branch(branch: Branch | None, world: World) -> Raw | None:
+    target = branch.split.target if branch is not None else None
+    return find_by_service(target, world) if isinstance(target, Service) else None
+
+
+def find_by_service(service: Service, world: World) -> Raw | None:
+    """Return the graph whose router backs a Service or a revision's Service."""
+    obj = world.get(Ref("", "Service", service.namespace, service.name))
+    owners = owner_chain.list_owners(obj, world) if obj is not None else ()
+    base = strip_revision(service)
+    for ref in (*owners, Ref(*KIND, base.namespace, base.name)):
+        graph = world.get(ref) if ref[:2] == KIND else None
+        if graph is not None:
+            return graph
+    return None
+
+
+def find_by_host(host: str, world: World, settings: Settings) -> Raw | None:
+    """Return the graph whose router has the given in-cluster host."""
+    ref = cluster_dns.parse_service_host(host, settings.cluster_domain)
+    return None if ref is None else find_by_service(Service(ref.namespace, ref.name), world)
+
+
+def strip_revision(service: Service) -> Service:
+    """Map a revision's Service to the Service of its Knative Service."""
+    return Service(service.namespace, _REVISION.sub("", service.name))
+
+
+def resolve(
+    obj: Raw, world: World, settings: Settings, providers: Mapping[str, Provider]
+) -> ResolvedGraph:
+    """Resolve a graph's step URLs as its reconciler would.
+
+    An unresolved target gets its in-cluster DNS name. A malformed graph raises an error.
+    """
+    graph = view.get_view(obj, world)
+    reads = Reads(world, settings, providers=providers)
+    resolved = targets.resolve(graph.namespace, graph.spec, reads).spec
+    spec = _map_spec(resolved, lambda step: _get_url_or_default(step, graph.namespace, settings))
+    try:
+        propagate = router_pod.format_propagated_headers(configuration.load_router(reads), reads)
+    except configmaps.ConfigError:
+        propagate = None
+    return ResolvedGraph(graph.ref, spec, propagate, graph.stopped)
+
+
+def resolve_owners(
+    owners: Iterable[Ref], world: World, settings: Settings, providers: Mapping[str, Provider]
+) -> Mapping[Service, ResolvedGraph]:
+    """Resolve the graphs among route owners, keyed by their router's Service.
+
+    In Knative mode, the route's owner is the graph's Knative Service.
+    """
+    found = {}
+    for ref in owners:
+        graph = (
+            find_by_service(Service(ref.namespace, ref.name), world) if ref[:2] in _OWNERS else None
+        )
+        if graph is not None and graph["metadata"]["name"] == ref.name:
+            found[Service(ref.namespace, ref.name)] = resolve(graph, world, settings, providers)
+    return found
+
+
+_OWNERS = (KIND, KNATIVE_SERVICE)
+
+
+def find_public_host(service: Service, world: World) -> str:
+    """Return the public host of the InferenceService or graph with that name, or ""."""
+    for kind in (inferenceservices.KIND, KIND):
+        obj = world.get(Ref(*kind, service.namespace, service.name))
+        url = str((route_status.decode(obj or {}).get("status") or {}).get("url") or "")
+        if url:
+            return urlsplit(url).hostname or ""
+    return ""
+
+
+def rewrite_urls(spec: Spec, url: UrlMapper) -> Spec:
+    """Return the graph with `url` applied to every step URL."""
+    return _map_spec(spec, lambda step: url(step.serviceUrl) if step.serviceUrl else "")
+
+
+def list_urls(spec: Spec) -> Iterator[str]:
+    """Yield every URL that the graph's router may call."""
+    for target in inferencegraphs.iter_targets(spec):
+        if target.serviceUrl and not target.nodeName:
+            yield target.serviceUrl
+
+
+def _get_url_or_default(target: Step | Fallback, namespace: str, settings: Settings) -> str:
+    name = target.serviceName or target.graphName
+    if target.serviceUrl or target.nodeName or not name:
+        return target.serviceUrl
+    return f"http://{naming.internal_host(name, namespace, settings.cluster_domain)}/"
+
+
+def _map_spec(spec: Spec, url: Callable[[Step | Fallback], str]) -> Spec:
+    nodes = {name: _map_node(node, url) for name, node in spec.nodes.items()}
+    return msgspec.structs.replace(spec, nodes=nodes)
+
+
+def _map_node(node: Node, url: Callable[[Step | Fallback], str]) -> Node:
+    steps = [_map_step(step, url) for step in node.steps or ()]
+    return msgspec.structs.replace(node, steps=steps)
+
+
+def _map_step(step: Step, url: Callable[[Step | Fallback], str]) -> Step:
+    fallback = step.fallback
+    if fallback is not None:
+        fallback = msgspec.structs.replace(fallback, serviceUrl=url(fallback))
+    return msgspec.structs.replace(step, serviceUrl=url(step), fallback=fallback)

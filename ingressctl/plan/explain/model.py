@@ -1,0 +1,118 @@
+"""The result of tracing a request: one attempt per gateway, each with its branches."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from ingressctl.core.model import Split
+from ingressctl.core.outcome import Finding
+from ingressctl.core.table import Hop, NoRoute, Request
+
+
+@dataclass(frozen=True, slots=True)
+class HopTimeout:
+    """The timeout of one hop. `seconds` is None if the hop never times out."""
+
+    where: str
+    text: str
+    seconds: float | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """One backend of a hop, its share of traffic, and the host and headers it receives.
+
+    `status` is the HTTP status returned if the backend is unreachable, else 0. `then` is the next
+    hop if the backend is a gateway.
+    """
+
+    split: Split
+    share: float
+    backend: str
+    host: str
+    headers: Mapping[str, str]
+    status: int = 0
+    reason: str = ""
+    then: Attempt | None = None
+    limit: HopTimeout | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Attempt:
+    """The result of evaluating a request at one gateway.
+
+    `also` lists other gateways that share this one's routes and give the same result.
+    """
+
+    provider: str
+    entry: str
+    request: Request
+    answer: Hop | NoRoute
+    limit: HopTimeout | None = None
+    branches: tuple[Branch, ...] = ()
+    also: tuple[str, ...] = ()
+
+    @property
+    def status(self) -> int:
+        """The HTTP status that the gateway returns itself, or 0 if it forwards the request."""
+        if isinstance(self.answer, NoRoute):
+            return self.answer.status
+        return self.answer.rule.status
+
+
+@dataclass(frozen=True, slots=True)
+class Leaf:
+    """A final backend or status, its share of all traffic, and the hops that lead to it."""
+
+    share: float
+    status: int
+    branch: Branch | None
+    attempts: tuple[Attempt, ...]
+
+    @property
+    def timeouts(self) -> tuple[HopTimeout, ...]:
+        """The timeouts along the path, in order."""
+        found = [attempt.limit for attempt in self.attempts]
+        return tuple(limit for limit in (*found, self.branch and self.branch.limit) if limit)
+
+
+@dataclass(frozen=True, slots=True)
+class Explanation:
+    """All attempts for one request.
+
+    `private` means that only in-cluster gateways serve it. `hints` holds suggestions for a request
+    that no route matches.
+    """
+
+    request: Request
+    attempts: tuple[Attempt, ...]
+    findings: tuple[Finding, ...] = ()
+    private: bool = False
+    hints: tuple[str, ...] = ()
+
+    @property
+    def missed(self) -> bool:
+        """Whether no gateway serves the host."""
+        answers = [attempt.answer for attempt in self.attempts]
+        return all(isinstance(item, NoRoute) and not item.virtual_host for item in answers)
+
+
+def iter_leaves(attempt: Attempt, share: float = 1.0) -> Iterator[Leaf]:
+    """Yield every final destination that is reachable from an attempt."""
+    if attempt.status or not attempt.branches:
+        yield Leaf(share, attempt.status, None, (attempt,))
+    for branch in attempt.branches:
+        if branch.then is None:
+            yield Leaf(share * branch.share, branch.status, branch, (attempt,))
+            continue
+        for leaf in iter_leaves(branch.then, share * branch.share):
+            yield Leaf(leaf.share, leaf.status, leaf.branch, (attempt, *leaf.attempts))
+
+
+def walk(attempt: Attempt) -> Iterator[Attempt]:
+    """Yield the attempt and all subsequent hops."""
+    yield attempt
+    for branch in attempt.branches:
+        if branch.then is not None:
+            yield from walk(branch.then)

@@ -1,0 +1,213 @@
+"""Suggest why no route matches a request, and list similar hosts.
+
+A trace reconciles only the services relevant to the request. This module runs after a miss and
+reconciles all services in the input.
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator, Mapping, Set
+from datetime import datetime
+
+from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
+from ingressctl.api.kserve.inferenceservices import (
+    KIND,
+    STOP_ANNOTATION,
+    FieldTypeError,
+    InferenceService,
+)
+from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
+from ingressctl.core import findings
+from ingressctl.core.outcome import Finding, Origin
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Request
+from ingressctl.core.world import Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.checks import internal_domain
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
+from ingressctl.plan.simulate import dry_run, engine, sync_and_prune
+from ingressctl.sources.kserve.inferenceservice.status import readiness
+
+UNRESOLVED_STEP_CODE = "IC6002"
+"""The finding code for a graph step whose target cannot be called yet."""
+
+MAX_SERVICES = 1000
+"""Above this many input objects, nothing is reconciled just to produce a hint."""
+
+MAX_SUGGESTIONS = 3
+MAX_HOSTS_COMPARED = 2000
+"""Above this many hosts, only those with the same four-character prefix are compared."""
+
+CUTOFF = 0.6
+STANDARD_MODES = frozenset({"Standard", "RawDeployment"})
+"""Deployment modes that do not use Knative's domain."""
+
+
+def build_hints(
+    request: Request,
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> tuple[str, ...]:
+    """Return hints for an unmatched request, most specific first."""
+    simulation = _simulate_inputs(overlaid, settings, now, providers)
+    waiting = tuple(
+        _explain_unrouted_services(request, simulation, registry.list_routing_kinds(providers))
+    )
+    waiting += tuple(_explain_unrouted_graphs(request, simulation))
+    return (
+        *waiting,
+        *_suggest_hosts(request.bare_host, _list_served_hosts(simulation, providers, settings)),
+    )
+
+
+def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:
+    """Suggest similar hosts, or point to the list of all hosts."""
+    similar = _find_similar_hosts(host, served_hosts)
+    if similar:
+        yield f"similar hosts: {', '.join(similar)}"
+    elif served_hosts and host not in served_hosts:
+        count = f"{len(served_hosts)} host{'s are' if len(served_hosts) > 1 else ' is'}"
+        yield f"{count} served, but none is similar; run ingressctl get routes to list them"
+
+
+def _simulate_inputs(
+    overlaid: Overlay, settings: Settings, now: datetime, providers: Mapping[str, Provider]
+) -> engine.Simulation:
+    """Reconcile all input objects, or none if there are too many."""
+    applied, _ = dry_run.apply(overlaid, settings)
+    only = frozenset(item.ref for item in applied.inputs)
+    if len(only) > MAX_SERVICES:
+        only = frozenset()
+    return engine.run(applied.world, settings, now=now, providers=providers, only=only)
+
+
+def _explain_unrouted_services(
+    request: Request, simulation: engine.Simulation, kinds: tuple[Kind, ...]
+) -> Iterator[str]:
+    """Explain why the services that the host resembles have no route."""
+    has_routes = {
+        result.ref: any(route.groups for route in result.outcome.routes)
+        for result in simulation.steps
+    }
+    for obj in simulation.world.list(KIND):
+        ref = ref_of(obj)
+        if not _is_likely_host(request.bare_host, ref) or has_routes.get(ref):
+            continue
+        if _is_routed(obj, simulation.world, kinds):
+            continue
+        reason = _describe_unready_component(obj)
+        if _is_stopped(obj):
+            yield f"{ref} is stopped by the annotation {STOP_ANNOTATION} and has no route"
+        elif reason:
+            yield f"{ref} has no route yet: {reason}; retry with --assume ready"
+
+
+def list_unrouted(
+    overlaid: Overlay, world: World, providers: Mapping[str, Provider]
+) -> Iterator[tuple[Ref, Origin]]:
+    """Yield the input services and graphs that have no route after the simulation."""
+    kinds = tuple(
+        kind for kind in registry.list_routing_kinds(providers) if kind != ("", "Service")
+    )
+    for item in overlaid.inputs:
+        obj = world.get(item.ref)
+        if item.ref[:2] not in (KIND, GRAPH) or obj is None:
+            continue
+        if not _is_routed(obj, world, kinds):
+            yield item.ref, item.origin
+
+
+def _is_routed(obj: Raw, world: World, kinds: tuple[Kind, ...]) -> bool:
+    """Return whether the object owns a routing object of one of these kinds."""
+    return any(sync_and_prune.is_routing(item, kinds) for item in world.owned(owner_of(obj)))
+
+
+def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) -> Iterator[str]:
+    """Explain why the graphs that the host resembles have no route."""
+    for result in simulation.steps:
+        if result.ref[:2] != GRAPH or not _is_likely_host(request.bare_host, result.ref):
+            continue
+        reasons = [
+            findings.format_message(item)
+            for item in result.findings
+            if item.code == UNRESOLVED_STEP_CODE
+        ]
+        if reasons and not result.outcome.routes:
+            yield f"{result.ref} has no route: {reasons[0]}"
+
+
+def check_internal_domain(request: Request, reads: Reads) -> Iterator[Finding]:
+    """Report services that the host resembles but that Knative's domain makes internal."""
+    for obj in reads.list(KIND):
+        if not _is_likely_host(request.bare_host, ref_of(obj)):
+            continue
+        try:
+            service = InferenceService(obj)
+        except FieldTypeError:
+            continue
+        found = internal_domain.check_service(service, reads)
+        if found is not None and service.status.get("deploymentMode") not in STANDARD_MODES:
+            yield found
+
+
+def _is_likely_host(host: str, ref: Ref) -> bool:
+    """Return whether the host starts with the object's name and contains its namespace."""
+    first = host.partition(".")[0]
+    has_name = first == ref.name or first.startswith(f"{ref.name}-")
+    return has_name and ref.namespace in host.replace(".", "-")
+
+
+def _is_stopped(obj: Raw) -> bool:
+    try:
+        return InferenceService(obj).stopped
+    except FieldTypeError:
+        return False
+
+
+def _describe_unready_component(obj: Raw) -> str:
+    """Describe the first component condition that is not True, or return ""."""
+    status, spec = obj.get("status") or {}, obj.get("spec") or {}
+    conditions = {item.get("type"): item for item in status.get("conditions") or ()}
+    for component, kind in readiness.READY.items():
+        if component not in spec:
+            continue
+        condition = conditions.get(kind) or {}
+        if condition.get("status") != "True":
+            detail = condition.get("message") or condition.get("reason") or ""
+            summary = f"{kind} is {condition.get('status') or 'not set'}"
+            return f"{summary} ({detail})" if detail else summary
+    return ""
+
+
+def _list_served_hosts(
+    simulation: engine.Simulation, providers: Mapping[str, Provider], settings: Settings
+) -> Set[str]:
+    domain = settings.cluster_domain
+    objects = (
+        obj
+        for item in providers.values()
+        for kind in item.kinds
+        for obj in simulation.world.list(kind)
+    )
+    served_hosts = {
+        name for obj in objects for name in list_host_patterns(obj, ref_of(obj), domain)
+    }
+    served_hosts |= {
+        item.name.lower()
+        for result in simulation.steps
+        for route in result.outcome.routes
+        for item in route.hosts()
+    }
+    return served_hosts - {ANY_HOST}
+
+
+def _find_similar_hosts(host: str, served_hosts: Set[str]) -> list[str]:
+    start = 1 if len(served_hosts) < MAX_HOSTS_COMPARED else 4
+    candidates = sorted(name for name in served_hosts - {host} if name[:start] == host[:start])
+    return difflib.get_close_matches(host, candidates, n=MAX_SUGGESTIONS, cutoff=CUTOFF)

@@ -1,0 +1,1 @@
+"""Parse, normalize and serialize manifests, and overlay them on a snapshot."""

@@ -1,0 +1,127 @@
+"""Compare desired and stored objects, ignoring API server defaults.
+
+`is_equal` is exact after defaulting. `is_derivative` is KServe's looser comparison of HTTPRoutes,
+in which empty desired fields match anything and stored lists may be longer. It is used with
+`--compat kserve`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.drift import managed_fields
+
+BACKEND_DEFAULTS = {"group": "", "kind": "Service", "weight": 1}
+PARENT_DEFAULTS = {"group": "gateway.networking.k8s.io", "kind": "Gateway"}
+PATH_DEFAULT = {"type": "PathPrefix", "value": "/"}
+
+
+def is_equal(desired: Raw, stored: Raw, *, ignore_foreign: bool) -> bool:
+    """Return whether labels, annotations and spec are equal after defaulting.
+
+    With `ignore_foreign`, labels and annotations set by other field managers are ignored.
+    """
+    keys_agree = _has_equal_managed_keys if ignore_foreign else _has_equal_keys
+    for field in managed_fields.MERGED:
+        if not keys_agree(desired, stored, field):
+            return False
+    spec = normalize_spec(desired)
+    # An object from a cluster is already defaulted, but one from a file may not be.
+    return bool(spec == stored.get("spec") or spec == normalize_spec(stored))
+
+
+def _has_equal_keys(desired: Raw, stored: Raw, field: str) -> bool:
+    return _get_metadata_map(desired, field) == _get_metadata_map(stored, field)
+
+
+def _has_equal_managed_keys(desired: Raw, stored: Raw, field: str) -> bool:
+    desired_part, stored_part = _get_metadata_map(desired, field), _get_metadata_map(stored, field)
+    if desired_part == stored_part:
+        return True
+    if not desired_part.items() <= stored_part.items():
+        return False
+    extra = stored_part.keys() - desired_part.keys()
+    return not (extra and extra & managed_fields.get_owned_keys(stored, field))
+
+
+def get_foreign_keys(desired: Raw, stored: Raw, field: str) -> dict[str, str]:
+    """Return the labels or annotations that other field managers set."""
+    desired_part, managed_keys = (
+        _get_metadata_map(desired, field),
+        managed_fields.get_owned_keys(stored, field),
+    )
+    stored_part = _get_metadata_map(stored, field).items()
+    return {
+        key: text
+        for key, text in stored_part
+        if key not in desired_part and key not in managed_keys
+    }
+
+
+def _get_metadata_map(obj: Raw, key: str) -> Mapping[str, str]:
+    return (obj.get("metadata") or {}).get(key) or {}
+
+
+def normalize_spec(obj: Raw) -> Any:
+    """Return the spec with the API server's defaults filled in."""
+    spec = obj.get("spec") or {}
+    if obj.get("kind") != "HTTPRoute":
+        return spec
+    return {
+        **spec,
+        "parentRefs": [{**PARENT_DEFAULTS, **parent} for parent in spec.get("parentRefs") or ()],
+        "rules": [_normalize_rule(rule) for rule in spec.get("rules") or ()],
+    }
+
+
+def _normalize_rule(rule: Mapping[str, Any]) -> dict[str, Any]:
+    normal = dict(rule)
+    normal["matches"] = [
+        {**match, "path": {**PATH_DEFAULT, **(match.get("path") or {})}}
+        for match in rule.get("matches") or [{"path": None}]
+    ]
+    normal["backendRefs"] = [
+        {**BACKEND_DEFAULTS, **backend} for backend in rule.get("backendRefs") or ()
+    ]
+    return normal
+
+
+def is_derivative(desired: Raw, stored: Raw) -> bool:
+    """Return whether `stored` contains every non-empty field of `desired`."""
+    desired_part, stored_part = desired.get("spec") or {}, stored.get("spec") or {}
+    if not _has_same_backend_counts(desired_part, stored_part):
+        return False
+    return _is_derivative(desired_part, stored_part) and all(
+        _is_derivative(_get_metadata_map(desired, key), _get_metadata_map(stored, key))
+        for key in ("labels", "annotations")
+    )
+
+
+def _has_same_backend_counts(
+    desired_part: Mapping[str, Any], stored_part: Mapping[str, Any]
+) -> bool:
+    desired_rules, stored = desired_part.get("rules") or (), stored_part.get("rules") or ()
+    return [len(rule.get("backendRefs") or ()) for rule in desired_rules] == [
+        len(rule.get("backendRefs") or ()) for rule in stored
+    ]
+
+
+def _is_derivative(desired: Any, stored: Any) -> bool:
+    if desired in (None, "", 0, [], {}, ()):
+        return True
+    if isinstance(desired, Mapping):
+        return isinstance(stored, Mapping) and all(
+            _is_derivative(value, stored.get(key)) for key, value in desired.items()
+        )
+    if isinstance(desired, list | tuple):
+        return (
+            isinstance(stored, list | tuple)
+            and len(stored) >= len(desired)
+            and all(
+                _is_derivative(desired_part, stored_part)
+                for desired_part, stored_part in zip(desired, stored, strict=False)
+            )
+        )
+    return bool(desired == stored)

@@ -1,0 +1,428 @@
+"""Parse YAML or JSON bytes into Kubernetes objects with their line numbers.
+
+Multi-document files and `List` objects are supported. Parsing continues after an invalid document
+so that one run reports every error.
+"""
+
+from __future__ import annotations
+
+import itertools
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+import orjson
+
+from ingressctl.api import dns
+from ingressctl.api.formats import integers
+from ingressctl.api.refs import Raw
+from ingressctl.api.schemas import shapes
+from ingressctl.core.outcome import Origin
+from ingressctl.plan.manifests import yaml_parser
+
+
+@dataclass(frozen=True, slots=True)
+class Document:
+    """An object and its location. `origin.line` is 0 for the items of a JSON list."""
+
+    obj: Raw
+    origin: Origin
+
+
+@dataclass(frozen=True, slots=True)
+class Diagnostic:
+    """An error or notice about the input, with its location and a suggested fix."""
+
+    text: str
+    remedy: str
+    origin: Origin
+    path: str = ""
+
+    def __str__(self) -> str:
+        where = f"{self.origin}: {self.path}" if self.path else str(self.origin)
+        return f"{where}: {self.text}"
+
+
+@dataclass(frozen=True, slots=True)
+class ParseResult:
+    """The objects, notices and errors of one file."""
+
+    documents: tuple[Document, ...] = ()
+    notices: tuple[Diagnostic, ...] = ()
+    errors: tuple[Diagnostic, ...] = ()
+
+
+EMPTY_FILE_MESSAGE = "contains no objects"
+MAX_LIST_DEPTH = 8
+
+FieldPath = tuple[str | int, ...]
+LineFinder = Callable[[FieldPath], int]
+"""Returns the line number of a field in one document."""
+
+
+@dataclass(slots=True)
+class _Collector:
+    file: str
+    documents: list[Document] = field(default_factory=list)
+    notices: list[Diagnostic] = field(default_factory=list)
+    errors: list[Diagnostic] = field(default_factory=list)
+
+    def add_error(self, text: str, remedy: str, line: int, path: str = "") -> None:
+        self.errors.append(Diagnostic(text, remedy, Origin(self.file, line), path))
+
+    def extend(self, other: _Collector) -> None:
+        self.documents.extend(other.documents)
+        self.notices.extend(other.notices)
+        self.errors.extend(other.errors)
+
+
+def parse(data: bytes, file: str) -> ParseResult:
+    """Parse the contents of a file into objects, in order."""
+    collector = _Collector(file)
+    text = data.removeprefix(b"\xef\xbb\xbf")
+    error = _check_encoding(text)
+    if error:
+        collector.add_error(error, "provide YAML or JSON manifests in UTF-8", 0)
+    elif not _parse_json(text, collector):
+        _parse_yaml(text, collector)
+    if not collector.documents and not collector.errors:
+        collector.add_error(EMPTY_FILE_MESSAGE, "add a manifest or omit the file", 0)
+    return ParseResult(
+        tuple(collector.documents), tuple(collector.notices), tuple(collector.errors)
+    )
+
+
+def find_field_line(data: bytes, line: int, path: str) -> int:
+    """Return the line of a field in the object at `line`, or `line` if it is unknown.
+
+    This parses the text again, so use it only to report errors.
+    """
+    try:
+        nodes = [parsed.node for parsed in yaml_parser.load(data)]
+    except yaml_parser.YamlError:
+        return line
+    inside = [node for node in nodes if node.start_mark.line + 1 <= line]
+    if not inside:
+        return line
+    node = yaml_parser.find_list_item(inside[-1], line)
+    return yaml_parser.find_line(node, parse_path(path))
+
+
+_PART = re.compile(
+    r"\[(?P<mark>['\"])(?P<quoted>.*?)(?P=mark)\]|\[(?P<index>\d+)\]|(?P<name>[^.\[\]]+)"
+)
+
+
+def parse_path(path: str) -> FieldPath:
+    """Parse ``spec.canary[0]`` into ``("spec", "canary", 0)``."""
+    found: list[str | int] = []
+    for match in _PART.finditer(path):
+        index = match["index"]
+        found.append(int(index) if index else match["quoted"] or match["name"])
+    return tuple(found)
+
+
+def _check_encoding(data: bytes) -> str:
+    if b"\0" in data:
+        return "is a binary file"
+    try:
+        data.decode()
+    except UnicodeDecodeError as error:
+        line = data.count(b"\n", 0, error.start) + 1
+        return f"is not UTF-8 text (line {line})"
+    return ""
+
+
+def _parse_json(data: bytes, collector: _Collector) -> bool:
+    """Parse the data as JSON. Return False if it should be parsed as YAML instead."""
+    if data.lstrip()[:1] not in (b"{", b"["):
+        return False
+    try:
+        value = orjson.loads(data)
+    except orjson.JSONDecodeError:
+        return False
+    line = 1 if isinstance(value, dict) and not _is_list(value) else 0
+    _add(value, line, collector, lambda path: _find_json_line(data, path))
+    return True
+
+
+def _find_json_line(data: bytes, path: FieldPath) -> int:
+    """Find a JSON field's line by parsing the text again as YAML."""
+    try:
+        parsed = next(yaml_parser.load(data))
+    except (yaml_parser.YamlError, StopIteration):
+        return 0
+    return yaml_parser.find_line(parsed.node, path)
+
+
+def _parse_yaml(data: bytes, collector: _Collector) -> None:
+    """Parse the stream. On a syntax error, parse each document to report all errors."""
+    whole = _Collector(collector.file)
+    try:
+        _read_yaml(data, 0, whole)
+    except yaml_parser.YamlError:
+        for chunk, line in _split_documents(data):
+            _read_chunk(chunk, line, collector)
+    else:
+        collector.extend(whole)
+
+
+def _read_chunk(chunk: bytes, offset: int, collector: _Collector) -> None:
+    try:
+        _read_yaml(chunk, offset, collector)
+    except yaml_parser.YamlError as error:
+        text = f"is not valid YAML: {error}"
+        collector.add_error(text, _suggest_yaml_fix(chunk), offset + error.line)
+
+
+def _suggest_yaml_fix(chunk: bytes) -> str:
+    if b"{{" in chunk:
+        return "render templates first, for example with helm template"
+    if b"\t" in chunk:
+        return "indent with spaces; tabs are not allowed"
+    return "fix the syntax at that line"
+
+
+_SEPARATOR = re.compile(rb"^---(?=[ \t\r\n]|$)", re.MULTILINE)
+
+
+def _split_documents(data: bytes) -> Iterator[tuple[bytes, int]]:
+    """Yield each YAML document with its line offset."""
+    starts = [0, *(match.start() for match in _SEPARATOR.finditer(data)), len(data)]
+    for start, end in itertools.pairwise(starts):
+        if data[start:end].strip():
+            yield data[start:end], data.count(b"\n", 0, start)
+
+
+def _read_yaml(data: bytes, offset: int, collector: _Collector) -> None:
+    for parsed in yaml_parser.load(data):
+        for key, line in parsed.duplicates:
+            collector.notices.append(
+                Diagnostic(
+                    f"duplicate key {key!r}; the last value is used",
+                    "remove one of them",
+                    Origin(collector.file, line + offset),
+                )
+            )
+        if parsed.value is not None:
+            node, line = parsed.node, parsed.line + offset
+            _add(parsed.value, line, collector, _build_line_finder(node, offset))
+
+
+def _build_line_finder(node: Any, offset: int) -> LineFinder:
+    return lambda path: yaml_parser.find_line(node, path) + offset
+
+
+def _is_list(value: Mapping[str, Any]) -> bool:
+    kind = value.get("kind")
+    return isinstance(kind, str) and kind.endswith("List") and isinstance(value.get("items"), list)
+
+
+def _add(
+    value: Any, line: int, collector: _Collector, lines: LineFinder, prefix: FieldPath = ()
+) -> None:
+    """Add an object, or recursively add the items of a List."""
+    if not (isinstance(value, dict) and _is_list(value)):
+        _add_object(value, line, collector, lines, prefix)
+        return
+    if len(prefix) > 2 * MAX_LIST_DEPTH:
+        text = f"Lists are nested more than {MAX_LIST_DEPTH} levels deep"
+        collector.add_error(text, "put the objects in a single List", line)
+        return
+    for index, item in enumerate(value["items"]):
+        inside = (*prefix, "items", index)
+        _add(_with_kind(item, value), lines(inside) if line else 0, collector, lines, inside)
+
+
+def _with_kind(item: Any, parent: Mapping[str, Any]) -> Any:
+    """Fill in the kind that items of a typed list, such as a ServiceList, omit."""
+    kind = str(parent["kind"]).removesuffix("List")
+    if not kind or not isinstance(item, dict) or item.get("kind") or item.get("apiVersion"):
+        return item
+    return {"apiVersion": parent.get("apiVersion"), "kind": kind, **item}
+
+
+def _add_object(
+    value: Any, line: int, collector: _Collector, lines: LineFinder, prefix: FieldPath
+) -> None:
+    errors = tuple(_validate_common_fields(value)) or tuple(_validate_kind_fields(value))
+    for error in errors:
+        error_line = lines((*prefix, *error.path))
+        collector.add_error(error.text, error.remedy, error_line, format_path(error.path))
+    if not errors:
+        stored = integers.normalize_document(value)
+        collector.documents.append(Document(stored, Origin(collector.file, line)))
+
+
+def format_path(path: FieldPath) -> str:
+    """Format ``("spec", "canary", 0)`` as ``spec.canary[0]``."""
+    text = ""
+    for part in path:
+        if isinstance(part, int):
+            text += f"[{part}]"
+        elif "." in part or "/" in part:
+            text += f"[{part!r}]"
+        else:
+            text += f".{part}" if text else part
+    return text
+
+
+class _Violation(NamedTuple):
+    path: FieldPath
+    text: str
+    remedy: str
+
+
+def _validate_common_fields(value: Any) -> Iterator[_Violation]:
+    """Validate the fields that every Kubernetes object has."""
+    if not isinstance(value, dict):
+        yield _Violation(
+            (), f"is {_describe_type(value)}, not an object", "write a Kubernetes manifest"
+        )
+        return
+    missing = [key for key in ("apiVersion", "kind") if not value.get(key)]
+    if missing:
+        text = f"has no {' and no '.join(missing)}"
+        yield _Violation((), text, "set apiVersion and kind on every object")
+    for key in ("apiVersion", "kind"):
+        if value.get(key) and not isinstance(value[key], str):
+            yield _build_type_violation((key,), value[key], "a string")
+    if missing:
+        return
+    yield from _validate_printable(value, ("apiVersion",), ("kind",))
+    if value["kind"] == "List":
+        yield _Violation(("items",), "a List needs items, a list of objects", "write a list")
+        return
+    yield from _validate_metadata(value.get("metadata"))
+    for key in ("spec", "status", "data"):
+        if value.get(key) is not None and not isinstance(value[key], dict):
+            yield _build_type_violation((key,), value[key], "a mapping")
+
+
+def _validate_metadata(metadata: Any) -> Iterator[_Violation]:
+    if metadata is None:
+        yield _Violation((), "has no metadata.name", "give the object a name")
+    elif not isinstance(metadata, dict):
+        yield _build_type_violation(("metadata",), metadata, "a mapping")
+    else:
+        yield from _validate_metadata_fields(metadata)
+
+
+def _validate_metadata_fields(metadata: Mapping[str, Any]) -> Iterator[_Violation]:
+    if not metadata.get("name"):
+        yield _Violation(("metadata",), "has no metadata.name", "give the object a name")
+    for key in ("name", "namespace", "uid"):
+        if metadata.get(key) and not isinstance(metadata[key], str):
+            yield _build_type_violation(("metadata", key), metadata[key], "a string")
+    yield from _validate_printable(
+        {"metadata": metadata}, ("metadata", "name"), ("metadata", "namespace")
+    )
+    yield from _validate_names(metadata)
+    for key in ("labels", "annotations"):
+        values = metadata.get(key)
+        if values is None:
+            continue
+        if not isinstance(values, dict):
+            yield _build_type_violation(("metadata", key), values, "a mapping")
+            continue
+        for name, text in values.items():
+            if not isinstance(text, str):
+                yield _build_type_violation(("metadata", key, name), text, "a string")
+    owners = metadata.get("ownerReferences")
+    if owners is not None and not (
+        isinstance(owners, list) and all(isinstance(owner, dict) for owner in owners)
+    ):
+        yield _build_type_violation(("metadata", "ownerReferences"), owners, "a list of mappings")
+
+
+def _validate_names(metadata: Mapping[str, Any]) -> Iterator[_Violation]:
+    """Reject names and namespaces that are invalid for every kind."""
+    name, namespace = metadata.get("name"), metadata.get("namespace")
+    if isinstance(name, str) and len(name) > dns.SUBDOMAIN_LIMIT:
+        text = f"has {len(name)} characters; the limit is {dns.SUBDOMAIN_LIMIT}"
+        yield _Violation(("metadata", "name"), text, "shorten the name")
+    if (
+        isinstance(name, str)
+        and name.isprintable()
+        and (name in (".", "..") or set(name) & {"/", "%"})
+    ):
+        text = f"{name!r} is not a valid name: it must be usable as a URL path segment"
+        yield _Violation(("metadata", "name"), text, "use letters, digits, hyphens and dots")
+    error = dns.label_fault(namespace) if isinstance(namespace, str) and namespace else ""
+    if error and str(namespace).isprintable():
+        yield _Violation(("metadata", "namespace"), error, "use a valid namespace name")
+
+
+def _validate_printable(value: Any, *paths: tuple[str, ...]) -> Iterator[_Violation]:
+    """Reject non-printable characters, which could inject terminal escape sequences."""
+    for path in paths:
+        text: Any = value
+        for key in path:
+            text = text.get(key)
+        if isinstance(text, str) and not text.isprintable():
+            message = f"contains a non-printable character: {text!r}"
+            yield _Violation(path, message, "use letters, digits, hyphens and dots")
+
+
+def _validate_kind_fields(value: Raw) -> Iterator[_Violation]:
+    """Validate the field types that reconcilers rely on for this kind.
+
+    An InferenceService's spec is left to admission, which reports all of its errors.
+    """
+    if value["kind"] == "ConfigMap" and value.get("data"):
+        values = {key: text for key, text in value["data"].items() if not isinstance(text, str)}
+        for key, text in values.items():
+            yield _build_type_violation(("data", key), text, "a string")
+        if values:
+            return
+    checked = {**value, "spec": None} if value["kind"] == "InferenceService" else value
+    error = shapes.find_type_error(checked)
+    if error is not None:
+        yield _Violation(
+            parse_path(error.path), _reword_type_error(error.text), "correct the field's type"
+        )
+
+
+_EXPECTED = re.compile(r"Expected `([^`]+)`, got `([^`]+)`")
+_TYPES: Mapping[str, str] = {
+    "array": "a list",
+    "bool": "a boolean",
+    "float": "a number",
+    "int": "an integer",
+    "null": "null",
+    "object": "a mapping",
+    "str": "a string",
+}
+
+
+def _reword_type_error(text: str) -> str:
+    """Rewrite a msgspec type error in YAML terms."""
+    match = _EXPECTED.fullmatch(text)
+    if match is None:
+        return text
+    expected = [_TYPES.get(name, name) for name in match[1].split(" | ") if name != "null"]
+    return f"must be {' or '.join(expected)}, not {_TYPES.get(match[2], match[2])}"
+
+
+def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violation:
+    quoted = expected == "a string" and not isinstance(value, dict | list)
+    remedy = f'write "{_format_scalar(value)}" in quotes' if quoted else f"write {expected}"
+    return _Violation(path, f"must be {expected}, not {_describe_type(value)}", remedy)
+
+
+def _format_scalar(value: Any) -> str:
+    return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def _describe_type(value: Any) -> str:
+    """Describe a value's type in YAML terms."""
+    if value is None:
+        return "null"
+    if isinstance(value, bool):
+        return f"the boolean {_format_scalar(value)}"
+    if isinstance(value, int | float):
+        return f"the number {value}"
+    if isinstance(value, str):
+        return "a string"
+    return "a list" if isinstance(value, list) else "a mapping"

@@ -1,0 +1,148 @@
+"""Overlay manifests on a base snapshot, as if they had been applied.
+
+A manifest replaces the spec, data, labels and annotations. The UID, creation time, owners and
+status come from the base unless the manifest sets them. No object is removed. Objects without a
+namespace get the default one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.schemas import statuses
+from ingressctl.core.outcome import Finding, Origin
+from ingressctl.core.world import World
+from ingressctl.plan import kinds
+from ingressctl.plan.manifests.loader import Diagnostic, Document
+
+SET_FLAG_ORIGIN = Origin("--set")
+"""The origin of a ConfigMap changed by --set, which does not count as a duplicate."""
+
+REPLACED_METADATA = ("labels", "annotations")
+"""Metadata fields that a manifest replaces even if it omits them."""
+
+
+@dataclass(frozen=True, slots=True)
+class InputObject:
+    """An object from a manifest, merged with its previous version in the base."""
+
+    ref: Ref
+    obj: Raw
+    origin: Origin
+    before: Raw | None
+
+
+@dataclass(frozen=True, slots=True)
+class Overlay:
+    """A base snapshot, the input objects, and the snapshot that results from both."""
+
+    base: World
+    world: World
+    inputs: tuple[InputObject, ...]
+    notices: tuple[Diagnostic, ...]
+    duplicates: tuple[Finding, ...]
+
+    @property
+    def fresh(self) -> frozenset[Ref]:
+        """The objects that exist only in manifests, having neither a UID nor a status."""
+        return frozenset(ref_of(obj) for obj in self.world if not is_live(obj))
+
+
+def is_live(obj: Raw) -> bool:
+    """Return whether the object came from a cluster, meaning it has a UID or a status."""
+    return bool(obj.get("status") or (obj.get("metadata") or {}).get("uid"))
+
+
+def build(
+    base: World, documents: Iterable[Document], *, namespace: str, is_explicit: bool
+) -> Overlay:
+    """Overlay `documents` on `base`. The last of several duplicates wins.
+
+    `namespace` is the default namespace, and `is_explicit` means that the user chose it.
+    """
+    namespaced, namespace_notices = default_namespaces(
+        tuple(documents), namespace=namespace, is_explicit=is_explicit
+    )
+    notices = [*namespace_notices, *_report_unknown_kinds(namespaced)]
+    inputs: dict[Ref, InputObject] = {}
+    duplicates: list[Finding] = []
+    for document in namespaced:
+        ref = ref_of(document.obj)
+        if ref in inputs and document.origin != SET_FLAG_ORIGIN:
+            duplicates.append(_report_duplicate(ref, document.origin, inputs[ref].origin))
+        before = base.get(ref)
+        inputs[ref] = InputObject(ref, merge_object(before, document.obj), document.origin, before)
+    world = base.overlay(item.obj for item in inputs.values()) if inputs else base
+    return Overlay(base, world, tuple(inputs.values()), tuple(notices), tuple(duplicates))
+
+
+def merge_object(base: Raw | None, obj: Raw) -> Raw:
+    """Merge a manifest with the status and server-managed metadata of its base."""
+    if base is None:
+        return obj
+    kept = {
+        key: value
+        for key, value in (base.get("metadata") or {}).items()
+        if key not in REPLACED_METADATA
+    }
+    result = {**obj, "metadata": {**kept, **(obj.get("metadata") or {})}}
+    if not obj.get("status") and base.get("status"):
+        result["status"] = base["status"]
+    return result
+
+
+def default_namespaces(
+    documents: tuple[Document, ...], *, namespace: str, is_explicit: bool
+) -> tuple[tuple[Document, ...], tuple[Diagnostic, ...]]:
+    """Fill in missing namespaces, and return the documents with any notice about it."""
+    documents = tuple(Document(statuses.sanitize(item.obj), item.origin) for item in documents)
+    unscoped = [document for document in documents if _is_missing_namespace(document.obj)]
+    if not unscoped:
+        return documents, ()
+    text = f"{_summarize_names(unscoped)}: no namespace set, using {namespace!r}"
+    remedy = "" if is_explicit else "pass -n or set metadata.namespace to use another"
+    notice = Diagnostic(text, remedy, unscoped[0].origin)
+    namespaced = tuple(
+        Document(_with_namespace(document.obj, namespace), document.origin)
+        if _is_missing_namespace(document.obj)
+        else document
+        for document in documents
+    )
+    return namespaced, (notice,)
+
+
+def _is_missing_namespace(obj: Raw) -> bool:
+    ref = ref_of(obj)
+    return not ref.namespace and kinds.is_namespaced((ref.group, ref.kind))
+
+
+def _with_namespace(obj: Raw, namespace: str) -> Raw:
+    return {**obj, "metadata": {**obj["metadata"], "namespace": namespace}}
+
+
+def _summarize_names(documents: list[Document]) -> str:
+    first = ref_of(documents[0].obj)
+    rest = len(documents) - 1
+    if not rest:
+        return f"{first.kind} {first.name}"
+    return f"{first.kind} {first.name} and {rest} more object{'s' if rest > 1 else ''}"
+
+
+def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnostic]:
+    unknown: dict[tuple[str, str], list[Document]] = {}
+    for document in documents:
+        ref = ref_of(document.obj)
+        if not kinds.is_known((ref.group, ref.kind)):
+            unknown.setdefault((ref.group, ref.kind), []).append(document)
+    for (group, kind), found in unknown.items():
+        if kinds.suggest_kind(group, kind) or (group, kind) in kinds.ROUTELESS:
+            continue  # reported in more detail by checks.inputs
+        kind_name = f"{kind} ({group})" if group else kind
+        text = f"{_summarize_names(found)}: kind {kind_name} is not used for routing and is ignored"
+        yield Diagnostic(text, "", found[0].origin)
+
+
+def _report_duplicate(ref: Ref, later: Origin, earlier: Origin) -> Finding:
+    return replace(Finding.of("IC1502", ref, earlier=str(earlier)), origin=later)

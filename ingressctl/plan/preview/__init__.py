@@ -1,0 +1,1 @@
+"""Compute the object diff that applying a set of manifests would cause."""

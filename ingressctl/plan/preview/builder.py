@@ -1,0 +1,317 @@
+"""Compute the changes that applying manifests would make, grouped by cause.
+
+Each input object gets a section with the objects generated from it. Other owners that read it, as
+services read a ConfigMap, are nested in that section. Only the parts that ingressctl manages
+(`Settings.write`) are shown, and each change lists the compatibility switches that cause it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import partial
+
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core.differences import Compat
+from ingressctl.core.outcome import Fault, Finding, Origin
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan import registry
+from ingressctl.plan.checks import runner
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.overlay import InputObject, Overlay
+from ingressctl.plan.preview import attribution, diff, sample_requests
+from ingressctl.plan.preview.attribution import SwitchIds
+from ingressctl.plan.preview.diff import Action, Change
+from ingressctl.plan.simulate import admission_review, dry_run, engine
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.simulate.sync_and_prune import is_routing
+
+MAX_SAMPLE_REQUESTS = 20
+"""Sample requests are omitted above this many input objects."""
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    """An object's own change, its generated objects' changes, and the owners it affects."""
+
+    ref: Ref
+    origin: Origin | None
+    own: Change | None
+    generated: tuple[Change, ...] = ()
+    affected: tuple[Section, ...] = ()
+
+    def iter_changes(self) -> Iterator[Change]:
+        """Yield every change in this section and its nested sections."""
+        if self.own:
+            yield self.own
+        yield from self.generated
+        for section in self.affected:
+            yield from section.iter_changes()
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """The changes, findings and errors that applying the inputs would produce."""
+
+    sections: tuple[Section, ...]
+    rejections: tuple[Finding, ...]
+    findings: tuple[Finding, ...]
+    errors: tuple[tuple[Ref, Fault], ...]
+    collect_desired: Callable[[], tuple[Raw, ...]]
+    """Computes `desired` lazily, because few output formats need it."""
+    simulation: Simulation
+    overlay: Overlay
+    sample_requests: tuple[str, ...]
+    """A working request for each input service, as lines of text."""
+
+    @property
+    def desired(self) -> tuple[Raw, ...]:
+        """The input objects as they would be stored, and their managed generated objects."""
+        return self.collect_desired()
+
+    def iter_changes(self) -> Iterator[Change]:
+        """Yield every change in order."""
+        for section in self.sections:
+            yield from section.iter_changes()
+
+    def count(self, action: Action) -> int:
+        """Count the objects that are created, changed or removed."""
+        return sum(change.action == action for change in self.iter_changes())
+
+    def count_by_switch(self) -> Mapping[str, int]:
+        """Count the changes attributed to each compatibility switch."""
+        counts: dict[str, int] = {}
+        for change in self.iter_changes():
+            for identity in change.differences:
+                counts[identity] = counts.get(identity, 0) + 1
+        return dict(sorted(counts.items()))
+
+
+def build_preview(
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    everything: bool = False,
+) -> Preview:
+    """Build the preview. `everything` includes status, defaults and server metadata."""
+    run = _PreviewRun(overlaid, settings, now, providers, everything)
+    owners = run.list_owners()
+    generated = {owner: run.diff_generated(owner) for owner in owners}
+    ids = _attribute_changes(generated, run)
+    sections = tuple(_build_sections(owners, generated, ids, run))
+    return Preview(
+        sections,
+        run.rejections,
+        run.collect_findings(owners),
+        run.collect_errors(owners),
+        partial(run.collect_desired, owners),
+        run.after,
+        run.overlay,
+        run.format_sample_requests(),
+    )
+
+
+class _PreviewRun:
+    """One simulation of the input objects, with queries on its result."""
+
+    def __init__(
+        self,
+        overlaid: Overlay,
+        settings: Settings,
+        now: datetime,
+        providers: Mapping[str, Provider],
+        everything: bool,
+    ) -> None:
+        self.raw = {item.ref: item for item in overlaid.inputs}
+        self.as_written = overlaid.world
+        self.overlay, self.rejections = dry_run.apply(overlaid, settings)
+        self.settings = settings
+        self.now = now
+        self.providers = providers
+        self.everything = everything
+        self.kinds = registry.list_routing_kinds(providers)
+        self.own = {item.ref: self._diff_input(item) for item in self.overlay.inputs}
+        self.touched = engine.ChangeSet(ref for ref, change in self.own.items() if change)
+        self.after = self._simulate(self.overlay.world, settings, self._select_sources())
+        self.steps = {result.ref: result for result in self.after.steps}
+
+    def _diff_input(self, item: InputObject) -> Change | None:
+        """Diff an input object, first defaulting a base object that came from a file."""
+        before = item.before
+        if before is not None and not overlay.is_live(before):
+            before = admission_review.review(
+                before, old=None, world=self.overlay.base, settings=self.settings
+            ).stored
+        return diff.compare(item.ref, before, item.obj, everything=self.everything)
+
+    def _select_sources(self) -> frozenset[Ref] | None:
+        """Return the inputs and the graphs in their namespaces, which may call them.
+
+        Return None, meaning all sources, if a non-source object changed, since any source may read
+        it.
+        """
+        if any((ref.group, ref.kind) not in engine.SOURCES for ref in self.touched.refs):
+            return None
+        graphs = (
+            ref_of(obj)
+            for namespace in {ref.namespace for ref in self.touched.refs}
+            for obj in self.overlay.world.list(inferencegraphs.KIND, namespace)
+        )
+        return frozenset((*(item.ref for item in self.overlay.inputs), *graphs))
+
+    def _simulate(
+        self, world: World, settings: Settings, only: frozenset[Ref] | None
+    ) -> engine.Simulation:
+        return engine.run(world, settings, now=self.now, providers=self.providers, only=only)
+
+    def simulate_with(self, compat: Compat, only: frozenset[Ref]) -> World:
+        """Admit and reconcile some objects under different compatibility switches."""
+        settings = replace(self.settings, compat=compat)
+        only = self._with_causes(only)
+        items = [self.raw[ref] for ref in only if ref in self.raw]
+        world = dry_run.readmit(items, self.overlay.world, settings)
+        return self._simulate(world, settings, only).world
+
+    def _with_causes(self, owners: frozenset[Ref]) -> frozenset[Ref]:
+        """Add the changed source objects that these owners read, transitively."""
+        found = set(owners)
+        pending = [owner for owner in owners if owner in self.steps]
+        while pending:
+            read = [
+                ref
+                for ref in self.list_causes(pending.pop())
+                if ref in self.steps and ref not in found
+            ]
+            found.update(read)
+            pending += read
+        return frozenset(found)
+
+    def list_owners(self) -> tuple[Ref, ...]:
+        """Return the reconciled objects that are inputs or that read a changed input."""
+        input_refs = {item.ref for item in self.overlay.inputs}
+        return tuple(
+            result.ref
+            for result in self.after.steps
+            if result.ref in input_refs or result.has_read_any(self.touched)
+        )
+
+    def list_causes(self, owner: Ref) -> tuple[Ref, ...]:
+        """Return the changed input objects that an owner read."""
+        result = self.steps[owner]
+        return tuple(ref for ref in sorted(self.touched.refs) if _has_read(result, ref))
+
+    def diff_generated(self, owner: Ref) -> tuple[Change, ...]:
+        """Return the changes to the owner's managed objects."""
+        obj = self.after.world.get(owner)
+        if obj is None:
+            return ()
+        controller = owner_of(obj)
+        stored = {ref_of(item): item for item in self.overlay.base.owned(controller)}
+        desired = {ref_of(item): item for item in self.after.world.owned(controller)}
+        found = (
+            diff.compare(ref, stored.get(ref), desired.get(ref), everything=self.everything)
+            for ref in sorted({*stored, *desired}, key=_get_sort_key)
+            if self._is_managed(desired.get(ref) or stored.get(ref) or {})
+        )
+        return tuple(change for change in found if change)
+
+    def collect_desired(self, owners: Iterable[Ref]) -> tuple[Raw, ...]:
+        """Return the inputs and the owners' managed objects, sorted by kind and name."""
+        found = {item.ref: item.obj for item in self.overlay.inputs}
+        for owner in owners:
+            obj = self.after.world.get(owner)
+            generated = self.after.world.owned(owner_of(obj)) if obj else ()
+            found.update((ref_of(item), item) for item in generated if self._is_managed(item))
+        return tuple(found[ref] for ref in sorted(found, key=_get_sort_key))
+
+    def _is_managed(self, obj: Raw) -> bool:
+        part = "routes" if is_routing(obj, self.kinds) else "workloads"
+        return part in self.settings.write
+
+    def collect_findings(self, owners: Iterable[Ref]) -> tuple[Finding, ...]:
+        """Return the owners' reconcile and check findings, without duplicates."""
+        owners = tuple(owners)
+        reported = (item for owner in owners for item in self.steps[owner].findings)
+        concerned = frozenset((*owners, *(item.ref for item in self.overlay.inputs)))
+        checked = runner.check_objects(
+            concerned, self.after, base=self.as_written, settings=self.settings
+        )
+        return tuple(dict.fromkeys((*reported, *checked)))
+
+    def format_sample_requests(self) -> tuple[str, ...]:
+        """Return a working request for each input service, unless there are too many."""
+        input_refs = frozenset(item.ref for item in self.overlay.inputs)
+        if len(input_refs) > MAX_SAMPLE_REQUESTS:
+            return ()
+        return sample_requests.format_requests(
+            self.after, settings=self.settings, providers=self.providers, only=input_refs
+        )
+
+    def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, Fault], ...]:
+        """Return the owners' reconcile errors."""
+        return tuple((owner, error) for owner in owners for error in self.steps[owner].errors)
+
+
+def _has_read(result: engine.ReconcileResult, ref: Ref) -> bool:
+    return result.has_read_any(engine.ChangeSet((ref,)))
+
+
+def _attribute_changes(
+    generated: Mapping[Ref, tuple[Change, ...]], run: _PreviewRun
+) -> Mapping[Ref, SwitchIds]:
+    """Attribute changes to switches, skipping new owners, which KServe never handled."""
+    changes = [
+        *((ref, change) for ref, change in run.own.items() if change),
+        *((owner, change) for owner, changes in generated.items() for change in changes),
+    ]
+    candidates = tuple(
+        attribution.OwnedChange(_strip_noise(change, run), owner)
+        for owner, change in changes
+        if run.overlay.base.get(owner)
+    )
+    return attribution.attribute(candidates, run.settings.compat, run.simulate_with)
+
+
+def _strip_noise(change: Change, run: _PreviewRun) -> Change:
+    """Exclude status and server metadata, which are not attributed to switches."""
+    return replace(change, everything=False)
+
+
+def _build_sections(
+    owners: tuple[Ref, ...],
+    generated: Mapping[Ref, tuple[Change, ...]],
+    ids: Mapping[Ref, SwitchIds],
+    run: _PreviewRun,
+) -> Iterator[Section]:
+    """Yield a section for each input object that causes a change."""
+    affected: dict[Ref, list[Section]] = {}
+    for owner in sorted(owners, key=_get_sort_key):
+        if owner not in run.raw and generated[owner]:
+            cause = run.list_causes(owner)[0]
+            section = Section(owner, None, None, _with_switches(generated[owner], ids))
+            affected.setdefault(cause, []).append(section)
+    for item in sorted(run.overlay.inputs, key=lambda item: _get_sort_key(item.ref)):
+        own = run.own[item.ref]
+        section = Section(
+            item.ref,
+            item.origin,
+            own and own.with_switches(ids.get(own.ref, ())),
+            _with_switches(generated.get(item.ref, ()), ids),
+            tuple(affected.get(item.ref, ())),
+        )
+        if any(True for _ in section.iter_changes()):
+            yield section
+
+
+def _with_switches(changes: tuple[Change, ...], ids: Mapping[Ref, SwitchIds]) -> tuple[Change, ...]:
+    return tuple(change.with_switches(ids.get(change.ref, ())) for change in changes)
+
+
+def _get_sort_key(ref: Ref) -> tuple[str, str, str, str]:
+    return (ref.kind, ref.namespace, ref.name, ref.group)

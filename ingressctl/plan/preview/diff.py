@@ -1,0 +1,230 @@
+"""Diff one object, as a unified diff or field by field.
+
+List items are matched by identity (rules by match, backends by name, conditions by type), so
+inserting a rule shows as a single change.
+"""
+
+from __future__ import annotations
+
+import difflib
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Literal
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.plan.manifests import yaml_writer
+from ingressctl.plan.preview import redaction
+
+Opcode = tuple[str, int, int, int, int]
+Action = Literal["created", "changed", "removed"]
+MARKS: Mapping[Action, str] = {"created": "+", "changed": "~", "removed": "-"}
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """An object before and after. `differences` lists the switches that cause the change."""
+
+    action: Action
+    ref: Ref
+    old: Raw | None
+    new: Raw | None
+    everything: bool = False
+    differences: tuple[str, ...] = ()
+
+    @property
+    def before(self) -> Mapping[str, Any] | None:
+        """The old object, prepared for display."""
+        return self._prepare(self.old, self.new, "before")
+
+    @property
+    def after(self) -> Mapping[str, Any] | None:
+        """The new object, prepared for display."""
+        return self._prepare(self.new, self.old, "after")
+
+    def _prepare(self, obj: Raw | None, other: Raw | None, side: str) -> Mapping[str, Any] | None:
+        if obj is None:
+            return None
+        return redaction.redact(obj, everything=self.everything, other=other, side=side)
+
+    def with_switches(self, differences: tuple[str, ...]) -> Change:
+        """Return a copy attributed to the given compatibility switches."""
+        return replace(self, differences=differences) if differences else self
+
+
+def compare(
+    ref: Ref, before: Raw | None, after: Raw | None, *, everything: bool = False
+) -> Change | None:
+    """Return the change to an object, or None if no displayed field differs."""
+    if before is after:
+        return None
+    action: Action = "created" if before is None else "removed" if after is None else "changed"
+    found = Change(action, ref, before, after, everything)
+    if action == "changed" and found.before == found.after:
+        return None
+    return found
+
+
+def format_unified(item: Change, *, margin: str = "", context: int = 3) -> list[str]:
+    """Return a unified diff whose hunk headers name the first changed field."""
+    if item.action != "changed":
+        mark, value = MARKS[item.action], item.after or item.before
+        return yaml_writer.dump_lines(value, ordered=True, margin=f"{margin}{mark}")
+    old, new = _to_lines(item.before), _to_lines(item.after)
+    matcher = difflib.SequenceMatcher(
+        None, [line.text for line in old], [line.text for line in new], autojunk=False
+    )
+    return [
+        f"{margin}{text}"
+        for group in matcher.get_grouped_opcodes(context)
+        for text in (_format_hunk_header(group, old, new), *_format_hunk(group, old, new))
+    ]
+
+
+def _format_hunk(
+    group: Sequence[Opcode], old: Sequence[yaml_writer.Line], new: Sequence[yaml_writer.Line]
+) -> Iterator[str]:
+    for tag, i1, i2, j1, j2 in group:
+        if tag == "equal":
+            yield from (f" {line.text}" for line in old[i1:i2])
+        else:
+            yield from (f"-{line.text}" for line in old[i1:i2])
+            yield from (f"+{line.text}" for line in new[j1:j2])
+
+
+def _to_lines(value: Mapping[str, Any] | None) -> list[yaml_writer.Line]:
+    return [] if value is None else yaml_writer.dump_with_paths(value, ordered=True)
+
+
+def _format_hunk_header(
+    group: Sequence[Opcode], old: Sequence[yaml_writer.Line], new: Sequence[yaml_writer.Line]
+) -> str:
+    first, last = group[0], group[-1]
+    _, i1, i2, j1, _ = next(code for code in group if code[0] != "equal")
+    line = old[i1] if i2 > i1 else new[j1]
+    ranges = f"-{_format_range(first[1], last[2])} +{_format_range(first[3], last[4])}"
+    return f"@@ {ranges} @@ {line.path}".rstrip()
+
+
+def _format_range(start: int, end: int) -> str:
+    length = end - start
+    begin = start + 1 if length else start
+    return f"{begin}" if length == 1 else f"{begin},{length}"
+
+
+@dataclass(frozen=True, slots=True)
+class FieldChange:
+    """A field's path and its old and new values. An unset value is `ABSENT`."""
+
+    path: str
+    old: Any
+    new: Any
+
+
+class _Absent:
+    """Sentinel type for an unset field."""
+
+    def __repr__(self) -> str:
+        return "absent"
+
+
+ABSENT = _Absent()
+
+
+def is_short(field: FieldChange) -> bool:
+    """Return whether both values are set and are single-line scalars."""
+    values = (field.old, field.new)
+    return all(
+        value is not ABSENT and not isinstance(value, Mapping | list) and "\n" not in str(value)
+        for value in values
+    )
+
+
+def compare_fields(before: Any, after: Any, path: str = "") -> Iterator[FieldChange]:
+    """Yield each field that differs, in the order of the new object."""
+    if isinstance(before, Mapping) and isinstance(after, Mapping):
+        for key in (*after, *(key for key in before if key not in after)):
+            child_path = f"{path}.{key}" if path else str(key)
+            yield from compare_fields(before.get(key, ABSENT), after.get(key, ABSENT), child_path)
+    elif isinstance(before, list) and isinstance(after, list):
+        yield from _compare_lists(before, after, path)
+    elif before != after:
+        old, new = _parse_embedded_json(before), _parse_embedded_json(after)
+        if old is not None and new is not None:
+            yield from compare_fields(old, new, path)
+        else:
+            yield FieldChange(path, before, after)
+
+
+def _parse_embedded_json(value: Any) -> dict[str, Any] | None:
+    """Parse a string that holds a JSON object, as KServe's ConfigMap values do."""
+    if not isinstance(value, str) or not value.lstrip().startswith("{"):
+        return None
+    try:
+        parsed = json.loads(value)
+    except ValueError:
+        return None
+    return parsed if isinstance(parsed, dict) else None
+
+
+def _compare_lists(before: list[Any], after: list[Any], path: str) -> Iterator[FieldChange]:
+    old, new = _index_by_identity(before), _index_by_identity(after)
+    for name in (*new, *(name for name in old if name not in new)):
+        yield from compare_fields(old.get(name, ABSENT), new.get(name, ABSENT), f"{path}[{name}]")
+    common = [name for name in old if name in new]
+    if common != [name for name in new if name in old]:
+        yield FieldChange(f"{path} (order)", list(old), list(new))
+
+
+def _index_by_identity(values: list[Any]) -> dict[str, Any]:
+    """Index list items by identity, numbering duplicates."""
+    named: dict[str, Any] = {}
+    for value in values:
+        name, count = _identify(value), 2
+        key = name
+        while key in named:
+            key, count = f"{name}#{count}", count + 1
+        named[key] = value
+    return named
+
+
+def _identify(value: Any) -> str:
+    """Return the key that distinguishes a list item from its siblings."""
+    if not isinstance(value, Mapping):
+        return str(value)
+    if "type" in value and "status" in value:
+        return str(value["type"])
+    matches = value.get("matches") or value.get("match")
+    if matches:
+        return ", ".join(_format_match(match) for match in matches)
+    return _get_item_name(value) or _to_compact_json(value)
+
+
+def _get_item_name(value: Mapping[str, Any]) -> str:
+    """Return the name of a backend, host, canary, container or port, or ""."""
+    inner = value.get("destination") or value.get("predictor")
+    if isinstance(inner, Mapping):
+        named = inner.get("host") or inner.get("name")
+        return f"{named}{_format_suffix(inner.get('subset'), '/')}" if named else ""
+    if "name" in value:
+        return f"{value['name']}{_format_suffix(value.get('sectionName'), '/')}"
+    keys = ("host", "path", "type", "port", "key")
+    return next((str(value[key]) for key in keys if isinstance(value.get(key), str | int)), "")
+
+
+def _format_suffix(value: Any, mark: str) -> str:
+    return f"{mark}{value}" if value else ""
+
+
+def _format_match(match: Any) -> str:
+    """Format a match, using just the path if it has no other conditions."""
+    if not isinstance(match, Mapping):
+        return str(match)
+    path = match.get("path")
+    if isinstance(path, Mapping) and set(match) == {"path"}:
+        return str(path.get("value"))
+    return _to_compact_json(match)
+
+
+def _to_compact_json(value: Any) -> str:
+    return json.dumps(value, sort_keys=True, separators=(",", ":"))

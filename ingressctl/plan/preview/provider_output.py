@@ -1,0 +1,210 @@
+"""Render the input objects with a provider, and compare the output of two providers.
+
+The comparison is semantic: both outputs are parsed into route tables and diffed per host. Features
+that a provider cannot express are reported as findings.
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.model import (
+    External,
+    Filter,
+    HeaderMatch,
+    Match,
+    PathMatch,
+    Redirect,
+    RewriteHost,
+    RewritePath,
+    Target,
+)
+from ingressctl.core.outcome import Fault, Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.providers.envoy import config_dump, snapshot
+from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+
+XDS = "envoy"
+XDS_PORT = 8080
+
+
+@dataclass(frozen=True, slots=True)
+class RenderResult:
+    """One provider's sorted objects, with the findings and errors from rendering them."""
+
+    provider: str
+    objects: tuple[Raw, ...]
+    findings: tuple[Finding, ...]
+    errors: tuple[tuple[Ref, Fault], ...]
+    rejections: tuple[Finding, ...]
+    world: World
+
+
+def render(
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> RenderResult:
+    """Render the inputs. An empty `settings.provider` selects the configured provider."""
+    if settings.provider == XDS:
+        return _render_xds(overlaid, settings, now, providers)
+    overlaid, rejections = dry_run.apply(overlaid, settings)
+    only = frozenset(item.ref for item in overlaid.inputs)
+    simulation = engine.run(overlaid.world, settings, now=now, providers=providers, only=only)
+    objects = {
+        ref_of(obj): obj
+        for result in simulation.steps
+        for obj in _list_managed_objects(result, settings)
+    }
+    return RenderResult(
+        settings.provider,
+        tuple(objects[ref] for ref in sorted(objects, key=_get_sort_key)),
+        tuple(dict.fromkeys(item for result in simulation.steps for item in result.findings)),
+        tuple((result.ref, error) for result in simulation.steps for error in result.errors),
+        rejections,
+        simulation.world,
+    )
+
+
+def _list_managed_objects(result: engine.ReconcileResult, settings: Settings) -> Iterator[Raw]:
+    if "routes" in settings.write:
+        yield from result.emission.objects
+    if "workloads" in settings.write:
+        yield from (child.body for child in result.outcome.children)
+
+
+def _get_sort_key(ref: Ref) -> tuple[str, str, str]:
+    return (ref.kind, ref.namespace, ref.name)
+
+
+def _render_xds(
+    overlaid: Overlay, settings: Settings, now: datetime, providers: Mapping[str, Provider]
+) -> RenderResult:
+    served = proxy_routes.compute_routes(overlaid, settings, now=now, providers=providers)
+    facts = EndpointSliceResolver.of(served.world)
+    book = snapshot.SnapshotBuilder(facts, XDS_PORT, "127.0.0.1")
+    book.replace(served.routes, facts)
+    objects = tuple(config_dump.dump_resources(book.resources))
+    return RenderResult(
+        XDS, objects, served.findings, served.errors, served.rejections, served.world
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class HostDifference:
+    """A unified diff of the rules that two providers produce for a host."""
+
+    host: str
+    lines: tuple[str, ...]
+
+
+def compare(
+    first: RenderResult,
+    second: RenderResult,
+    settings: Settings,
+    providers: Mapping[str, Provider],
+) -> tuple[HostDifference, ...]:
+    """Return the differences between two outputs, sorted by host."""
+    first_rules = _group_rules_by_host(_build_table(first, settings, providers))
+    second_rules = _group_rules_by_host(_build_table(second, settings, providers))
+    found: list[HostDifference] = []
+    for host in sorted({*first_rules, *second_rules}):
+        left, right = first_rules.get(host, []), second_rules.get(host, [])
+        if left != right:
+            lines = difflib.unified_diff(
+                left, right, first.provider, second.provider, "", "", 9, ""
+            )
+            found.append(HostDifference(host, tuple(lines)[2:]))
+    return tuple(found)
+
+
+def _build_table(
+    rendering: RenderResult, settings: Settings, providers: Mapping[str, Provider]
+) -> Table:
+    reads = Reads(
+        rendering.world, replace(settings, provider=rendering.provider), providers=providers
+    )
+    return providers[rendering.provider].read(rendering.objects, reads=reads)
+
+
+def _group_rules_by_host(table: Table) -> dict[str, list[str]]:
+    """Return each host's formatted rules in evaluation order."""
+    found: dict[str, list[str]] = {}
+    for virtual_host in table.hosts:
+        for host in virtual_host.hosts:
+            lines = found.setdefault(host, [])
+            lines.extend(line for line in _format_rules(virtual_host) if line not in lines)
+    for refusal in table.refusals:
+        for host in refusal.hosts:
+            found.setdefault(host, []).append(f"refused: {refusal.reason}")
+    return found
+
+
+def _format_rules(virtual_host: VirtualHost) -> Iterator[str]:
+    for rule in virtual_host.rules:
+        for match in rule.matches:
+            yield f"{_format_match(match)} -> {_format_backends(rule)}{_format_actions(rule)}"
+
+
+def _format_match(match: TableMatch) -> str:
+    """Format a match, omitting the redundant `:authority` header."""
+    inner: Match = match.match
+    headers = [_format_header(header) for header in inner.headers if header.name != ":authority"]
+    method = [inner.method] if inner.method else []
+    return " and ".join([_format_path(inner.path), *method, *headers])
+
+
+MATCH_ALL_PATHS = (("prefix", "/"), ("regex", "^/.*$"), ("regex", "/.*"))
+
+
+def _format_path(path: PathMatch | None) -> str:
+    if path is None or (path.kind, path.value) in MATCH_ALL_PATHS:
+        return "any path"
+    return f"{path.kind} {path.value}"
+
+
+def _format_header(header: HeaderMatch) -> str:
+    return f"{header.name} {header.kind} {header.value}".rstrip()
+
+
+def _format_backends(rule: TableRule) -> str:
+    if rule.status:
+        return f"status {rule.status}"
+    shares = (
+        f"{_format_target(split.target)}:{split.port} {share:.0%}" for split, share in rule.shares()
+    )
+    return ", ".join(shares)
+
+
+def _format_target(target: Target) -> str:
+    if isinstance(target, External):
+        return target.host
+    return f"{target.namespace}/{target.name}"
+
+
+def _format_actions(rule: TableRule) -> str:
+    words = [_format_filter(item) for item in rule.filters]
+    words += [f"timeout {rule.timeout}"] if rule.timeout else []
+    return f" ({'; '.join(words)})" if words else ""
+
+
+def _format_filter(item: Filter) -> str:
+    if isinstance(item, RewriteHost):
+        return f"host {item.host}"
+    if isinstance(item, RewritePath):
+        return f"path {item.kind} {item.value}"
+    if isinstance(item, Redirect):
+        return f"redirect {item.status}"
+    return "headers " + ", ".join(f"{name}={value}" for name, value in item.headers)

@@ -1,0 +1,176 @@
+"""Build a working sample request for each InferenceService and InferenceGraph.
+
+`status.url` lacks the inference path, which depends on the protocol: v1, v2 (Open Inference
+Protocol) or OpenAI. For gRPC, the host and method are shown instead.
+
+Each request is traced through the generated routes and omitted if it reaches no backend.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Request
+from ingressctl.plan import registry
+from ingressctl.plan.explain import tracer
+from ingressctl.plan.explain.model import iter_leaves
+from ingressctl.plan.routing import gateway_topology, proxy_routes
+from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.sources.kserve.common import models
+
+OPENAI_SERVERS = ("huggingface", "vllm")
+OPENAI_CHAT_PATH = "/openai/v1/chat/completions"
+GRPC_METHODS: Mapping[str, str] = {
+    "grpc-v1": "tensorflow.serving.PredictionService/Predict",
+    "grpc-v2": "inference.GRPCInferenceService/ModelInfer",
+}
+RUNTIMES = (
+    ("serving.kserve.io", "ServingRuntime"),
+    ("serving.kserve.io", "ClusterServingRuntime"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class SampleRequest:
+    """A service's request URLs. `external_url` is "" if the service is cluster-local."""
+
+    service: Ref
+    external_url: str
+    internal_url: str
+    grpc_method: str = ""
+
+    def format(self, url: str) -> str:
+        """Format the request for one of the URLs."""
+        if self.grpc_method:
+            return f"{self.service}: grpc {urlsplit(url).netloc} {self.grpc_method}"
+        return f"{self.service}: POST {url}"
+
+
+def format_requests(
+    simulation: Simulation,
+    *,
+    settings: Settings,
+    providers: Mapping[str, Provider] | None = None,
+    only: Container[Ref] | None = None,
+) -> tuple[str, ...]:
+    """Return lines with an external and an in-cluster request for each service."""
+    installed = registry.load_providers() if providers is None else providers
+    carried = proxy_routes.build_tables(simulation, settings, installed)
+
+    def is_routable(url: str, via: str = "") -> bool:
+        explanation = tracer.explain(
+            _build_request(url),
+            simulation.world,
+            settings,
+            via=via,
+            providers=installed,
+            carried=carried,
+        )
+        ends = (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt))
+        return any(leaf.status == 0 for leaf in ends)
+
+    lines: list[str] = []
+    for item in list_requests(simulation, settings=settings):
+        if only is not None and item.service not in only:
+            continue
+        if item.external_url and is_routable(item.external_url):
+            lines.append(item.format(item.external_url))
+        if is_routable(item.internal_url) or is_routable(item.internal_url, gateway_topology.MESH):
+            lines.append(f"{item.format(item.internal_url)} (in the cluster)")
+    return tuple(lines)
+
+
+def _build_request(url: str) -> Request:
+    parts = urlsplit(url)
+    return Request(
+        "POST",
+        parts.netloc,
+        parts.path,
+        {},
+        scheme="https" if parts.scheme == "https" else "http",
+        port=parts.port or 0,
+    )
+
+
+def list_requests(simulation: Simulation, *, settings: Settings) -> Iterator[SampleRequest]:
+    """Yield a sample request for each service that has a URL."""
+    for result in simulation.steps:
+        obj = simulation.world.get(result.ref)
+        url = _get_status_url(result)
+        if obj is None or not url:
+            continue
+        try:
+            path, call = _get_path_and_method(result.ref, obj, simulation)
+        except FieldTypeError:
+            continue
+        internal_url = str(((result.outcome.status or {}).get("address") or {}).get("url") or "")
+        local = (urlsplit(url).hostname or "").endswith(f".svc.{settings.cluster_domain}")
+        external_url = "" if local else url.rstrip("/") + path
+        yield SampleRequest(
+            result.ref, external_url, (internal_url or url).rstrip("/") + path, call
+        )
+
+
+def _get_path_and_method(ref: Ref, obj: Raw, simulation: Simulation) -> tuple[str, str]:
+    """Return the inference path and the gRPC method. A graph accepts any path."""
+    if ref[:2] == inferencegraphs.KIND:
+        return "/", ""
+    service = InferenceService(obj)
+    return get_inference_path(service, simulation), GRPC_METHODS.get(
+        _detect_protocol(service, simulation), ""
+    )
+
+
+def _get_status_url(result: ReconcileResult) -> str:
+    return str((result.outcome.status or {}).get("url") or "")
+
+
+def get_inference_path(service: InferenceService, simulation: Simulation) -> str:
+    """Return the inference path for the service's protocol and model name."""
+    protocol = _detect_protocol(service, simulation)
+    if protocol in GRPC_METHODS:
+        return f"/{GRPC_METHODS[protocol]}"
+    if protocol == "openai":
+        return OPENAI_CHAT_PATH
+    if protocol == "v2":
+        return f"/v2/models/{service.name}/infer"
+    return f"/v1/models/{service.name}:predict"
+
+
+def _detect_protocol(service: InferenceService, simulation: Simulation) -> str:
+    model = service.spec.predictor.model or {}
+    if not model:
+        return models.get_custom_protocol(service.raw["spec"]["predictor"])
+    declared = str(model.get("protocolVersion") or "")
+    if declared:
+        return declared
+    kind = str((model.get("modelFormat") or {}).get("name") or "")
+    if kind in OPENAI_SERVERS:
+        return "openai"
+    runtime = _find_runtime(service, model, simulation)
+    supported = tuple((runtime.get("spec") or {}).get("protocolVersions") or ())
+    return "v2" if supported and "v1" not in supported and "v2" in supported else "v1"
+
+
+def _find_runtime(
+    service: InferenceService, model: Mapping[str, Any], simulation: Simulation
+) -> Mapping[str, Any]:
+    """Return the runtime named in the model spec or recorded in the status."""
+    recorded = service.status.get("servingRuntimeName") or service.status.get(
+        "clusterServingRuntimeName"
+    )
+    name = str(model.get("runtime") or recorded or "")
+    for group, kind in RUNTIMES:
+        namespace = service.namespace if kind == "ServingRuntime" else ""
+        found = simulation.world.get(Ref(group, kind, namespace, name))
+        if found is not None:
+            return found
+    return {}

@@ -1,0 +1,314 @@
+"""The controller's RBAC rules, from which the Helm chart's roles are generated.
+
+Each rule lists the features that need it, such as a provider, workload management or Knative. The
+watched resources come from the same table, so the controller requests nothing without permission.
+Tests check that every permission is used.
+
+Objects are written with server-side apply, which needs `create` and `patch` but not `update`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any, Literal, Protocol
+
+from ingressctl.core import alias_service
+from ingressctl.core.settings import Part
+from ingressctl.core.world import Kind
+from ingressctl.plan import kinds
+from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
+
+RoleScope = Literal["everywhere", "config", "knative", "own"]
+"""The scope of a role: all watched namespaces, or one specific namespace."""
+
+Feature = str
+"""A feature of an installation, such as ``workloads``, ``knative`` or ``provider:NAME``."""
+
+READ = ("get", "list", "watch")
+WRITE = ("create", "patch", "delete")
+
+LEASE = "ingressctl-controller"
+BASELINE = "ingressctl-routing-baseline"
+CERTIFICATES = "ingressctl-xds-certificates"
+XDS_SERVICE = "ingressctl-xds"
+"""The Service that proxies connect to. The xDS server's certificate is issued for it."""
+
+WRITES: Feature = "writes"
+"""Enabled unless the controller runs in dry-run mode."""
+ROUTES: Feature = "routes"
+WORKLOADS: Feature = "workloads"
+KNATIVE: Feature = "knative"
+LEADER: Feature = "leader"
+XDS = "provider:envoy"
+
+
+class ProviderInfo(Protocol):
+    """The parts of a provider that determine its permissions."""
+
+    @property
+    def name(self) -> str:
+        """The provider's name in the configuration."""
+        ...
+
+    @property
+    def kinds(self) -> tuple[Kind, ...]:
+        """The kinds that the provider writes."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class PolicyRule:
+    """Verbs on one resource. `when` lists required features in addition to the role's."""
+
+    group: str
+    resource: str
+    verbs: tuple[str, ...]
+    when: tuple[Feature, ...] = ()
+    names: tuple[str, ...] = ()
+    namespaced: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class Role:
+    """Rules that are granted together as a ClusterRole or a namespaced Role."""
+
+    name: str
+    scope: RoleScope
+    rules: tuple[PolicyRule, ...]
+    when: tuple[Feature, ...] = ()
+
+
+EXTRA_READS: Mapping[str, tuple[Kind, ...]] = {
+    "envoy": (("discovery.k8s.io", "EndpointSlice"),),
+    "gateway_api": (("gateway.networking.k8s.io", "ReferenceGrant"),),
+    "ingress": (("networking.k8s.io", "IngressClass"),),
+}
+"""Kinds that a provider reads in addition to those it writes."""
+
+EXTRA_WRITES: Mapping[Kind, tuple[tuple[str, tuple[str, ...]], ...]] = {
+    # OpenShift requires this permission for a Route that sets its own host.
+    ("route.openshift.io", "Route"): (("routes/custom-host", ("create", "update")),),
+}
+"""Additional subresources and verbs required to write a kind."""
+
+_SERVICE: Kind = ("", "Service")
+_DEPLOYMENT: Kind = ("apps", "Deployment")
+_KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
+_CONFIG_MAP: Kind = ("", "ConfigMap")
+_GRAPH: Kind = (kinds.KSERVE, "InferenceGraph")
+_HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
+_SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
+
+WATCH_LABELS: Mapping[Kind, str] = {_CONFIG_MAP: GRAPH_LABEL}
+"""Kinds that are watched only with this label in workload namespaces.
+
+Only the routers' ConfigMaps are needed, and unrelated ones may be large.
+"""
+
+
+def _allow_read(kind: Kind, *when: Feature) -> PolicyRule:
+    resource = kinds.BY_IDENTITY[kind]
+    return PolicyRule(
+        resource.group, resource.plural, READ, tuple(when), namespaced=resource.namespaced
+    )
+
+
+def _allow_write(kind: Kind, *when: Feature) -> PolicyRule:
+    return replace(_allow_read(kind), verbs=WRITE, when=(WRITES, *when))
+
+
+BASE = Role(
+    "base",
+    "everywhere",
+    (
+        _allow_read(kinds.INFERENCE_SERVICE),
+        PolicyRule(kinds.KSERVE, "inferenceservices/status", ("patch",), (WRITES,)),
+        # Setting blockOwnerDeletion requires permission to update the owner's finalizers.
+        PolicyRule(kinds.KSERVE, "inferenceservices/finalizers", ("update",), (WRITES,)),
+        _allow_read(_GRAPH),
+        PolicyRule(kinds.KSERVE, "inferencegraphs/status", ("patch",), (WRITES,)),
+        PolicyRule(kinds.KSERVE, "inferencegraphs/finalizers", ("update",), (WRITES,)),
+        _allow_read((kinds.KSERVE, "ServingRuntime")),
+        _allow_read((kinds.KSERVE, "ClusterServingRuntime")),
+        _allow_read((kinds.KSERVE, "ClusterStorageContainer")),
+        _allow_read(_SERVICE),
+        _allow_read(_DEPLOYMENT),
+        _allow_read(_KNATIVE_SERVICE, KNATIVE),
+        PolicyRule("events.k8s.io", "events", ("create",), (WRITES,)),
+    ),
+)
+"""The role that every installation needs."""
+
+COMPONENTS = Role(
+    "workloads",
+    "everywhere",
+    (
+        _allow_write(_SERVICE),
+        _allow_write(_DEPLOYMENT),
+        _allow_write(_KNATIVE_SERVICE, KNATIVE),
+        _allow_read(_HPA),
+        _allow_write(_HPA),
+        _allow_read(_SCALED_OBJECT),
+        _allow_write(_SCALED_OBJECT),
+        _allow_read(_CONFIG_MAP),
+        _allow_write(_CONFIG_MAP),
+    ),
+    (WORKLOADS,),
+)
+"""The role for managing component and router workloads in place of KServe."""
+
+CONFIGURATION = (
+    Role(
+        "configuration",
+        "config",
+        (
+            _allow_read(_CONFIG_MAP),
+            # Server-side apply names the object, so even its creation can be limited by name.
+            PolicyRule("", "configmaps", ("create", "patch"), (WRITES, ROUTES), names=(BASELINE,)),
+        ),
+    ),
+    Role("knative-configuration", "knative", (_allow_read(_CONFIG_MAP),), (KNATIVE,)),
+)
+"""The roles for reading ConfigMaps in the KServe and Knative namespaces."""
+
+COORDINATION = (
+    Role(
+        "leader",
+        "own",
+        (
+            PolicyRule(
+                "coordination.k8s.io", "leases", ("create",)
+            ),  # create cannot be name-scoped
+            PolicyRule("coordination.k8s.io", "leases", ("get", "update"), names=(LEASE,)),
+        ),
+        (LEADER, WRITES),
+    ),
+    Role(
+        "certificates",
+        "own",
+        (
+            PolicyRule("", "secrets", ("create",), (WRITES,)),
+            PolicyRule("", "secrets", ("get",), names=(CERTIFICATES,)),
+            PolicyRule("", "secrets", ("patch",), (WRITES,), names=(CERTIFICATES,)),
+        ),
+        (XDS, WRITES, ROUTES),
+    ),
+)
+"""The roles for state that replicas share: the leader Lease and the xDS certificates."""
+
+
+def build_provider_role(provider: ProviderInfo) -> Role:
+    """Return the role for the kinds that a provider reads and writes.
+
+    Raises KeyError if a kind is not in `kinds.RESOURCES`.
+    """
+    written = [
+        rule
+        for kind in alias_service.list_written_kinds(provider.kinds)
+        for rule in _list_route_write_rules(kind)
+    ]
+    read_kinds = (*provider.kinds, *EXTRA_READS.get(provider.name, ()))
+    read = [_allow_read(kind) for kind in read_kinds if kind != _SERVICE]  # BASE covers these
+    return Role(
+        f"provider-{provider.name.replace('_', '-')}",
+        "everywhere",
+        (*read, *written),
+        (get_provider_feature(provider.name),),
+    )
+
+
+def _list_route_write_rules(kind: Kind) -> Iterator[PolicyRule]:
+    rule = _allow_write(kind, ROUTES)
+    yield rule
+    for resource, verbs in EXTRA_WRITES.get(kind, ()):
+        yield replace(rule, resource=resource, verbs=verbs)
+
+
+def get_provider_feature(provider: str) -> Feature:
+    """Return the feature name for a provider."""
+    return f"provider:{provider}"
+
+
+def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
+    """Return every role that an installation with these providers might need."""
+    provider_roles = (
+        build_provider_role(item) for item in sorted(providers, key=lambda item: item.name)
+    )
+    return (BASE, COMPONENTS, *provider_roles, *CONFIGURATION, *COORDINATION)
+
+
+def select_features(
+    *,
+    providers: Iterable[str],
+    write: frozenset[Part],
+    knative: bool,
+    dry_run: bool = False,
+    leader: bool = True,
+) -> frozenset[Feature]:
+    """Return the features that the given `run` settings enable."""
+    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader}
+    enabled = (feature for feature, is_on in chosen.items() if is_on)
+    return frozenset((*enabled, *write, *map(get_provider_feature, providers)))
+
+
+def filter_roles(all_roles: Iterable[Role], features: Iterable[Feature]) -> tuple[Role, ...]:
+    """Return the roles and rules that the features need, omitting empty roles."""
+    enabled = frozenset(features)
+    return tuple(
+        replace(role, rules=rules)
+        for role in all_roles
+        if enabled.issuperset(role.when)
+        and (rules := tuple(rule for rule in role.rules if enabled.issuperset(rule.when)))
+    )
+
+
+def list_watched(
+    all_roles: Iterable[Role], features: Iterable[Feature]
+) -> tuple[tuple[kinds.Resource, RoleScope], ...]:
+    """Return the resources to watch for the features, each with its scope."""
+    by_plural = {(item.group, item.plural): item for item in kinds.RESOURCES}
+    found = (
+        (by_plural[rule.group, rule.resource], role.scope)
+        for role in filter_roles(all_roles, features)
+        for rule in role.rules
+        if "watch" in rule.verbs
+    )
+    return tuple(dict.fromkeys(found))
+
+
+def to_chart_data(all_roles: Iterable[Role]) -> dict[str, Any]:
+    """Serialize the roles for the Helm chart, whose templates select from them."""
+    return {"roles": [_serialize_role(role) for role in all_roles]}
+
+
+def _serialize_role(role: Role) -> dict[str, Any]:
+    return {
+        "name": role.name,
+        "place": role.scope,
+        "when": list(role.when),
+        "blocks": [
+            {"when": list(when), "namespaced": namespaced, "rules": rules}
+            for (when, namespaced), rules in _group_rules(role.rules).items()
+        ],
+    }
+
+
+def _group_rules(
+    rules: Iterable[PolicyRule],
+) -> Mapping[tuple[tuple[Feature, ...], bool], list[Any]]:
+    """Serialize rules, grouped by required features and scope."""
+    found: dict[tuple[tuple[Feature, ...], bool], list[Any]] = {}
+    for rule in rules:
+        found.setdefault((rule.when, rule.namespaced), []).append(_serialize_rule(rule))
+    return found
+
+
+def _serialize_rule(rule: PolicyRule) -> dict[str, Any]:
+    names = {"resourceNames": list(rule.names)} if rule.names else {}
+    return {
+        "apiGroups": [rule.group],
+        "resources": [rule.resource],
+        **names,
+        "verbs": list(rule.verbs),
+    }

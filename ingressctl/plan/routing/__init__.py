@@ -1,0 +1,1 @@
+"""Build the route tables, host indexes and gateway topology of a snapshot."""

@@ -1,0 +1,41 @@
+"""Resolve in-cluster requests that address a Service by DNS name and need no route.
+
+A pod's resolver expands ``name.ns`` and ``name.ns.svc``, so both short forms are accepted.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.model import Service, Split
+from ingressctl.core.table import Hop, Loss, Request, TableRule
+from ingressctl.core.world import Reads
+
+PROVIDER = "cluster DNS"
+HTTP_PORT = 80
+
+
+def build_direct_hop(request: Request, losers: tuple[Loss, ...], reads: Reads) -> Hop | None:
+    """Return a hop straight to the Service named by the host, or None if it is missing."""
+    ref = parse_service_host(request.bare_host, reads.settings.cluster_domain)
+    if ref is None or reads.get(ref) is None:
+        return None
+    _, _, port = request.host.rpartition(":")
+    number = int(port) if port.isdecimal() else HTTP_PORT
+    split = Split(Service(ref.namespace, ref.name), number, 100)
+    rule = TableRule(ref, "itself", (), (split,))
+    return Hop(
+        request.entry, rule, request.bare_host, request.host, request.path, request.headers, losers
+    )
+
+
+def is_service(request: Request, reads: Reads) -> bool:
+    """Return whether the request's host is the DNS name of an existing Service."""
+    ref = parse_service_host(request.bare_host, reads.settings.cluster_domain)
+    return ref is not None and reads.get(ref) is not None
+
+
+def parse_service_host(host: str, cluster_domain: str) -> Ref | None:
+    """Return the Service that ``name.ns``, ``name.ns.svc`` or the full name refers to."""
+    bare = host.rstrip(".").removesuffix(f".{cluster_domain}").removesuffix(".svc")
+    name, _, namespace = bare.partition(".")
+    return Ref("", "Service", namespace, name) if namespace and "." not in namespace else None

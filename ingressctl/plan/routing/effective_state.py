@@ -1,0 +1,62 @@
+"""Compute the snapshot that read-only commands query.
+
+Services from input manifests are reconciled. Objects already in the cluster are taken as they are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.outcome import Fault, Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table
+from ingressctl.core.world import World
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.simulate import dry_run, engine
+
+
+@dataclass(frozen=True, slots=True)
+class EffectiveState:
+    """The snapshot after reconciling the inputs, and any failures along the way.
+
+    `extra_tables` holds the route tables of providers that create no Kubernetes objects.
+    """
+
+    world: World
+    rejections: tuple[Finding, ...]
+    failures: tuple[Finding, ...] = ()
+    errors: tuple[tuple[Ref, Fault], ...] = ()
+    extra_tables: tuple[Table, ...] = ()
+
+    @property
+    def is_incomplete(self) -> bool:
+        """Whether an input was rejected or failed to reconcile."""
+        return bool(self.rejections or self.failures)
+
+
+def compute(
+    overlaid: Overlay, settings: Settings, *, now: datetime, providers: Mapping[str, Provider]
+) -> EffectiveState:
+    """Admit and reconcile the overlay's input objects."""
+    overlaid, rejections = dry_run.apply(overlaid, settings)
+    only = frozenset(item.ref for item in overlaid.inputs)
+    if not only:
+        return EffectiveState(overlaid.world, rejections)
+    simulation = engine.run(overlaid.world, settings, now=now, providers=providers, only=only)
+    return EffectiveState(
+        simulation.world,
+        rejections,
+        tuple(
+            finding
+            for result in simulation.steps
+            for finding in finding_report.list_failures(result)
+        ),
+        tuple((result.ref, error) for result in simulation.steps for error in result.errors),
+        proxy_routes.build_tables(simulation, settings, providers),
+    )

@@ -1,0 +1,103 @@
+"""Discover which gateways are private and which Service fronts each gateway.
+
+A request routed to a gateway's Service continues at that gateway. The mapping comes from the KServe
+and Knative configuration, and from Services that share an Istio Gateway's selector.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
+from ingressctl.core.model import External, Service, Target
+from ingressctl.core.naming import internal_host
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import gateways
+from ingressctl.sources.kserve.common import configuration as config
+
+MESH = "mesh"
+_VIA_TYPES = ("gateway", "ingress")
+
+
+@dataclass(frozen=True, slots=True)
+class GatewayTopology:
+    """The gateways of a cluster.
+
+    `private` gateways are only reachable in-cluster. `configured` gateways appear in the
+    configuration, with or without routes. `by_host` maps a Service's DNS name to its gateway.
+    """
+
+    private: frozenset[str]
+    configured: frozenset[str]
+    by_host: Mapping[str, str]
+    reads: Reads
+
+    def find_gateway(self, target: Target) -> str:
+        """Return the gateway that a target points to, or "" for an ordinary backend."""
+        name = get_dns_name(target, self.reads)
+        if isinstance(target, Service):
+            obj = self.reads.get(Ref("", "Service", target.namespace, target.name)) or {}
+            if is_alias(obj):
+                name = str(obj["spec"].get("externalName") or "").rstrip(".")
+        return self.by_host.get(name, "")
+
+
+def discover(reads: Reads) -> GatewayTopology:
+    """Discover the gateways in the snapshot."""
+    knative = gateways.find(reads)
+    by_host = _match_by_selector(reads)
+    private = {MESH, *(name for name, _ in knative.local)}
+    by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
+    try:
+        ingress = config.load_ingress(reads)
+    except configmaps.ConfigError:
+        ingress = configmaps.IngressConfig()
+    if ingress.localGateway:
+        private.add(ingress.localGateway)
+        for service in (ingress.localGatewayService, ingress.knativeLocalGatewayService):
+            if service:
+                by_host[service] = ingress.localGateway
+    configured = {
+        *private,
+        *(name for name, _ in knative.public),
+        *ingress.gateways,
+        *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
+    }
+    return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads)
+
+
+def _match_by_selector(reads: Reads) -> dict[str, str]:
+    """Map each Service that selects exactly one Istio Gateway's pods to that Gateway."""
+    found: dict[str, list[str]] = {}
+    by_selector: dict[frozenset[tuple[str, str]], list[str]] = {}
+    for gateway in reads.list(("networking.istio.io", "Gateway")):
+        key = _get_selector(gateway)
+        ref = ref_of(gateway)
+        by_selector.setdefault(key, []).append(f"{ref.namespace}/{ref.name}")
+    if not by_selector:
+        return {}
+    for service in reads.list(("", "Service")):
+        names = by_selector.get(_get_selector(service), [])
+        ref = ref_of(service)
+        host = internal_host(ref.name, ref.namespace, reads.settings.cluster_domain)
+        found.setdefault(host, []).extend(names)
+    return {host: names[0] for host, names in found.items() if len(names) == 1}
+
+
+def _get_selector(obj: Raw) -> frozenset[tuple[str, str]]:
+    return frozenset(((obj.get("spec") or {}).get("selector") or {"": ref_of(obj).name}).items())
+
+
+def get_dns_name(target: Target, reads: Reads) -> str:
+    """Return the DNS name of a route target."""
+    if isinstance(target, External):
+        return target.host.rstrip(".")
+    return internal_host(target.name, target.namespace, reads.settings.cluster_domain)
+
+
+def parse_via(text: str) -> tuple[str, str]:
+    """Split ``gateway ns/name``, ``ingress CLASS`` or a bare name into type and name."""
+    word, _, rest = text.strip().partition(" ")
+    return (word, rest.strip()) if word in _VIA_TYPES and rest else ("", text.strip())

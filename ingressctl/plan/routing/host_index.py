@@ -1,0 +1,74 @@
+"""Index routing objects by host, so that a lookup parses only the relevant ones.
+
+An object can affect a request only if it lists the host, a matching wildcard, or no host. Objects
+of unknown kinds match every host.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.table import patterns
+from ingressctl.core.world import Kind
+
+ANY_HOST = "*"
+
+
+class HostIndex:
+    """One provider's objects, indexed by host pattern."""
+
+    __slots__ = ("_by_host",)
+
+    def __init__(self, objects: Iterable[Raw], *, cluster_domain: str) -> None:
+        self._by_host: dict[str, dict[Ref, Raw]] = {}
+        for obj in objects:
+            ref = ref_of(obj)
+            for host in list_host_patterns(obj, ref, cluster_domain):
+                self._by_host.setdefault(host, {})[ref] = obj
+
+    def find(self, host: str) -> dict[Ref, Raw]:
+        """Return the objects that may affect a lowercase host without a port."""
+        found: dict[Ref, Raw] = {}
+        for pattern in patterns(host):
+            found |= self._by_host.get(pattern, {})
+        return found
+
+
+def list_host_patterns(obj: Raw, ref: Ref, cluster_domain: str) -> Iterator[str]:
+    """Yield an object's host patterns, including their short in-cluster forms."""
+    names = _HOSTS.get((ref.group, ref.kind), _list_any_host)(obj.get("spec") or {})
+    for name in names:
+        host = str(name).lower()
+        yield from naming.with_short_forms(host, cluster_domain)
+        if "." not in host and host != ANY_HOST:
+            full = naming.internal_host(host, ref.namespace, cluster_domain)
+            yield from naming.with_short_forms(full, cluster_domain)
+
+
+def _list_any_host(_: Mapping[str, Any]) -> Iterator[str]:
+    yield ANY_HOST
+
+
+def _list_virtual_service_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
+    yield from spec.get("hosts") or ()
+
+
+def _list_http_route_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
+    yield from spec.get("hostnames") or (ANY_HOST,)
+
+
+def _list_ingress_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
+    yield from (rule.get("host") or ANY_HOST for rule in spec.get("rules") or ())
+    if spec.get("defaultBackend"):
+        yield ANY_HOST
+
+
+_HOSTS: Mapping[Kind, Callable[[Mapping[str, Any]], Iterator[str]]] = {
+    ("networking.istio.io", "VirtualService"): _list_virtual_service_hosts,
+    ("gateway.networking.k8s.io", "HTTPRoute"): _list_http_route_hosts,
+    ("networking.k8s.io", "Ingress"): _list_ingress_hosts,
+    ("", "Service"): lambda _: iter(()),
+}

@@ -1,0 +1,159 @@
+"""Build and cache route tables per host.
+
+Only the objects that mention a host are parsed, along with the routes Knative would create for it,
+so the cost of a trace does not grow with the number of services.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.refs import Raw, Ref, group_of, ref_of
+from ingressctl.core import naming
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Request, Table
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.routing.host_index import HostIndex
+from ingressctl.sources.knative import traffic
+from ingressctl.sources.kserve.common import configuration as config
+
+_NAME = re.compile(r"\.Name\b")
+
+
+class HostTables:
+    """The route tables of a snapshot, built on demand per host.
+
+    `carried` holds the tables of providers without Kubernetes objects. They already include
+    Knative's routes.
+    """
+
+    __slots__ = (
+        "_carried",
+        "_groups",
+        "_indexes",
+        "_knative",
+        "_tables",
+        "reads",
+    )
+
+    def __init__(self, reads: Reads, carried: tuple[Table, ...]) -> None:
+        self.reads = reads
+        self._carried = carried
+        domain = reads.settings.cluster_domain
+        self._indexes = {
+            name: HostIndex(
+                (obj for kind in provider.kinds for obj in reads.list(kind)), cluster_domain=domain
+            )
+            for name, provider in sorted(reads.providers.items())
+            if provider.kinds
+        }
+        self._knative = reads.list(traffic.KNATIVE_SERVICE)
+        self._tables: dict[str, tuple[Table, ...]] = {}
+        self._groups = {group_of(str(obj.get("apiVersion"))) for obj in reads.world}
+
+    @property
+    def has_knative(self) -> bool:
+        """Whether the snapshot contains Knative Services."""
+        return bool(self._knative)
+
+    def get_for_host(self, host: str) -> tuple[Table, ...]:
+        """Return one table per provider for a lowercase host without a port."""
+        if host not in self._tables:
+            knative = () if self._carried else self._knative
+            knative_routes = tuple(_emit_knative_routes(knative, host, self.reads))
+            by_host = (
+                self._build_table(name, (*index.find(host).values(), *knative_routes))
+                for name, index in self._indexes.items()
+            )
+            self._tables[host] = (*self._carried, *by_host)
+        return self._tables[host]
+
+    def build_all(self) -> tuple[Table, ...]:
+        """Return one table per provider, covering all hosts."""
+        tables = (
+            self._build_table(
+                name, tuple(obj for kind in provider.kinds for obj in self.reads.list(kind))
+            )
+            for name, provider in sorted(self.reads.providers.items())
+            if provider.kinds
+        )
+        return (*self._carried, *tables)
+
+    def _build_table(self, name: str, objects: tuple[Raw, ...]) -> Table:
+        """Parse objects into a table, which is empty if the provider's API is not in use."""
+        provider = self.reads.providers[name]
+        groups = {group for group, _ in provider.kinds if group}
+        if groups & self._groups or any(ref_of(obj).group in groups for obj in objects):
+            return provider.read(objects, reads=self.reads)
+        return Table(name, ())
+
+
+def relevant(
+    refs: Iterable[Ref], request: Request, world: World, settings: Settings
+) -> frozenset[Ref]:
+    """Drop the InferenceServices and graphs that cannot affect the request.
+
+    This lets `explain` reconcile a few services instead of all of them. It relies on an object's
+    name appearing in its hosts and paths, so nothing is dropped if a template omits the name. The
+    targets of a kept graph are kept too.
+    """
+    try:
+        ingress = config.load_ingress(Reads(world, settings, providers={}))
+    except configmaps.ConfigError:
+        return frozenset(refs)
+    templates = (ingress.domainTemplate, *filter(None, [ingress.pathTemplate]))
+    if not all(_NAME.search(template) for template in templates):
+        return frozenset(refs)
+    text = f"{request.bare_host} {request.path}".lower()
+    candidates = frozenset(refs)
+    kept = frozenset(
+        ref for ref in candidates if ref[:2] not in _NAME_IN_HOST_KINDS or ref.name in text
+    )
+    return kept | (candidates & _find_graph_targets(kept, world))
+
+
+_NAME_IN_HOST_KINDS = (inferenceservices.KIND, inferencegraphs.KIND)
+"""Kinds whose hosts contain the object's name."""
+
+
+def _find_graph_targets(refs: Iterable[Ref], world: World) -> frozenset[Ref]:
+    """Return the services and graphs that the graphs in `refs` call, transitively."""
+    found: set[Ref] = set()
+    pending = [ref for ref in refs if ref[:2] == inferencegraphs.KIND]
+    while pending:
+        ref = pending.pop()
+        spec = inferencegraphs.parse_lenient(world.get(ref) or {})
+        for target in inferencegraphs.iter_targets(spec) if spec is not None else ():
+            for kind, name in zip(
+                _NAME_IN_HOST_KINDS, (target.serviceName, target.graphName), strict=True
+            ):
+                other = Ref(*kind, ref.namespace, name)
+                if name and other not in found:
+                    found.add(other)
+                    pending += [other] if kind == inferencegraphs.KIND else []
+    return frozenset(found)
+
+
+def _emit_knative_routes(services: tuple[Raw, ...], host: str, reads: Reads) -> Iterator[Raw]:
+    """Yield the objects that net-istio would create for Knative Services on a host.
+
+    Services whose VirtualService already exists are skipped.
+    """
+    emitter = reads.providers.get("istio")
+    if emitter is None:
+        return
+    for service in services:
+        if ref_of(service).name not in host:
+            continue
+        try:
+            route = traffic.build_route(service, reads=reads)
+        except (naming.NameFault, configmaps.ConfigError):
+            continue
+        if route is not None and reads.get(_to_virtual_service_ref(route.ref)) is None:
+            yield from emitter.emit((route,), reads=reads).objects
+
+
+def _to_virtual_service_ref(ref: Ref) -> Ref:
+    return Ref("networking.istio.io", "VirtualService", ref.namespace, ref.name)

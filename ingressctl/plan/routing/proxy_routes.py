@@ -1,0 +1,142 @@
+"""Compute the routes that a proxy would serve for a snapshot, keyed by owner.
+
+Both hops of Knative mode are included: the InferenceService's route ends at the local gateway,
+where the Knative Service's traffic split selects a revision.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Fault, Finding
+from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.checks import inputs
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.sources.knative import traffic
+
+UNSUPPORTED_FEATURE_CODE = "IC4001"
+"""The finding code for a feature that a provider cannot express."""
+
+RoutesByOwner = Mapping[Ref, tuple[Route, ...]]
+
+
+@dataclass(frozen=True, slots=True)
+class ServedRoutes:
+    """Routes by owner, with the findings from computing them.
+
+    Conflicts between owners are resolved later, when the routes are merged. `rejections` come from
+    admission, and `errors` lists the owners whose reconcile failed.
+    """
+
+    world: World
+    routes: RoutesByOwner
+    findings: tuple[Finding, ...]
+    errors: tuple[tuple[Ref, Fault], ...]
+    rejections: tuple[Finding, ...]
+
+
+def compute_routes(
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    provider: str = "envoy",
+) -> ServedRoutes:
+    """Return the routes that `provider` would serve for the overlay."""
+    settings = replace(settings, provider=provider)
+    unadmitted = overlaid.world
+    overlaid, rejections = dry_run.apply(overlaid, settings)
+    settings = replace(settings, fresh=settings.fresh | overlaid.fresh)
+    simulation = engine.run(overlaid.world, settings, now=now, providers=providers)
+    errors = [(result.ref, error) for result in simulation.steps for error in result.errors]
+    emissions = _collect_emissions(simulation, settings, providers[provider], providers, errors)
+    findings = (
+        *inputs.check_objects(unadmitted),
+        *(finding for result in simulation.steps for finding in result.findings),
+    )
+    routes = {ref: emission.routes for ref, emission in emissions.items() if emission.routes}
+    return ServedRoutes(
+        simulation.world,
+        routes,
+        tuple(dict.fromkeys((*overlaid.duplicates, *findings))),
+        tuple(errors),
+        rejections,
+    )
+
+
+def find_unsupported_features(
+    served: ServedRoutes, settings: Settings, *, now: datetime, providers: Mapping[str, Provider]
+) -> Mapping[str, tuple[Finding, ...]]:
+    """Return the features that the configured providers cannot express, by provider."""
+    steps: dict[Ref, engine.ReconcileResult] = {}
+    engine.run_one_pass(
+        served.world,
+        replace(settings, provider=""),
+        now=now,
+        sources=engine.SOURCES,
+        steps=steps,
+        providers=providers,
+    )
+    found: dict[str, tuple[Finding, ...]] = {}
+    for result in steps.values():
+        unsupported = tuple(
+            item for item in result.emission.findings if item.code == UNSUPPORTED_FEATURE_CODE
+        )
+        if unsupported:
+            name = result.outcome.provider
+            found[name] = (*found.get(name, ()), *unsupported)
+    return found
+
+
+def build_tables(
+    simulation: engine.Simulation, settings: Settings, providers: Mapping[str, Provider]
+) -> tuple[Table, ...]:
+    """Return the route tables of providers that create no Kubernetes objects."""
+    used = sorted(
+        {result.outcome.provider for result in simulation.steps if result.emission.routes}
+    )
+    reads = Reads(simulation.world, settings, providers=providers)
+    return tuple(_build_table(providers[name], simulation, reads) for name in used)
+
+
+def _build_table(provider: Provider, simulation: engine.Simulation, reads: Reads) -> Table:
+    emissions = _collect_emissions(simulation, reads.settings, provider, reads.providers, [])
+    return provider.read(provider.merge(emissions.values()).objects, reads=reads)
+
+
+def _collect_emissions(
+    simulation: engine.Simulation,
+    settings: Settings,
+    provider: Provider,
+    providers: Mapping[str, Provider],
+    errors: list[tuple[Ref, Fault]],
+) -> dict[Ref, Emission]:
+    """Return the provider's output for every owner, including Knative Services."""
+    reads = Reads(simulation.world, settings, providers=providers)
+    found = {result.ref: result.emission for result in simulation.steps if result.emission.routes}
+    return {**found, **dict(_emit_knative_routes(reads, provider, errors))}
+
+
+def _emit_knative_routes(
+    reads: Reads, provider: Provider, errors: list[tuple[Ref, Fault]]
+) -> Iterator[tuple[Ref, Emission]]:
+    """Yield the routes of every Knative Service that has a revision."""
+    for obj in reads.world.list(traffic.KNATIVE_SERVICE):
+        try:
+            route = traffic.build_route(obj, reads=reads)
+        except (naming.NameFault, configmaps.ConfigError) as error:
+            errors.append((ref_of(obj), Fault(str(error), "routes")))
+            continue
+        if route is not None:
+            yield ref_of(obj), provider.emit((route,), reads=reads)

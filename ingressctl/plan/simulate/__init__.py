@@ -1,0 +1,1 @@
+"""Run admission and the reconcilers against a snapshot until it stops changing."""

@@ -1,0 +1,40 @@
+"""Simulate applying manifests: the API server defaults or rejects each object.
+
+This runs the same admission as the webhook. If an object is rejected, its version in the base
+snapshot is kept.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.manifests.overlay import InputObject, Overlay
+from ingressctl.plan.simulate import admission_review
+
+
+def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding, ...]]:
+    """Return the overlay as it would be stored, and the findings for rejected objects."""
+    rejections: list[Finding] = []
+    stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections))
+    world = overlaid.base.overlay(item.obj for item in stored) if stored else overlaid.base
+    return replace(overlaid, world=world, inputs=stored), tuple(rejections)
+
+
+def readmit(items: Iterable[InputObject], world: World, settings: Settings) -> World:
+    """Return a snapshot in which `items` are admitted again under different settings."""
+    return world.overlay(item.obj for item in _admit_all(items, world, settings, []))
+
+
+def _admit_all(
+    items: Iterable[InputObject], world: World, settings: Settings, rejections: list[Finding]
+) -> Iterator[InputObject]:
+    for item in items:
+        result = admission_review.review(item.obj, old=item.before, world=world, settings=settings)
+        if result.rejections:
+            rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
+        else:
+            yield replace(item, obj=result.stored)

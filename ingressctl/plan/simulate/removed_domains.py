@@ -1,0 +1,129 @@
+"""Remove hosts of deleted ``additionalIngressDomains`` from routes that are otherwise kept.
+
+Routes are not rendered again while their owner is unready or invalid, because the new backends may
+not exist. The stored objects are edited instead, so that only the hosts change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
+from ingressctl.api.schemas import statuses
+from ingressctl.api.switches import Switch
+from ingressctl.core.outcome import Outcome
+from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.ports import Emission
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.plan.simulate import host_removal, sync_and_prune
+from ingressctl.sources.kserve.common import configuration, domain_templates
+
+
+def prune(
+    obj: Raw, outcome: Outcome, emission: Emission, kinds: tuple[Kind, ...], reads: Reads
+) -> tuple[Outcome, Emission]:
+    """Add the edits and deletions that take removed domains out of the kept routes."""
+    if not _is_applicable(obj, outcome, reads):
+        return outcome, emission
+    kept = _find_kept_routes(obj, outcome, emission, kinds, reads)
+    has_xds = any(not provider.kinds for provider in reads.providers.values())
+    prefix, current = _find_current_hosts(obj, reads) if kept or has_xds else ("", frozenset())
+    if not prefix:
+        return outcome, emission
+    edited, emptied = _edit_routes(kept, prefix, current, reads)
+    keep = replace(outcome.keep, additional_hosts=current, excluded=frozenset(emptied))
+    gone = () if edited else outcome.gone  # an edited route still points to its old backends
+    return (
+        replace(outcome, keep=keep, gone=gone),
+        replace(emission, objects=(*emission.objects, *edited)),
+    )
+
+
+def _is_applicable(obj: Raw, outcome: Outcome, reads: Reads) -> bool:
+    keep = outcome.keep
+    if (
+        not keep.holds_any
+        or keep.hidden
+        or not (
+            reads.differs(Switch.EXACT_ROUTE_UPDATES) and reads.differs(Switch.PRUNE_STALE_ROUTES)
+        )
+    ):
+        return False
+    opted_out_of_updates = keep.frozen and not outcome.faults
+    return bool(obj.get("status")) and not opted_out_of_updates
+
+
+def _find_kept_routes(
+    obj: Raw, outcome: Outcome, emission: Emission, kinds: tuple[Kind, ...], reads: Reads
+) -> list[Raw]:
+    owned = reads.owned(owner_of(obj), but=set(map(ref_of, emission.objects)))
+    routes = (
+        route for route in owned if sync_and_prune.is_routing(route, kinds) and not is_paused(route)
+    )
+    return sorted((route for route in routes if outcome.keep.holds(ref_of(route))), key=ref_of)
+
+
+def _find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
+    """Return the prefix that precedes each additional domain, and all hosts that must stay."""
+    try:
+        ingress = configuration.load_ingress(reads)
+    except configmaps.ConfigError:
+        return "", frozenset()
+    claimants = (item for item in reads.claimants if item.kind == ref_of(obj)[:2])
+    claimed = [claim.host for claimant in claimants for claim in claimant.of(obj, reads)]
+    if not claimed:
+        return "", frozenset()
+    status = statuses.sanitize(obj).get("status") or {}
+    is_knative = status.get("deploymentMode") in ("Knative", "Serverless", "ModelMesh")
+    domains = configuration.list_knative_domains(reads) if is_knative else (ingress.ingressDomain,)
+    reported = urlsplit(status.get("url", ""))
+    candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])
+    prefixes = (
+        domain_templates.domain_prefix(
+            item, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH)
+        )
+        for item in candidates
+    )
+    prefix = next(filter(None, prefixes), "")
+    urls = (part.get("url", "") for part in (status, *status.get("components", {}).values()))
+    return prefix, frozenset(
+        (
+            *claimed,
+            *(prefix + domain for domain in ingress.additionalIngressDomains),
+            *filter(None, (urlsplit(url).hostname for url in urls)),
+            *(ingress.pathTemplateHosts or (ingress.ingressDomain,)),
+        )
+    )
+
+
+def _edit_routes(
+    routes: Iterable[Raw], prefix: str, current: frozenset[str], reads: Reads
+) -> tuple[list[Raw], list[Ref]]:
+    """Return the routes that lose some of their hosts, and those that lose all of them."""
+    domain = reads.settings.cluster_domain
+    served = [(route, host_removal.find_hosts(route, prefix, domain)) for route in routes]
+    staying = current | _find_primary_host([names for _, names in served], current)
+    edited: list[Raw] = []
+    emptied: list[Ref] = []
+    for route, names in served:
+        if removed := set(names) - staying:
+            remaining = [name for name in names if name in staying]
+            if remaining:
+                edited.append(host_removal.remove_hosts(route, removed, remaining[0]))
+            else:
+                emptied.append(ref_of(route))
+    return edited, emptied
+
+
+def _find_primary_host(served: list[list[str]], current: frozenset[str]) -> set[str]:
+    """The primary host stays when ``ingressDomain`` changes, because nothing replaces it yet.
+
+    It comes first in a route with several hosts. With one route per host, the first one is assumed
+    to be primary only if no current host is served.
+    """
+    every = [name for names in served for name in names]
+    primary = {names[0] for names in served if len(names) > 1}
+    return primary or set(every[:1] if current.isdisjoint(every) else ())

@@ -1,0 +1,191 @@
+"""Diff an owner's desired and stored objects, and prune its stale routes.
+
+The result lists the objects to create, update and delete. Objects with another owner are never
+modified, under any `--compat` setting. Workloads are compared in `workload_updates`, and
+`plan.apply.safe_pruning` decides when each deletion is safe.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Owner, Raw, Ref, is_alias, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.outcome import Finding, Keep
+from ingressctl.core.values import Value
+from ingressctl.core.world import Kind, Reads
+from ingressctl.plan.manifests import equality
+from ingressctl.plan.simulate import workload_updates
+
+
+class SyncResult(Value, frozen=True):
+    """The changes to one owner's objects. `changed` holds complete new objects.
+
+    `blocked` lists desired objects whose name is taken by an object with another owner.
+    """
+
+    created: tuple[Raw, ...] = ()
+    changed: tuple[Raw, ...] = ()
+    deleted: tuple[Ref, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    blocked: tuple[Ref, ...] = ()
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether there is nothing to write."""
+        return not (self.created or self.changed or self.deleted)
+
+
+def compute_changes(
+    owner: Owner,
+    desired: Iterable[Raw],
+    *,
+    kinds: tuple[Kind, ...],
+    keep: Keep,
+    reads: Reads,
+    obsolete: Iterable[Ref] = (),
+) -> SyncResult:
+    """Return the changes that bring the owner's stored objects to the desired state.
+
+    Owned routes of `kinds` that are no longer desired are deleted unless `keep` retains them. Owned
+    objects in `obsolete`, which the source lists explicitly, are deleted too.
+    """
+    desired_by_ref = {ref_of(obj): obj for obj in desired}
+    created: list[Raw] = []
+    changed: list[Raw] = []
+    blocked: list[Ref] = []
+    for ref, obj in desired_by_ref.items():
+        stored = reads.get(ref)
+        if stored is None:
+            created.append(obj)
+        elif not owner.controls(stored):
+            blocked.append(ref)
+        else:
+            new = compute_update(stored, obj, reads)
+            if new is not None:
+                changed.append(new)
+    deleted = {
+        *_find_stale_routes(owner, desired_by_ref, kinds, keep, reads),
+        *_filter_owned(owner, obsolete, reads),
+    }
+    findings = tuple(report_not_owned(ref, owner) for ref in blocked)
+    return SyncResult(
+        tuple(created), tuple(changed), tuple(sorted(deleted)), findings, tuple(blocked)
+    )
+
+
+def report_not_owned(ref: Ref, owner: Owner) -> Finding:
+    """Return the finding for a name that is taken by another owner's object."""
+    return Finding.of(
+        "IC5101",
+        ref,
+        owner.ref,
+        kind=ref.kind,
+        namespace=ref.namespace,
+        name=ref.name,
+        owner=str(owner.ref),
+    )
+
+
+def _find_stale_routes(
+    owner: Owner,
+    desired: Mapping[Ref, Raw],
+    kinds: tuple[Kind, ...],
+    keep: Keep,
+    reads: Reads,
+) -> Iterator[Ref]:
+    for obj in reads.owned(owner, but=desired):
+        ref, domain = ref_of(obj), reads.settings.cluster_domain
+        if is_routing(obj, kinds) and (
+            not keep.holds(ref) or (keep.hidden and is_exposed(obj, domain))
+        ):
+            yield ref
+
+
+def is_exposed(obj: Raw, cluster_domain: str) -> bool:
+    """Return whether a route may serve public hosts.
+
+    A route without hosts counts as exposed: it matches every host or lists them in another field.
+    """
+    return bool(list_public_hosts(obj, cluster_domain)) if list_hosts(obj) else not is_alias(obj)
+
+
+def list_public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
+    """Return a route's hosts, excluding in-cluster names and their short forms."""
+    all_hosts = list_hosts(obj)
+    internal = (host for host in all_hosts if host.endswith(f".svc.{cluster_domain}"))
+    return set(all_hosts).difference(
+        *(naming.with_short_forms(host, cluster_domain) for host in internal)
+    )
+
+
+def list_hosts(obj: Raw) -> tuple[str, ...]:
+    """Return the hosts of a routing object."""
+    spec = obj.get("spec") or {}
+    rules = (rule.get("host") for rule in spec.get("rules") or () if isinstance(rule, Mapping))
+    found = (*(spec.get("hosts") or ()), *(spec.get("hostnames") or ()), *rules, spec.get("host"))
+    return tuple(str(host) for host in found if host)
+
+
+def _filter_owned(owner: Owner, refs: Iterable[Ref], reads: Reads) -> Iterator[Ref]:
+    for ref in refs:
+        stored = reads.get(ref)
+        if stored is not None and owner.controls(stored):
+            yield ref
+
+
+def is_routing(obj: Raw, kinds: tuple[Kind, ...]) -> bool:
+    """Return whether the object is of a routing kind. Only ExternalName Services count."""
+    ref = ref_of(obj)
+    if (ref.group, ref.kind) == ("", "Service"):
+        return ("", "Service") in kinds and is_alias(obj)
+    return (ref.group, ref.kind) in kinds
+
+
+def compute_update(stored: Raw, desired: Raw, reads: Reads) -> Raw | None:
+    """Return the object that should replace `stored`, or None if it is up to date."""
+    kind = str(desired.get("kind"))
+    if workload_updates.is_workload(desired):
+        return workload_updates.compute_update(stored, desired, reads)
+    if kind == "Service":
+        return _update_service(stored, desired)
+    if kind == "HTTPRoute" and not reads.differs(Switch.EXACT_ROUTE_UPDATES):
+        if equality.is_derivative(desired, stored):
+            return None
+    elif kind == "Ingress" and not reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
+        if desired.get("spec") == stored.get("spec"):
+            return None
+    elif equality.is_equal(
+        desired, stored, ignore_foreign=reads.differs(Switch.KEEP_FOREIGN_METADATA)
+    ):
+        return None
+    return _merge_metadata(
+        stored, desired, keep_foreign=reads.differs(Switch.KEEP_FOREIGN_METADATA)
+    )
+
+
+def _merge_metadata(stored: Raw, desired: Raw, *, keep_foreign: bool) -> Raw:
+    """Keep server-managed metadata and, optionally, others' labels and annotations."""
+    meta = dict(stored.get("metadata") or {})
+    for key in ("labels", "annotations", "ownerReferences"):
+        meta.pop(key, None)
+    meta.update(desired.get("metadata") or {})
+    for field in managed_fields.MERGED if keep_foreign else ():
+        kept = equality.get_foreign_keys(desired, stored, field)
+        if kept:
+            meta[field] = {**kept, **(meta.get(field) or {})}
+    return {**stored, **desired, "metadata": meta}
+
+
+def _update_service(stored: Raw, desired: Raw) -> Raw | None:
+    """Replace a Service's spec if it differs, keeping its labels and annotations."""
+    if _is_subset(desired.get("spec") or {}, stored.get("spec") or {}):
+        return None
+    return {**stored, "spec": desired["spec"]}
+
+
+def _is_subset(desired: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
+    return all(stored.get(key) == value for key, value in desired.items())

@@ -1,0 +1,1 @@
+"""The runtime of `ingressctl up`: Envoy process, file watcher and echo backends."""

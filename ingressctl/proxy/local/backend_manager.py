@@ -1,0 +1,110 @@
+"""Run the local backends of `ingressctl up`: echo servers and InferenceGraph routers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+
+from ingressctl.core.model import Service
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.values import replace
+from ingressctl.plan.explain import graph_resolver
+from ingressctl.plan.explain.graph_resolver import ResolvedGraph
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing.proxy_routes import ServedRoutes
+from ingressctl.providers.envoy import snapshot
+from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.proxy.local import backends, graph_routers
+from ingressctl.proxy.local.backends import Backend, LocalFacts
+from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
+from ingressctl.proxy.local.graph_routers import RouterPool, StepResolver
+
+
+@dataclass(frozen=True, slots=True)
+class LoadedInput:
+    """The loaded manifests, with the settings and providers used to reconcile them."""
+
+    manifests: Overlay
+    settings: Settings
+    providers: Mapping[str, Provider]
+
+
+class BackendManager:
+    """Manages local backends. With `stub`, Services without one get an echo server."""
+
+    def __init__(
+        self, overrides: tuple[Backend, ...], *, stub: bool, warn: Callable[[str], None]
+    ) -> None:
+        self._overrides = overrides
+        self.stubs = EchoServers() if stub else None
+        self.routers = RouterPool(warn)
+
+    def build_facts(self, served: ServedRoutes) -> LocalFacts:
+        """Return the addresses of the backends that are currently running."""
+        world = EndpointSliceResolver.of(served.world)
+        return LocalFacts(world, self._overrides, self.stubs, self.routers)
+
+    async def start_backends(
+        self, served: ServedRoutes, loaded: LoadedInput, port: int
+    ) -> LocalFacts:
+        """Start the backends that routes and graphs need, and return their addresses.
+
+        `port` is Envoy's port. Raises OSError if an echo server cannot start, and EnvoyError if a
+        router cannot.
+        """
+        domain = loaded.settings.cluster_domain
+        desired = graph_resolver.resolve_owners(
+            served.routes, served.world, loaded.settings, loaded.providers
+        )
+        self.routers.allocate(desired)
+        facts = self.build_facts(served)
+        if self.stubs is not None:
+            await self.stubs.serve(_list_echo_identities(served, desired, facts, domain))
+        resolver = StepResolver(facts.addresses, _build_public_host_lookup(served), port, domain)
+        await self.routers.serve(
+            {
+                service: replace(
+                    graph, spec=graph_resolver.rewrite_urls(graph.spec, resolver.rewrite_url)
+                )
+                for service, graph in desired.items()
+            },
+            compat=loaded.settings.compat.text,
+        )
+        return facts
+
+    def retire_unused(self) -> None:
+        """Retire the routers of removed graphs. Call after publishing the new routes."""
+        self.routers.retire_unused()
+
+    @property
+    def has_graphs(self) -> bool:
+        """Whether any route targets an InferenceGraph, which does not accept GET."""
+        return self.routers.has_graphs
+
+    async def stop(self) -> None:
+        """Stop all echo servers and routers."""
+        if self.stubs is not None:
+            await self.stubs.stop()
+        await self.routers.stop()
+
+
+def _list_echo_identities(
+    served: ServedRoutes, desired: Mapping[Service, ResolvedGraph], facts: LocalFacts, domain: str
+) -> set[EchoIdentity]:
+    """Return the echo servers needed by routes and by graph steps that call a Service.
+
+    A step that calls an InferenceService reachable only through a gateway goes through Envoy, and
+    so uses the echo servers behind its routes.
+    """
+    public = _build_public_host_lookup(served)
+    routes = (route for owned in served.routes.values() for route in owned)
+    identities = set(backends.list_echo_identities(snapshot.list_upstreams(routes, facts), facts))
+    for service, port in graph_routers.list_called_services(desired.values(), domain):
+        if facts.needs_echo_server(service, port) and not public(service):
+            identities.add(EchoIdentity(service.name, service.namespace, port))
+    return identities
+
+
+def _build_public_host_lookup(served: ServedRoutes) -> Callable[[Service], str]:
+    return lambda service: graph_resolver.find_public_host(service, served.world)

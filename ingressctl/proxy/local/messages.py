@@ -1,0 +1,72 @@
+"""Messages of `ingressctl up` about added and removed hosts, and why none is served."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.refs import Raw, labels_of, ref_of
+from ingressctl.plan.routing.proxy_routes import ServedRoutes
+
+CLUSTER_LOCAL = "cluster-local"
+"""The value that marks an object as private in either visibility label."""
+
+NEGATIVE_CONDITIONS = frozenset({"Stopped"})
+
+MAX_LISTED = 5
+"""The number of hosts or services listed by name; the rest are counted."""
+
+
+def format_change(before: Sequence[str], after: Sequence[str]) -> str:
+    """Return a summary such as ``serving 8 hosts; added: a, b; removed: c``."""
+    added = [host for host in after if host not in frozenset(before)]
+    removed = [host for host in before if host not in frozenset(after)]
+    parts = [f"serving {format_host_count(after)}"]
+    parts += [f"added: {_format_hosts(added)}"] if added else []
+    parts += [f"removed: {_format_hosts(removed)}"] if removed else []
+    return "; ".join(parts if added or removed else [*parts, "routes or backends changed"])
+
+
+def format_host_count(hosts: Sequence[str]) -> str:
+    """Return ``1 host`` or ``N hosts``."""
+    return f"{len(hosts)} host{'' if len(hosts) == 1 else 's'}"
+
+
+def format_losses_heading(provider: str) -> str:
+    """Return the heading for the features that the configured provider cannot express."""
+    return f"serving with Envoy; the configured provider {provider} would lose:"
+
+
+def _format_hosts(hosts: Sequence[str]) -> str:
+    rest = len(hosts) - MAX_LISTED
+    return ", ".join(hosts[:MAX_LISTED]) + (f" and {rest} more" if rest > 0 else "")
+
+
+def explain_no_hosts(served: ServedRoutes) -> Iterator[str]:
+    """Yield lines that explain why no host is served."""
+    kinds = (inferenceservices.KIND, inferencegraphs.KIND)
+    owners = [obj for kind in kinds for obj in served.world.list(kind)]
+    if not owners:
+        reason = "the files contain no InferenceService or InferenceGraph"
+        yield f"warning: no host is served: {reason}"
+        return
+    yield "warning: no host is served:"
+    for obj in owners[:MAX_LISTED]:
+        yield f"  {ref_of(obj)} {_explain_owner(obj, served)}"
+    if len(owners) > MAX_LISTED:
+        yield f"  and {len(owners) - MAX_LISTED} more"
+
+
+def _explain_owner(obj: Raw, served: ServedRoutes) -> str:
+    ref = ref_of(obj)
+    error = next((error for owner, error in served.errors if owner == ref), None)
+    if error:
+        return f"failed to reconcile: {error.message}"
+    if ref in served.routes or CLUSTER_LOCAL in labels_of(obj).values():
+        return f"is reachable only inside the cluster (its visibility is {CLUSTER_LOCAL})"
+    for condition in (obj.get("status") or {}).get("conditions") or ():
+        kind, status = condition.get("type"), condition.get("status")
+        if (status == "True") == (kind in NEGATIVE_CONDITIONS):
+            detail = condition.get("message") or condition.get("reason") or ""
+            return f"has no route: {kind} is {status}{': ' if detail else ''}{detail}"
+    return "has no route"

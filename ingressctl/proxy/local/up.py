@@ -1,0 +1,311 @@
+"""`ingressctl up`: serve the routes of manifest files through a local Envoy.
+
+The files are reconciled as in `preview`, published to Envoy and then watched. A change that cannot
+be served in full is rejected with its reasons, and the previous routes stay active.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+
+from ingressctl.api.refs import Ref
+from ingressctl.core import findings
+from ingressctl.core.outcome import Fault, Finding
+from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.routing.proxy_routes import ServedRoutes
+from ingressctl.providers.envoy import host_bindings, names, snapshot
+from ingressctl.proxy.local import backends, envoy, file_watcher, messages
+from ingressctl.proxy.local.backend_manager import BackendManager, LoadedInput
+from ingressctl.proxy.local.backends import Backend, LocalFacts
+from ingressctl.proxy.local.gateway import LocalGateway
+from ingressctl.proxy.xds.resource_store import Nack
+
+MAX_LISTED = 20
+"""The number of hosts and provider losses listed at startup; the rest are counted."""
+
+
+@dataclass(frozen=True, slots=True)
+class InputProblem:
+    """A problem with the input, its suggested fix and its location."""
+
+    text: str
+    remedy: str = ""
+    location: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.location}: {self.text}" if self.location else self.text
+
+
+class InvalidInputError(Exception):
+    """The input cannot be served, for all the given reasons."""
+
+    def __init__(self, reasons: tuple[InputProblem, ...]) -> None:
+        self.reasons = reasons
+        super().__init__("; ".join(map(str, reasons)))
+
+
+@dataclass(frozen=True, slots=True)
+class UpOptions:
+    """Options of `ingressctl up`.
+
+    `paths` are watched for changes. `load` rereads them and may raise InvalidInputError.
+    """
+
+    load: Callable[[], LoadedInput]
+    paths: tuple[str, ...] = ()
+    recursive: bool = False
+    port: int = 8080
+    address: str = "127.0.0.1"
+    backends: tuple[Backend, ...] = ()
+    stub: bool = False
+
+
+@dataclass(slots=True)
+class UpRunner:
+    """One run of `ingressctl up`.
+
+    `info` and `warn` print a line for the user; --quiet suppresses only `info`.
+    """
+
+    options: UpOptions
+    info: Callable[[str], None]
+    warn: Callable[[str], None]
+    format_finding: Callable[[Finding], Iterable[str]]
+    backend_manager: BackendManager = field(init=False)
+    resource_cache: snapshot.SnapshotBuilder | None = None
+    _gateway: LocalGateway | None = None
+    _input: LoadedInput | None = None
+    _port: int = 0
+    _reported: tuple[str, ...] = ()
+    _input_rejected: bool = False
+
+    def __post_init__(self) -> None:
+        self.backend_manager = BackendManager(
+            self.options.backends, stub=self.options.stub, warn=self.warn
+        )
+
+    def load_routes(self) -> ServedRoutes:
+        """Read the files and compute their routes. Raises InvalidInputError.
+
+        An owner that fails to reconcile is skipped and reported. It rejects the whole input only if
+        it is already being served or no other routes remain.
+        """
+        loaded = self._input = self.options.load()
+        served = proxy_routes.compute_routes(
+            loaded.manifests, loaded.settings, now=datetime.now(UTC), providers=loaded.providers
+        )
+        if served.rejections:
+            raise InvalidInputError(tuple(map(_describe_rejection, served.rejections)))
+        known = self.resource_cache.owners if self.resource_cache else frozenset()
+        if served.errors and (not served.routes or any(ref in known for ref, _ in served.errors)):
+            raise InvalidInputError(
+                tuple(_describe_reconcile_failure(served, *failed) for failed in served.errors)
+            )
+        return served
+
+    def build_resources(self, served: ServedRoutes) -> snapshot.Resources:
+        """Return the xDS resources without serving them."""
+        self.resource_cache = snapshot.SnapshotBuilder(
+            self.backend_manager.build_facts(served), self.options.port, self.options.address
+        )
+        self.resource_cache.replace(served.routes, self.resource_cache.facts)
+        return self.resource_cache.resources
+
+    def describe_losses(self, served: ServedRoutes) -> tuple[str, ...]:
+        """Return lines on the served features that the configured providers cannot express."""
+        assert self._input is not None
+        loaded, lines = self._input, []
+        by_provider = proxy_routes.find_unsupported_features(
+            served, loaded.settings, now=datetime.now(UTC), providers=loaded.providers
+        )
+        for name, losses in by_provider.items():
+            lines.append(messages.format_losses_heading(name))
+            lines += [
+                line for finding in losses[:MAX_LISTED] for line in self.format_finding(finding)
+            ]
+            lines += [f"and {len(losses) - MAX_LISTED} more"] if len(losses) > MAX_LISTED else []
+        return tuple(lines)
+
+    async def run(self, stop: asyncio.Event) -> None:
+        """Serve until `stop` is set.
+
+        Raises InvalidInputError if the initial input is invalid, and EnvoyError if Envoy fails.
+        """
+        seen = file_watcher.compute_signature(self.options.paths, recursive=self.options.recursive)
+        served = self.load_routes()
+        port = self._port = envoy.claim_port(self.options.port, self.options.address)
+        gateway = self._gateway = LocalGateway(self._report_nack)
+        try:
+            facts = await self._start_backends(served)
+            self.resource_cache = snapshot.SnapshotBuilder(facts, port, self.options.address)
+            self.resource_cache.replace(served.routes, facts)
+            await gateway.start(self.resource_cache.resources)
+            for line in await asyncio.to_thread(self.describe_losses, served):
+                self.warn(line)
+            self._announce(served, port)
+            await self._serve(gateway, stop, seen)
+        finally:
+            # Stop the echo servers first, as they may hold all available file descriptors.
+            await self.backend_manager.stop()
+            await gateway.stop()
+
+    async def _serve(
+        self, gateway: LocalGateway, stop: asyncio.Event, seen: file_watcher.Signature
+    ) -> None:
+        """Watch the files until `stop` is set or Envoy exits."""
+        watching = asyncio.create_task(self._watch_files(seen))
+        exited = asyncio.create_task(gateway.envoy.wait())
+        stopped = asyncio.create_task(stop.wait())
+        tasks = (watching, exited, stopped)
+        try:
+            await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+            if exited.done():
+                log_tail = gateway.envoy.tail_log() or "no log output"
+                raise envoy.EnvoyError(
+                    f"Envoy exited with code {exited.result()}: {log_tail}", "run the command again"
+                )
+            if watching.done():
+                watching.result()
+        finally:
+            for task in tasks:
+                task.cancel()
+            await asyncio.gather(*tasks, return_exceptions=True)
+
+    async def _watch_files(self, seen: file_watcher.Signature) -> None:
+        changes = file_watcher.watch(
+            self.options.paths, recursive=self.options.recursive, seen=seen
+        )
+        async with contextlib.aclosing(changes):
+            async for _ in changes:
+                await self._reload()
+
+    async def _reload(self) -> None:
+        """Serve the current files, or report why they were rejected."""
+        try:
+            # Use a thread: thousands of services take seconds, and echo servers share this loop.
+            served = await asyncio.to_thread(self.load_routes)
+            facts = await self._start_backends(served)
+        except InvalidInputError as error:
+            for reason in error.reasons:
+                self.warn(f"rejected: {reason}")
+            self.warn("still serving the last valid routes")
+            self._input_rejected = True
+            return
+        assert self.resource_cache is not None
+        assert self._gateway is not None
+        before = self._list_public_hosts()
+        changes = self.resource_cache.replace(served.routes, facts)
+        self._gateway.server.publish(changes)
+        self.backend_manager.retire_unused()
+        self._report_findings(served)
+        if self._input_rejected:
+            self.warn("the files are valid again")
+            self._input_rejected = False
+        if changes:
+            self.info(messages.format_change(before, self._list_public_hosts()))
+        if before:
+            self._warn_without_hosts(served)
+
+    async def _start_backends(self, served: ServedRoutes) -> LocalFacts:
+        """Start echo servers and routers. Raises InvalidInputError or EnvoyError."""
+        assert self._input is not None
+        try:
+            return await self.backend_manager.start_backends(served, self._input, self._port)
+        except OSError as error:
+            raise InvalidInputError((_describe_echo_failure(error),)) from None
+
+    def _report_nack(self, nack: Nack) -> None:
+        resources = ", ".join(nack.names[:3]) or nack.type.rpartition(".")[2]
+        self.warn(f"Envoy rejected {resources}: {nack.message}")
+        self.warn("still serving the last valid configuration")
+
+    def _announce(self, served: ServedRoutes, port: int) -> None:
+        self._report_findings(served)
+        hosts = self._list_public_hosts()
+        address = self.options.address
+        netloc = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+        # With --port 0 the user needs to learn the port, so print it even under --quiet.
+        report = self.info if self.options.port else self.warn
+        report(f"serving {messages.format_host_count(hosts)} at http://{netloc}")
+        for host in hosts[:MAX_LISTED]:
+            self.info(f"  {host}")
+        if len(hosts) > MAX_LISTED:
+            self.info(f"  and {len(hosts) - MAX_LISTED} more")
+        if hosts:
+            body = """ -d '{"instances": [[1]]}'""" if self.backend_manager.has_graphs else ""
+            self.info(f"try: curl -H 'Host: {hosts[0]}'{body} http://{netloc}/")
+        self._warn_without_hosts(served)
+        assert self.resource_cache is not None
+        assert isinstance(self.resource_cache.facts, LocalFacts)
+        for backend in backends.list_unused(
+            self.resource_cache.upstreams, self.resource_cache.facts
+        ):
+            self.warn(f"warning: --backend {backend}: no route targets this Service")
+        for target in backends.list_unserved(
+            self.resource_cache.upstreams, self.resource_cache.facts
+        ):
+            service = target.partition(":")[0]
+            self.info(f"no backend for {target}: use --backend {service}=HOST:PORT or --stub")
+
+    def _warn_without_hosts(self, served: ServedRoutes) -> None:
+        if not self._list_public_hosts():
+            for text in messages.explain_no_hosts(served):
+                self.warn(text)
+
+    def _list_public_hosts(self) -> list[str]:
+        assert self.resource_cache is not None
+        return sorted(
+            key.host for key in self.resource_cache.bindings if key.listener == names.PUBLIC
+        )
+
+    def _report_findings(self, served: ServedRoutes) -> None:
+        """Print the failures and findings that are new since the previous reload."""
+        failed = [
+            (f"not served: {_describe_reconcile_failure(served, *item)}", True)
+            for item in served.errors
+        ]
+        conflicts = (
+            host_bindings.find_conflicts(self.resource_cache.bindings)
+            if self.resource_cache
+            else ()
+        )
+        formatted = [
+            ("\n".join(self.format_finding(finding)), findings.is_warning_or_error(finding))
+            for finding in (*served.findings, *conflicts)
+        ]
+        for text, is_warning in (*failed, *formatted):
+            if text not in self._reported:
+                (self.warn if is_warning else self.info)(text)
+        self._reported = tuple(text for text, _ in (*failed, *formatted))
+
+
+def _describe_rejection(finding: Finding) -> InputProblem:
+    """Convert an admission finding into an input problem."""
+    prefix = f"{finding.refs[0]}: " if finding.refs else ""
+    location = str(finding.origin) if finding.origin else ""
+    return InputProblem(
+        prefix + findings.format_message(finding), findings.format_help(finding), location
+    )
+
+
+def _describe_echo_failure(error: OSError) -> InputProblem:
+    return InputProblem(
+        f"cannot start an echo server: {error.strerror or error}",
+        "raise the open file limit (ulimit -n), or serve fewer files at a time",
+    )
+
+
+def _describe_reconcile_failure(served: ServedRoutes, ref: Ref, error: Fault) -> InputProblem:
+    """Convert a reconcile error into a problem, with the matching finding's remedy."""
+    path = f"{error.path}: " if error.path else ""
+    remedies = (
+        findings.format_help(finding)
+        for finding in served.findings
+        if finding.refs[:1] == (ref,) and findings.format_message(finding) in error.message
+    )
+    remedy = next(remedies, "fix this error in the manifest")
+    return InputProblem(f"{ref}: {path}{error.message}", remedy)

@@ -1,0 +1,1 @@
+"""The delta xDS (ADS) server: sessions, acknowledgements and backend draining."""

@@ -1,1 +1,0 @@
-"""InferenceGraphs: the router of each, its targets, its route, its status."""

@@ -1,0 +1,1 @@
+"""Rules shared by KServe kinds: configuration, mode, hosts, visibility, metadata."""

@@ -1,0 +1,58 @@
+"""Derive the priority of a host claim from the URLs in the object's status.
+
+The status keeps its URL during a transient failure and drops it when the host is lost. A
+cluster-local URL gives no priority, so a formerly private object cannot take a host from the object
+that serves it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ingressctl.api.refs import MAPPINGS, Raw, owner_of
+from ingressctl.core import route_status
+from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.world import Claim, Reads
+from ingressctl.sources.kserve.common import visibility
+
+
+def build_claims(
+    obj: Raw, hosts: Iterable[str], reads: Reads, *, kept: bool = False
+) -> tuple[Claim, ...]:
+    """Return a claim for each host.
+
+    If the existing routes are retained (`kept`, or the object is paused), the hosts in its status
+    stay claimed as well.
+    """
+    owner, published = owner_of(obj), _get_published_addresses(obj, reads.settings.cluster_domain)
+    if (kept and not visibility.is_marked_private(obj)) or is_paused(obj):
+        own = sorted(
+            address for address in published if "/" not in address
+        )  # path hosts are shared
+        hosts = dict.fromkeys((*hosts, *own))
+    return tuple(
+        Claim(owner.ref, host, host in published, owner.created, bool(published)) for host in hosts
+    )
+
+
+def has_public_url(obj: Raw, reads: Reads) -> bool:
+    """Return whether the stored status has a public URL."""
+    return bool(_get_published_addresses(obj, reads.settings.cluster_domain))
+
+
+def _get_published_addresses(obj: Raw, cluster_domain: str) -> set[str]:
+    """Return the object's and components' URLs without scheme, if the object is public."""
+    status = route_status.decode(obj).get("status")
+    own = _get_address(status)
+    if not own or own.partition(":")[0].endswith(f".svc.{cluster_domain}"):
+        return set()
+    parts = status.get("components") if isinstance(status, MAPPINGS) else None
+    return {
+        own,
+        *filter(None, map(_get_address, parts.values() if isinstance(parts, MAPPINGS) else ())),
+    }
+
+
+def _get_address(status: object) -> str:
+    url = status.get("url") if isinstance(status, MAPPINGS) else None
+    return str(url or "").partition("://")[2].rstrip("/")

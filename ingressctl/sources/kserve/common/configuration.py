@@ -1,0 +1,155 @@
+"""Load inferenceservice-config for a reconcile.
+
+Keys are read through the recording reader, so changing one re-queues only the objects that use it.
+Parsed values are cached.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from functools import cache
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.config_checks import InvalidKey
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.outcome import Finding
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+
+NAME = "inferenceservice-config"
+
+
+class KServeConfig(Value, frozen=True):
+    """The settings that every reconcile step needs.
+
+    `rollout` is the Deployment rollout strategy, if one is configured.
+    """
+
+    default_mode: str
+    disallowed_annotations: frozenset[str]
+    disallowed_labels: frozenset[str]
+    rollout: Mapping[str, str | int]
+
+
+def load(reads: Reads) -> KServeConfig:
+    """Return the settings that every step needs. Raises ConfigFault."""
+    key = (
+        "config",
+        reads.settings.config_namespace,
+        reads.differs(Switch.DEFAULT_DISALLOWED_METADATA),
+        reads.differs(Switch.NUMERIC_ROLLOUT_STRATEGY),
+    )
+    return reads.derived(key, _load)
+
+
+def _load(reads: Reads) -> KServeConfig:
+    always = reads.differs(Switch.DEFAULT_DISALLOWED_METADATA)
+    annotations, labels = configmaps.parse_disallowed_metadata(
+        _read_key(reads, "inferenceService"), always=always
+    )
+    mode = configmaps.parse_default_mode(_read_key(reads, "deploy"))
+    return KServeConfig(mode, annotations, labels, _parse_rollout_strategy(reads))
+
+
+def _parse_rollout_strategy(reads: Reads) -> Mapping[str, str | int]:
+    return configmaps.parse_rollout_strategy(
+        _read_key(reads, "deploy"), numbers=reads.differs(Switch.NUMERIC_ROLLOUT_STRATEGY)
+    )
+
+
+def load_ingress(reads: Reads) -> configmaps.IngressConfig:
+    """Return the `ingress` key, which is parsed only for routing. Raises ConfigFault.
+
+    When ingressctl runs beside KServe, the options that disable KServe's routing are ignored: they
+    hand routing over to ingressctl and do not mean that there should be no routes.
+    """
+    settings = reads.settings
+    key = (
+        "ingress",
+        settings.config_namespace,
+        settings.beside_kserve,
+        reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY),
+    )
+    return reads.derived(key, _parse_ingress)
+
+
+def _parse_ingress(reads: Reads) -> configmaps.IngressConfig:
+    text, optional = _read_key(reads, "ingress"), reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+    if reads.settings.beside_kserve:
+        return configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
+    return configmaps.parse_ingress(text, gateway_optional=optional)
+
+
+def build_invalid_key_finding(configmap: Ref, error: InvalidKey) -> Finding:
+    """Return the finding for an invalid ConfigMap key."""
+    return Finding.of(
+        "IC1102",
+        configmap,
+        path=f"data.{error.path}",
+        text=error.message,
+        name=configmap.name,
+        namespace=configmap.namespace,
+        key=error.path.partition(".")[0],
+    )
+
+
+def is_headless(reads: Reads) -> bool:
+    """Return whether component Services are headless."""
+    return reads.derived(("headless", reads.settings.config_namespace), _parse_headless)
+
+
+def _parse_headless(reads: Reads) -> bool:
+    return configmaps.parse_service(_read_key(reads, "service")).serviceClusterIPNone
+
+
+def load_router(reads: Reads) -> configmaps.RouterConfig:
+    """Return the `router` key. Raises ConfigFault."""
+    return configmaps.parse_router(_read_key(reads, "router"))
+
+
+def load_autoscaler(reads: Reads) -> configmaps.AutoscalerConfig:
+    """Return KEDA's stabilization windows. Raises ConfigFault."""
+    return configmaps.parse_autoscaler(_read_key(reads, "autoscaler"))
+
+
+def load_metric_scaler_endpoint(reads: Reads) -> str:
+    """Return the endpoint that KEDA queries for pod metrics. Raises ConfigFault."""
+    return configmaps.parse_collector(
+        _read_key(reads, "opentelemetryCollector")
+    ).metricScalerEndpoint
+
+
+def load_art_explainer(reads: Reads) -> configmaps.ArtConfig:
+    """Return the image settings for ART explainers. Raises ConfigFault."""
+    return configmaps.parse_explainers(_read_key(reads, "explainers")).art
+
+
+def load_disallowed_annotations(reads: Reads) -> frozenset[str]:
+    """Return the annotations never to propagate, with defaults if none are configured."""
+    return configmaps.parse_disallowed_metadata(_read_key(reads, "inferenceService"), always=True)[
+        0
+    ]
+
+
+def list_knative_domains(reads: Reads) -> tuple[str, ...]:
+    """Return the keys of config-domain, except `_example`."""
+    obj = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, "config-domain"))
+    data = (obj or {}).get("data") or {}
+    return tuple(sorted(key for key in data if key != configmaps.EXAMPLE_KEY))
+
+
+def _read_key(reads: Reads, key: str) -> str | None:
+    """Return a ConfigMap key, or KServe's default if the whole ConfigMap is missing."""
+    namespace = reads.settings.config_namespace
+    text = reads.config(namespace, NAME, key)
+    if text is None and not reads.exists(Ref("", "ConfigMap", namespace, NAME)):
+        return _get_default(key)
+    return text
+
+
+@cache
+def _get_default(key: str) -> str | None:
+    values = configmaps.KSERVE_DEFAULTS.get(key)
+    return None if values is None else json.dumps(values)

@@ -1,0 +1,81 @@
+"""Resolve an object's deployment mode and the provider that routes it."""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
+from ingressctl.api.switches import Switch
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.common.routable import RoutableObject
+
+
+def resolve(service: RoutableObject, config: KServeConfig, reads: Reads) -> str:
+    """Return the mode from the status, the annotation or the default, in that order.
+
+    The status value is not validated. Every status update records the mode, so it never changes
+    afterwards.
+    """
+    stored = str(service.status.get("deploymentMode") or "")
+    if stored:
+        return configmaps.LEGACY_MODES.get(stored, stored)
+    annotated = get_annotated_mode(service, config)
+    if annotated:
+        return annotated
+    if not config.default_mode and reads.differs(Switch.OPTIONAL_DEPLOY_CONFIG):
+        return "Knative"
+    return config.default_mode
+
+
+def get_annotated_mode(service: RoutableObject, config: KServeConfig) -> str:
+    """Return the annotated mode, or "" if it is missing, unknown or disallowed."""
+    if MODE_ANNOTATION in config.disallowed_annotations:
+        return ""
+    text = service.annotations.get(MODE_ANNOTATION, "")
+    mode = configmaps.LEGACY_MODES.get(text, text)
+    return mode if mode in configmaps.MODES else ""
+
+
+def check_mode(service: RoutableObject, config: KServeConfig) -> tuple[Finding, ...]:
+    """Return findings for an ignored mode annotation or a missing default mode."""
+    text = service.annotations.get(MODE_ANNOTATION, "")
+    requested, stored = (
+        get_annotated_mode(service, config),
+        str(service.status.get("deploymentMode") or ""),
+    )
+    if text and not requested:
+        return (Finding.of("IC1201", service.ref, annotation=MODE_ANNOTATION, value=text),)
+    current = configmaps.LEGACY_MODES.get(stored, stored)
+    if requested and current and requested != current:
+        args = {"annotation": MODE_ANNOTATION, "asked": requested, "kept": current}
+        return (Finding.of("IC1601", service.ref, difference=Switch.RESOLVE_MODE_ONCE, **args),)
+    if not text and not config.default_mode and not service.status.get("deploymentMode"):
+        return (Finding.of("IC1202", service.ref, difference=Switch.OPTIONAL_DEPLOY_CONFIG),)
+    return ()
+
+
+def select_provider(mode: str, ingress: configmaps.IngressConfig, reads: Reads) -> str:
+    """Return the provider for a mode, or "" if the mode is unknown.
+
+    --provider takes precedence, then ingress.provider, then KServe's own rule.
+    """
+    if mode not in ("Knative", "ModelMesh", "Standard"):
+        return ""
+    chosen = reads.settings.provider or ingress.provider.get(mode, "")
+    if chosen:
+        return chosen
+    if mode != "Standard":
+        return "istio"
+    return "gateway_api" if ingress.enableGatewayApi else "ingress"
+
+
+def check_provider_enabled(provider: str, reads: Reads) -> str:
+    """Return an error message if the provider is not enabled, otherwise ""."""
+    if provider in reads.providers:
+        return ""
+    known = ", ".join(sorted(reads.providers)) or "none"
+    return (
+        f"provider {provider} is configured but not enabled (enabled: {known}); add it to "
+        "--providers, or select another with --provider, enableGatewayApi or ingress.provider"
+    )

@@ -1,0 +1,116 @@
+"""Render domainTemplate and derive the other hosts of a service or graph."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from urllib.parse import urlsplit
+
+from ingressctl.api import dns
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.refs import Owner
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming, stored_routes
+from ingressctl.core.model import Host
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common.routable import RoutableObject
+
+
+def render_host(service: RoutableObject, name: str, ingress: IngressConfig, reads: Reads) -> str:
+    """Render domainTemplate for a service or component name. Raises naming.NameFault."""
+    host = naming.render_host(
+        ingress.domainTemplate,
+        name=name,
+        namespace=service.namespace,
+        domain=ingress.ingressDomain,
+        annotations=service.annotations,
+        labels=service.labels,
+        name_missing_keys=reads.differs(Switch.REPORT_MISSING_TEMPLATE_KEY),
+    )
+    return host.rstrip(".") if reads.differs(Switch.STRIP_TRAILING_DOT) else host
+
+
+def format_internal_host(service: RoutableObject, name: str, reads: Reads) -> str:
+    """Return ``<name>.<namespace>.svc.<cluster domain>``."""
+    return naming.internal_host(name, service.namespace, reads.settings.cluster_domain)
+
+
+def list_internal_hosts(service: RoutableObject, reads: Reads) -> tuple[Host, ...]:
+    """Return the cluster-local FQDN and, if their switch is on, its short forms."""
+    full = Host(format_internal_host(service, service.name, reads), "exact", "local", "internal")
+    if not reads.differs(Switch.SHORT_CLUSTER_HOSTS):
+        return (full,)
+    short = f"{service.name}.{service.namespace}"
+    return (
+        full,
+        Host(f"{short}.svc", "short", "local", "internal"),
+        Host(short, "short", "local", "internal"),
+    )
+
+
+def list_additional_hosts(
+    service_host: str, domains: Iterable[str], extra: Sequence[str], reads: Reads
+) -> tuple[Host, ...]:
+    """Return the service host with its domain replaced by each additional domain.
+
+    KServe replaces the first known domain that is a string suffix of the host. With the
+    compatibility switch on, the longest domain that starts at a label boundary is replaced.
+    """
+    prefix = (
+        domain_prefix(service_host, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH))
+        if extra
+        else ""
+    )
+    if not prefix:
+        return ()
+    names = (prefix + domain for domain in extra if not dns.subdomain_fault(domain))
+    unique = dict.fromkeys(name for name in names if name != service_host)
+    return tuple(Host(name, "exact", "public", "additional") for name in unique)
+
+
+def list_former_hosts(
+    url: str | None, names: Collection[str], owner: Owner, provider: str, reads: Reads
+) -> tuple[Host, ...]:
+    """Return the host in the stored status if `names` are about to replace it.
+
+    The old host is served until the status reports the new one, unless another object claims it.
+    Shared hosts of path-based URLs and cluster-local hosts are excluded. One of the owner's stored
+    routes must already have the host, so editing a status cannot acquire one.
+    """
+    if not url or url.partition("://")[2] in names:
+        return ()
+    parsed = urlsplit(url)
+    name = parsed.hostname or ""
+    if (
+        not name
+        or name in names
+        or parsed.path.strip("/")
+        or not reads.differs(Switch.WAIT_FOR_GATEWAY)
+    ):
+        return ()
+    if name.endswith(f".{reads.settings.cluster_domain}") or reads.claims(name):
+        return ()
+    if not _is_routed(name, owner, provider, reads):
+        return ()
+    return (Host(name, "exact", "public", "former"),)
+
+
+def _is_routed(name: str, owner: Owner, provider: str, reads: Reads) -> bool:
+    """Return whether one of the owner's stored routes has the host.
+
+    If the provider writes no objects, there is nothing to check and the status is trusted.
+    """
+    implementation = reads.providers.get(provider)
+    return (
+        implementation is None
+        or not implementation.kinds
+        or stored_routes.has_host(owner, name, reads)
+    )
+
+
+def domain_prefix(host: str, domains: Iterable[str], *, exact: bool) -> str:
+    """Return the part of the host before its domain; "" if it is in none of the domains."""
+    suffixes = [domain for domain in domains if domain and host.endswith(domain)]
+    if exact:
+        bounded = [domain for domain in suffixes if host[: -len(domain)].endswith((".", "-"))]
+        suffixes = sorted(bounded, key=len, reverse=True)
+    return host[: -len(suffixes[0])] if suffixes else ""

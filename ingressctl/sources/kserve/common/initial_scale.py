@@ -1,0 +1,39 @@
+"""Validate Knative's initial-scale annotation.
+
+KServe fails if config-autoscaler is missing. A compatibility switch falls back to Knative's default
+instead, which does not allow zero.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common.routable import RoutableObject
+
+ANNOTATION = "autoscaling.knative.dev/initial-scale"
+NAME = "config-autoscaler"
+KEY = "allow-zero-initial-scale"
+_TRUE = frozenset({"1", "t", "T", "TRUE", "true", "True"})
+_INTEGER = re.compile(r"[+-]?\d+")
+
+
+def is_valid(served: RoutableObject, reads: Reads) -> bool:
+    """Return whether the annotation is absent or acceptable. Raises ConfigFault."""
+    zero_allowed = _is_zero_allowed(served, reads)
+    text = served.annotations.get(ANNOTATION)
+    return text is None or bool(_INTEGER.fullmatch(text) and (int(text) != 0 or zero_allowed))
+
+
+def _is_zero_allowed(served: RoutableObject, reads: Reads) -> bool:
+    namespace = reads.settings.knative_namespace
+    obj = reads.get(Ref("", "ConfigMap", namespace, NAME))
+    needed = not (
+        reads.differs(Switch.GRAPH_AUTOSCALER_DEFAULTS) or reads.assumes_ready(served.ref)
+    )
+    if obj is None and needed:
+        raise configmaps.ConfigError(f'configmaps "{NAME}" not found in namespace {namespace}')
+    return str(((obj or {}).get("data") or {}).get(KEY)) in _TRUE

@@ -1,0 +1,52 @@
+"""Propagate a service's labels and annotations to its routes.
+
+`extra_labels` come from the selected serving runtime and override the user's. The API server
+rejects an Ingress with both ingressClassName and the legacy class annotation, so the annotation is
+dropped when a class is configured.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION
+from ingressctl.api.switches import Switch
+from ingressctl.core.model import Pairs
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.common.routable import RoutableObject
+
+
+def build_route_metadata(
+    service: RoutableObject,
+    config: KServeConfig,
+    extra_labels: Mapping[str, str],
+    provider: str,
+    reads: Reads,
+) -> tuple[Pairs, Pairs]:
+    """Return the sorted labels and annotations for a provider's objects."""
+    labels = {**service.labels, **extra_labels}
+    annotations = drop_disallowed(service.annotations, config.disallowed_annotations)
+    if provider == "ingress":
+        labels = {}
+        if not reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
+            annotations = drop_disallowed(service.annotations, frozenset())
+        elif configuration.load_ingress(reads).ingressClassName:
+            annotations.pop(INGRESS_CLASS_ANNOTATION, None)
+    elif provider != "istio":
+        labels = drop_disallowed(labels, config.disallowed_labels)
+    return tuple(sorted(labels.items())), tuple(sorted(annotations.items()))
+
+
+INGRESSCTL_PREFIX = "ingressctl.dev/"
+"""Keys with this prefix are not propagated: in a pod template they would cause a rollout."""
+
+
+def drop_disallowed(values: Mapping[str, str], disallowed: frozenset[str]) -> dict[str, str]:
+    """Return `values` without the disallowed keys and ingressctl's own keys."""
+    return {
+        key: value
+        for key, value in values.items()
+        if key not in disallowed and not key.startswith(INGRESSCTL_PREFIX)
+    }

@@ -1,1 +1,0 @@
-"""The components phase of an InferenceService: runtimes, workloads, component status."""

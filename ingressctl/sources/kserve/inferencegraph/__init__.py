@@ -1,0 +1,1 @@
+"""The InferenceGraph reconciler: step targets, router workload, route and status."""

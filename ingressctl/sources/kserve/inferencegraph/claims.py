@@ -1,0 +1,59 @@
+"""Compute the public hosts that an InferenceGraph claims.
+
+In Knative mode this is the host of a Knative Service with the graph's name, which conflicts with an
+InferenceService of the same name. Stopped and cluster-local graphs claim nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve import configmaps, inferencegraphs
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.world import Claim, Claimant, Reads
+from ingressctl.sources.kserve.common import claim_priority, configuration
+from ingressctl.sources.kserve.inferencegraph import (
+    knative_workload,
+    reconcile,
+    route_builder,
+    view,
+)
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
+
+
+def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+    """Return a claim for each public host of the graph."""
+    try:
+        graph = view.get_view(obj, reads.world)
+        config, router = configuration.load(reads), configmaps.RouterConfig()
+        mode = reconcile.resolve_mode(graph, config, reads)
+        names = tuple(
+            _iter_public_hosts(GraphScope(graph, config, router, mode, reads, graph.spec))
+        )
+    except (configmaps.ConfigError, FieldTypeError, naming.NameFault):
+        return claim_priority.build_claims(obj, (), reads, kept=True)
+    return claim_priority.build_claims(obj, names, reads)
+
+
+def _iter_public_hosts(scope: GraphScope) -> Iterator[str]:
+    if scope.graph.stopped:
+        return
+    if not scope.is_standard:
+        if found := knative_workload.render_public_host(scope):
+            yield found
+        return
+    if not scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+        return
+    ingress = scope.load_ingress()
+    if route_builder.is_private(scope, ingress):
+        return
+    top = route_builder.render_host(scope, ingress)
+    yield top
+    for host in route_builder.list_additional_hosts(scope, ingress, top):
+        yield host.name
+
+
+CLAIMANT = Claimant(inferencegraphs.KIND, list_claims)

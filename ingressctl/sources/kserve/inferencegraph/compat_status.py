@@ -1,0 +1,99 @@
+"""Build the graph status exactly as KServe does, for KServe-compatible mode."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.sources.kserve.inferencegraph import route_builder, router_status
+from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
+
+KNATIVE_TYPES = ("ConfigurationsReady", "Ready", "RoutesReady")
+
+
+def build_status(scope: GraphScope, routing: GraphRoutingResult) -> dict[str, Any] | None:
+    """Return the status, or None if KServe would not write one yet. Raises ConfigFault."""
+    if scope.graph.stopped:
+        return _build_stopped_status(scope)
+    return (
+        _build_standard_status(scope, routing)
+        if scope.is_standard
+        else _build_knative_status(scope)
+    )
+
+
+def _copy_stored_fields(scope: GraphScope) -> dict[str, Any]:
+    """Return the stored status without its conditions."""
+    return {key: value for key, value in scope.graph.status.items() if key != "conditions"}
+
+
+def _build_stopped_status(scope: GraphScope) -> dict[str, Any]:
+    fields = _copy_stored_fields(scope)
+    fields.pop("url", None)
+    ready = {"type": "Ready", "status": "False", "reason": "Stopped"}
+    return {**fields, "conditions": [ready, _build_stopped_condition("True")]}
+
+
+def _build_stopped_condition(status: str = "False") -> dict[str, Any]:
+    return {"type": "Stopped", "status": status}
+
+
+def _build_knative_status(scope: GraphScope) -> dict[str, Any]:
+    """Copy the conditions and URL from the Knative Service."""
+    fields = _copy_stored_fields(scope)
+    stored = router_status.get_workload(scope)
+    found = [router_status.get_condition(stored, kind) for kind in KNATIVE_TYPES]
+    conditions = [_strip_transition_time(item) for item in found if item is not None]
+    if not conditions and scope.reads.assumes_ready(scope.graph.ref):
+        conditions = [{"type": kind, "status": "True"} for kind in KNATIVE_TYPES]
+    ready = next((item for item in conditions if item["type"] == "Ready"), None)
+    url = router_status.get_knative_urls(scope)[0]
+    if ready is not None:
+        fields.pop("url", None)
+        if ready["status"] == "True" and url:
+            fields["url"] = url
+    return {**fields, "conditions": [*conditions, _build_stopped_condition()]}
+
+
+def _strip_transition_time(condition: Any) -> dict[str, Any]:
+    return {key: value for key, value in condition.items() if key != "lastTransitionTime"}
+
+
+def _build_standard_status(scope: GraphScope, routing: GraphRoutingResult) -> dict[str, Any] | None:
+    """Derive the status from the Deployment.
+
+    KServe reports Ready as soon as an Available condition exists, even a False one. A compatibility
+    switch uses the condition's value instead.
+    """
+    router = router_status.get_readiness(scope)
+    available = router_status.get_condition(router_status.get_workload(scope), "Available")
+    if available is None and not router.ready:
+        return None
+    fields = _copy_stored_fields(scope)
+    generation = ((router_status.get_workload(scope) or {}).get("status") or {}).get(
+        "observedGeneration"
+    )
+    if generation:
+        fields["observedGeneration"] = generation
+    ready: dict[str, Any] = {"type": "Ready", "status": "True"}
+    if scope.reads.differs(Switch.GRAPH_READY_REQUIRES_ROUTER) and not router.ready:
+        details = {"status": router.status, "reason": router.reason, "message": router.message}
+        ready.update({key: text for key, text in details.items() if text})
+    if ready["status"] == "True":
+        fields["url"] = _get_url(scope, routing)
+    return {**fields, "conditions": [ready, _build_stopped_condition()]}
+
+
+def _get_url(scope: GraphScope, routing: GraphRoutingResult) -> str:
+    """Return the route's URL if there is one. KServe itself always reports an http URL."""
+    if routing.url:
+        return routing.url
+    scheme = (
+        scope.load_ingress().urlScheme if scope.reads.differs(Switch.GRAPH_CREATE_ROUTE) else "http"
+    )
+    try:
+        return f"{scheme}://{route_builder.render_host(scope, scope.load_ingress())}"
+    except naming.NameFault:
+        return route_builder.format_internal_url(scope)

@@ -1,0 +1,74 @@
+"""Serialize a graph to the JSON that KServe passes to the router.
+
+The output matches KServe's so that a take-over does not restart routers: fields are in KServe's
+order, nodes are sorted, empty fields other than `resources` are omitted, quantities are canonical,
+and characters are escaped as in Go. Kubernetes types (affinity, tolerations) keep their input
+order, so an equivalent stored argument is reused as is.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.formats import quantities
+from ingressctl.api.kserve.inferencegraphs import Spec
+from ingressctl.api.refs import Raw
+
+_ESCAPED = str.maketrans(
+    {character: f"\\u{ord(character):04x}" for character in ("<", ">", "&", "\u2028", "\u2029")}
+)
+_OMITEMPTY_FIELDS = frozenset({"steps", "tolerations", "nodeSelector", "scaleMetric"})
+FLAG = "--graph-json"
+
+
+def serialize(spec: Spec, stored: Raw | None) -> str:
+    """Return the graph as JSON, reusing the stored argument if it is equivalent."""
+    fields: dict[str, Any] = msgspec.to_builtins(spec)
+    nodes = {name: _omit_empty(node) for name, node in sorted(fields.pop("nodes").items())}
+    resources = fields.pop("resources", {})
+    document = {
+        "nodes": nodes,
+        "resources": _canonicalize_resources(resources),
+        **_omit_empty(fields),
+    }
+    if not document.get("maxReplicas"):
+        document.pop("maxReplicas", None)
+    stored_json = _get_stored_argument(stored)
+    if stored_json and _parse_argument(stored_json) == document:
+        return stored_json
+    plain = json.dumps(document, separators=(",", ":"), ensure_ascii=False)
+    return plain.translate(_ESCAPED)
+
+
+def _canonicalize_resources(resources: dict[str, Any]) -> dict[str, Any]:
+    """Format quantities as Go does, leaving resource claims unchanged."""
+    canonical = quantities.canonicalize_resources(resources)
+    return {
+        **canonical,
+        **{key: part for key, part in resources.items() if part and key not in canonical},
+    }
+
+
+def _omit_empty(value: dict[str, Any]) -> dict[str, Any]:
+    return {key: inner for key, inner in value.items() if inner or key not in _OMITEMPTY_FIELDS}
+
+
+def _parse_argument(argument: str) -> Any:
+    try:
+        parsed = json.loads(argument)
+    except ValueError:
+        return None
+    if not isinstance(parsed, dict) or not isinstance(parsed.get("resources"), dict):
+        return parsed
+    return {**parsed, "resources": _canonicalize_resources(parsed["resources"])}
+
+
+def _get_stored_argument(stored: Raw | None) -> str:
+    """Return the --graph-json value of a stored Deployment or Knative Service."""
+    template = ((stored or {}).get("spec") or {}).get("template") or {}
+    containers = (template.get("spec") or {}).get("containers") or ()
+    args = list(containers[0].get("args") or ()) if containers else []
+    return str(args[1]) if len(args) > 1 and args[0] == FLAG else ""

@@ -1,0 +1,126 @@
+"""Build the Knative Service that runs a graph's router."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import knative_hosts
+from ingressctl.sources.kserve.common import initial_scale, visibility
+from ingressctl.sources.kserve.inferencegraph import router_pod
+from ingressctl.sources.kserve.inferencegraph.scope import (
+    GRAPH_LABEL,
+    KIND_LABEL,
+    KNATIVE_SERVICE,
+    GraphScope,
+)
+
+PASSTHROUGH = "serving.knative.openshift.io/enablePassthrough"
+AUTOSCALING = "autoscaling.knative.dev/"
+KPA = "kpa.autoscaling.knative.dev"
+HPA = "hpa.autoscaling.knative.dev"
+
+
+def build_service(scope: GraphScope) -> Raw:
+    """Return the router's Knative Service. Raises ConfigFault."""
+    graph = scope.graph
+    own = {key: text for key, text in graph.annotations.items() if key == PASSTHROUGH}
+    router = router_pod.build_container(scope, scope.reads.get(scope.build_ref(KNATIVE_SERVICE)))
+    if scope.router.imagePullPolicy:
+        router["imagePullPolicy"] = scope.router.imagePullPolicy
+    spec = router_pod.build_pod_spec(scope, router)
+    if graph.spec.timeout is not None:
+        spec["timeoutSeconds"] = graph.spec.timeout
+    template = {
+        "metadata": {
+            "labels": _build_template_labels(scope),
+            "annotations": _build_template_annotations(scope),
+        },
+        "spec": spec,
+    }
+    skeleton = scope.build_skeleton(
+        "serving.knative.dev/v1", "Service", _build_service_labels(scope), own
+    )
+    return {**skeleton, "spec": {"template": template}}
+
+
+def render_host(scope: GraphScope) -> str:
+    """Return the host that Knative assigns to the graph. Raises ConfigFault, NameFault."""
+    graph = scope.graph
+    return knative_hosts.render_host(
+        graph.name,
+        graph.namespace,
+        labels=_build_service_labels(scope),
+        annotations=graph.annotations,
+        reads=scope.reads,
+    )
+
+
+def render_public_host(scope: GraphScope) -> str:
+    """Return the graph's host, or "" if the graph is cluster-local."""
+    return (
+        ""
+        if knative_hosts.is_local(_build_service_labels(scope), reads=scope.reads)
+        else render_host(scope)
+    )
+
+
+def _build_service_labels(scope: GraphScope) -> dict[str, str]:
+    """Return the graph's labels, plus Knative's visibility label if it is private."""
+    labels = dict(scope.graph.labels)
+    if visibility.has_local_label(scope.graph, "Knative", scope.reads):
+        labels[KNATIVE_VISIBILITY] = CLUSTER_LOCAL
+    return labels
+
+
+def _build_template_labels(scope: GraphScope) -> dict[str, str]:
+    labels = {key: text for key, text in scope.graph.labels.items() if key != KNATIVE_VISIBILITY}
+    return {**labels, GRAPH_LABEL: scope.graph.name, KIND_LABEL: scope.graph.ref.kind}
+
+
+def _build_template_annotations(scope: GraphScope) -> dict[str, str]:
+    own = {
+        key: text for key, text in scope.get_propagated_annotations().items() if key != PASSTHROUGH
+    }
+    if not is_initial_scale_valid(scope):
+        own.pop(initial_scale.ANNOTATION, None)
+    spec = scope.graph.spec
+    scale: dict[str, Any] = {
+        "target": spec.scaleTarget,
+        "metric": spec.scaleMetric,
+        "min-scale": 1 if spec.minReplicas is None else spec.minReplicas,
+        "max-scale": spec.maxReplicas or None,
+    }
+    if scope.reads.differs(Switch.GRAPH_AUTOSCALING):
+        scale.update(_get_annotated_bounds(scope))
+    scaling = {
+        f"{AUTOSCALING}{key}": str(value) for key, value in scale.items() if value is not None
+    }
+    own.setdefault(f"{AUTOSCALING}class", _select_autoscaler_class(scope))
+    return {**own, **scaling}
+
+
+def is_initial_scale_valid(scope: GraphScope) -> bool:
+    """Return whether Knative accepts the initial-scale annotation. Raises ConfigFault."""
+    try:
+        return initial_scale.is_valid(scope.graph, scope.reads)
+    except ConfigError as error:
+        text = f"fails to retrieve the config-autoscaler configmap: {error}"
+        raise ConfigError(text) from None
+
+
+def _get_annotated_bounds(scope: GraphScope) -> dict[str, str]:
+    """Return the min-scale and max-scale annotations whose spec fields are unset."""
+    spec, own = scope.graph.spec, scope.graph.annotations
+    fields = {"min-scale": spec.minReplicas, "max-scale": spec.maxReplicas or None}
+    names = (name for name, value in fields.items() if value is None)
+    return {name: own[AUTOSCALING + name] for name in names if AUTOSCALING + name in own}
+
+
+def _select_autoscaler_class(scope: GraphScope) -> str:
+    """Select Knative's autoscaler class. Only the HPA class supports CPU and memory."""
+    by_resource = scope.graph.spec.scaleMetric in ("cpu", "memory")
+    return HPA if by_resource and scope.reads.differs(Switch.GRAPH_AUTOSCALING) else KPA

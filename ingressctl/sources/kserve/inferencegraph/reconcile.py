@@ -1,0 +1,373 @@
+"""Reconcile an InferenceGraph: configuration, mode, targets, objects, route, status."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, FieldTypeError
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.schemas import statuses
+from ingressctl.api.switches import Switch
+from ingressctl.core import findings, naming
+from ingressctl.core.conditions import Conditions
+from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import (
+    claim_priority,
+    configuration,
+    deployment_modes,
+    initial_scale,
+    visibility,
+)
+from ingressctl.sources.kserve.inferencegraph import (
+    autoscalers,
+    compat_status,
+    knative_workload,
+    route_builder,
+    route_phase,
+    router_objects,
+    router_status,
+    status,
+    targets,
+    validation,
+    view,
+)
+from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
+from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
+from ingressctl.sources.kserve.inferencegraph.scope import KNATIVE_SERVICE, GraphScope
+from ingressctl.sources.kserve.inferencegraph.status import PhaseResults
+from ingressctl.sources.kserve.inferencegraph.targets import UnresolvedTarget
+from ingressctl.sources.kserve.inferencegraph.view import GraphView
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the desired objects, route and status of an InferenceGraph."""
+    try:
+        graph = view.get_view(obj, reads.world)
+    except FieldTypeError as error:
+        return _reject_malformed(obj, error, reads)
+    if graph.leaving:
+        return Outcome(keep=Keep(everything=True))
+    try:
+        scope = _build_scope(graph, reads)
+        if scope.mode == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
+            return _fail_without_knative(graph, reads)
+        return _reconcile_stopped(scope) if graph.stopped else _reconcile_running(scope)
+    except configmaps.ConfigError as error:
+        return _fail(graph, reads, "InvalidConfiguration", str(error), "config")
+    except autoscalers.UnknownAutoscalerClassError as error:
+        return _fail(graph, reads, "InvalidAutoscaler", str(error), "components")
+
+
+VALID = ConditionState("True")
+REQUEUE_SECONDS = 1.0
+"""Requeue delay for a graph that has no status yet."""
+
+
+def resolve_mode(graph: GraphView, config: configuration.KServeConfig, reads: Reads) -> str:
+    """Resolve the deployment mode, treating anything other than Standard as Knative."""
+    return "Standard" if deployment_modes.resolve(graph, config, reads) == "Standard" else "Knative"
+
+
+def _build_scope(graph: GraphView, reads: Reads) -> GraphScope:
+    router = _load_router_config(reads)
+    config = configuration.load(reads)
+    mode = resolve_mode(graph, config, reads)
+    return GraphScope(graph, config, router, mode, reads, graph.spec)
+
+
+def _load_router_config(reads: Reads) -> configmaps.RouterConfig:
+    """Load the `router` key. In compatible mode, invalid JSON reports KServe's panic."""
+    try:
+        return configuration.load_router(reads)
+    except configmaps.ConfigError as error:
+        text = str(error)
+        if not text.startswith("unable to parse") or reads.differs(Switch.GRAPH_CONDITIONS):
+            raise
+        panic = f"panic: Unable to unmarshall agent json string due to {text} [recovered]"
+        raise configmaps.ConfigError(panic) from None
+
+
+def _reconcile_running(scope: GraphScope) -> Outcome:
+    graph, reads = scope.graph, scope.reads
+    detailed_status = reads.differs(Switch.GRAPH_CONDITIONS)
+    violations = validation.validate(graph, scope.mode, reads)
+    resolved = targets.resolve(graph.namespace, graph.spec, reads)
+    if violations or resolved.problems:
+        return _reconcile_blocked(scope, violations, resolved.problems)
+    _check_annotation(scope)
+    _check_host(scope)
+    scope = replace(scope, spec=resolved.spec)
+    router = router_status.get_readiness(scope)
+    route_result = _reconcile_route(scope, router)
+    children = (
+        ()
+        if _is_blocked_by_host_conflict(scope, route_result)
+        else router_objects.build_desired(scope)
+    )
+    scaler_errors = (
+        autoscalers.check_triggers(scope) if scope.is_standard and scope.writes_workloads else ()
+    )
+    new_status: dict[str, Any] | None = None
+    if detailed_status:
+        new_status = status.build_status(scope, PhaseResults(VALID, VALID, router, route_result))
+    elif not scaler_errors:  # KServe fails before it writes the status
+        new_status = compat_status.build_status(scope, route_result)
+    return _build_outcome(scope, children, route_result, new_status, errors=scaler_errors)
+
+
+def _reconcile_route(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
+    if not scope.is_standard:
+        return route_phase.check_knative_host(scope)
+    if scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+        return route_phase.reconcile(scope, router)
+    return route_phase.skip_route(ConditionState("True"))
+
+
+def _is_blocked_by_host_conflict(scope: GraphScope, route_result: GraphRoutingResult) -> bool:
+    """Return whether creating the Knative Service would take another owner's host.
+
+    An existing Knative Service is kept.
+    """
+    return route_result.lost and not scope.is_standard and router_status.get_workload(scope) is None
+
+
+def _build_outcome(
+    scope: GraphScope,
+    children: tuple[Child, ...],
+    route_result: GraphRoutingResult,
+    new_status: dict[str, Any] | None,
+    *,
+    errors: tuple[Fault, ...] = (),
+) -> Outcome:
+    manages_workloads = scope.writes_workloads
+    return Outcome(
+        children=children,
+        gone=router_objects.list_stale(scope, children) if manages_workloads else (),
+        routes=route_result.routes,
+        provider=route_result.provider,
+        status=None if new_status is None or _is_status_managed_elsewhere(scope) else new_status,
+        events=_build_events(scope, new_status),
+        findings=(*_check_mode(scope), *_check_initial_scale(scope), *route_result.findings),
+        faults=(*route_result.faults, *errors),
+        again=REQUEUE_SECONDS if new_status is None and not errors else route_result.again,
+        keep=route_result.keep,
+        answers_for=_get_write_failure_condition(scope),
+    )
+
+
+def _build_events(scope: GraphScope, new_status: dict[str, Any] | None) -> tuple[Event, ...]:
+    seen = scope.graph.status.get("observedGeneration") == scope.graph.generation
+    warnings = [
+        Event("Warning", "InitialScaleNotTaken", findings.format_message(finding))
+        for finding in (() if seen else _check_initial_scale(scope))
+    ]
+    return (
+        *(() if new_status is None else status.build_events(scope.graph, new_status)),
+        *warnings,
+    )
+
+
+def _check_initial_scale(scope: GraphScope) -> tuple[Finding, ...]:
+    """Report an initial scale that is dropped because Knative would reject the Service."""
+    if scope.is_standard or scope.graph.stopped or knative_workload.is_initial_scale_valid(scope):
+        return ()
+    name = initial_scale.ANNOTATION
+    value = scope.graph.annotations[name]
+    path = f'metadata.annotations["{name}"]'
+    return (Finding.of("IC6004", scope.graph.ref, path=path, annotation=name, value=value),)
+
+
+def _get_write_failure_condition(scope: GraphScope) -> str:
+    """Return the condition to set to False if one of the objects cannot be written."""
+    if not scope.reads.differs(Switch.GRAPH_CONDITIONS):
+        return "Ready"
+    return status.ROUTE if scope.is_standard else status.ROUTER
+
+
+def _reconcile_blocked(
+    scope: GraphScope, violations: tuple[Refusal, ...], problems: tuple[UnresolvedTarget, ...]
+) -> Outcome:
+    """Report an invalid graph or unresolved targets, keeping the existing objects."""
+    errors = tuple(Fault(refusal.message, "admission", refusal.path) for refusal in violations)
+    errors += tuple(
+        Fault(problem.message, "components", problem.path)
+        for problem in problems
+        if not (problem.waits and scope.reads.differs(Switch.GRAPH_CONDITIONS))
+    )
+    kept = Outcome(
+        keep=Keep(everything=True, hidden=_should_remove_public_routes(scope)), faults=errors[:1]
+    )
+    if violations:
+        kept = _recover_xds_route(scope, kept)
+    if not scope.reads.differs(Switch.GRAPH_CONDITIONS):
+        if violations and scope.writes_workloads:
+            said = validation.build_valid_condition(violations)
+            return replace(kept, status=_not_ready(scope.graph.status, said.reason, said.message))
+        return kept
+    router = router_status.get_readiness(scope)
+    if router_status.get_workload(scope) is None:
+        router = ConditionState(
+            "Unknown", "RouterNotMade", "waiting for every step to resolve to a URL"
+        )
+    route_result = GraphRoutingResult(
+        ConditionState("Unknown", "RouterNotReady", "the route is left unchanged")
+    )
+    found = PhaseResults(
+        validation.build_valid_condition(violations),
+        status.build_resolved_condition(problems),
+        router,
+        route_result,
+    )
+    new_status = status.build_status(scope, found)
+    if kept.keep.hidden:  # the route is removed, so drop the public URL too
+        new_status = {key: value for key, value in new_status.items() if key != "url"}
+    return replace(
+        kept,
+        status=None if _is_status_managed_elsewhere(scope) else new_status,
+        events=status.build_events(scope.graph, new_status),
+        findings=(*_build_target_findings(scope, problems), *_check_mode(scope)),
+        answers_for=_get_write_failure_condition(scope),
+    )
+
+
+def _recover_xds_route(scope: GraphScope, kept: Outcome) -> Outcome:
+    """Routes served over xDS are not stored, so rebuild the one to the last valid router."""
+    if not claim_priority.has_public_url(scope.graph.raw, scope.reads):
+        return kept
+    route_result = _reconcile_route(scope, router_status.get_readiness(scope))
+    if not route_result.routes or scope.reads.providers[route_result.provider].kinds:
+        return kept
+    keep = replace(kept.keep, frozen=True)
+    return replace(kept, routes=route_result.routes, provider=route_result.provider, keep=keep)
+
+
+def _reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:
+    """Report a field of the wrong type, which a CRD without a full schema lets through."""
+    outcome = unreadable(error, _keep_after_failure(obj, reads))
+    if "workloads" not in reads.settings.write:
+        return outcome
+    stored = statuses.sanitize(obj).get("status") or {}
+    return replace(
+        outcome, status=_not_ready(stored, "InvalidGraph", f"{error.path}: {error.text}")
+    )
+
+
+def _not_ready(stored: Raw, reason: str, message: str) -> Raw:
+    ready = {"type": "Ready", "status": "False", "reason": reason, "message": message}
+    return {**stored, "conditions": [ready]}
+
+
+def _should_remove_public_routes(scope: GraphScope) -> bool:
+    """Return whether the graph is cluster-local, which applies even while it is blocked."""
+    return scope.reads.differs(Switch.GRAPH_CREATE_ROUTE) and visibility.has_local_label(
+        scope.graph, scope.mode, scope.reads
+    )
+
+
+def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
+    return visibility.keep_after_failure(obj, hides=reads.differs(Switch.GRAPH_CREATE_ROUTE))
+
+
+def _build_target_findings(
+    scope: GraphScope, problems: tuple[UnresolvedTarget, ...]
+) -> tuple[Finding, ...]:
+    return tuple(
+        Finding.of("IC6002", scope.graph.ref, path=problem.path, text=problem.message)
+        for problem in problems
+    )
+
+
+def _reconcile_stopped(scope: GraphScope) -> Outcome:
+    children = router_objects.build_desired_when_stopped(scope)
+    detailed_status = scope.reads.differs(Switch.GRAPH_CONDITIONS)
+    route_result = route_phase.skip_route(router_status.STOPPED)
+    new_status = (
+        status.build_status(scope, status.build_stopped_results())
+        if detailed_status
+        else compat_status.build_status(scope, route_result)
+    )
+    return _build_outcome(scope, children, route_result, new_status)
+
+
+def _is_status_managed_elsewhere(scope: GraphScope) -> bool:
+    """Whether somebody else reports on the graph, whose router is not ours to make either.
+
+    Two that write one status would never come to rest. Beside KServe the status is published in
+    annotations (core/route_status.py), so there is no conflict.
+    """
+    if scope.writes_workloads or scope.reads.settings.beside_kserve:
+        return False
+    types = {item.get("type") for item in scope.graph.status.get("conditions") or ()}
+    return "Ready" in types and status.VALID not in types
+
+
+def _check_annotation(scope: GraphScope) -> None:
+    """Fail, as KServe does, if a graph in Standard mode is annotated with another mode."""
+    annotated = scope.graph.annotations.get(MODE_ANNOTATION, "")
+    if not scope.is_standard or not annotated or scope.reads.differs(Switch.RESOLVE_MODE_ONCE):
+        return
+    if deployment_modes.get_annotated_mode(scope.graph, scope.config) != "Standard":
+        raise configmaps.ConfigError(f"unsupported deployment mode for workload: {annotated}")
+
+
+def _check_host(scope: GraphScope) -> None:
+    """Fail, as KServe does, on an invalid host before any object is created."""
+    if not scope.is_standard or scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+        return
+    try:
+        route_builder.render_host(scope, scope.load_ingress())
+    except naming.NameFault as error:
+        raise configmaps.ConfigError(str(error)) from None
+
+
+def _check_mode(scope: GraphScope) -> tuple[Finding, ...]:
+    return deployment_modes.check_mode(scope.graph, scope.config)
+
+
+def _fail_without_knative(graph: GraphView, reads: Reads) -> Outcome:
+    """Report that Knative is missing. KServe words the Event and the error differently."""
+    reason = "ServerlessModeRejected"
+    text = (
+        f"the resolved deployment mode of InferenceGraph '{graph.name}' is Knative, "
+        "but Knative Serving is not available"
+    )
+    failed = _fail(graph, reads, reason, text, "components")
+    if reads.differs(Switch.GRAPH_CONDITIONS):
+        return failed
+    event_message = (
+        "It is not possible to use Knative deployment mode when Knative Services are not available"
+    )
+    return replace(failed, events=(Event("Warning", reason, event_message),))
+
+
+def _fail(graph: GraphView, reads: Reads, reason: str, text: str, where: Any) -> Outcome:
+    """Return a failed outcome. With the detailed status, RouterReady gives the cause."""
+    error = Fault(text, where)
+    config_findings = _check_config(reads) if where == "config" else ()
+    if not reads.differs(Switch.GRAPH_CONDITIONS):
+        return Outcome(
+            faults=(error,), findings=config_findings, keep=_keep_after_failure(graph.raw, reads)
+        )
+    conditions = Conditions.load((status.ROUTER,), graph.status.get("conditions") or ())
+    conditions.set(status.ROUTER, "False", reason, text)
+    new_status = {**graph.status, "conditions": conditions.dump()}
+    return Outcome(
+        faults=(error,),
+        status=new_status,
+        findings=config_findings,
+        keep=_keep_after_failure(graph.raw, reads),
+    )
+
+
+def _check_config(reads: Reads) -> tuple[Finding, ...]:
+    """Return a finding for each invalid key of inferenceservice-config."""
+    configmap = Ref("", "ConfigMap", reads.settings.config_namespace, configuration.NAME)
+    data = (reads.get(configmap) or {}).get("data") or {}
+    optional = reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+    found = config_checks.find_errors(data, gateway_optional=optional, graphs=True)
+    return tuple(configuration.build_invalid_key_finding(configmap, error) for error in found)

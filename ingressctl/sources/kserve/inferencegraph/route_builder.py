@@ -1,0 +1,102 @@
+"""Build the route to a graph's router in Standard mode.
+
+KServe publishes a URL in this mode but creates no route. With the compatibility switch on, the host
+from domainTemplate is routed to the router's Service through the same providers and gateways as an
+InferenceService, unless the graph is cluster-local.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api import dns
+from ingressctl.api.formats import durations
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.model import Group, Host, Retries, Route, Rule, Service, Split
+from ingressctl.sources.kserve.common import (
+    configuration,
+    domain_templates,
+    gateways,
+    ingress_extras,
+    metadata,
+    visibility,
+)
+from ingressctl.sources.kserve.inferencegraph import router_pod, standard_workload
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
+
+DEFAULT_TIMEOUT = 60
+"""The router's default request timeout, in seconds."""
+
+
+def is_private(scope: GraphScope, ingress: IngressConfig) -> bool:
+    """Return whether the graph must not be exposed outside the cluster."""
+    local = visibility.is_local_in_standard_mode(scope.graph, ingress, scope.reads)
+    return local or ingress.disableIngressCreation
+
+
+def render_host(scope: GraphScope, ingress: IngressConfig) -> str:
+    """Return the public host. Raises naming.NameFault."""
+    return domain_templates.render_host(scope.graph, scope.graph.name, ingress, scope.reads)
+
+
+def format_internal_url(scope: GraphScope) -> str:
+    """Return the cluster-local URL, with the pod's port if the Service is headless."""
+    port = f":{router_pod.PORT}" if configuration.is_headless(scope.reads) else ""
+    host = domain_templates.format_internal_host(scope.graph, scope.graph.name, scope.reads)
+    return f"http://{host}{port}"
+
+
+def list_additional_hosts(
+    scope: GraphScope, ingress: IngressConfig, primary_host: str
+) -> tuple[Host, ...]:
+    """Return the host under each additional ingress domain."""
+    known = (ingress.ingressDomain,)
+    return domain_templates.list_additional_hosts(
+        primary_host, known, ingress.additionalIngressDomains, scope.reads
+    )
+
+
+def get_route_name(scope: GraphScope) -> str:
+    """Return the route's name, suffixed so it does not clash with an InferenceService."""
+    return dns.cut(f"{scope.graph.name}-graph", dns.SUBDOMAIN_LIMIT)
+
+
+def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Route:
+    """Return the graph's route. Raises naming.NameFault."""
+    graph, reads = scope.graph, scope.reads
+    primary_host = render_host(scope, ingress)
+    names = [Host(primary_host), *list_additional_hosts(scope, ingress, primary_host)]
+    taken = [name.name for name in names]
+    names += domain_templates.list_former_hosts(
+        graph.status.get("url"), taken, graph.owner, provider, reads
+    )
+    rule = Rule(
+        name="graph",
+        splits=(Split(Service(graph.namespace, graph.name), standard_workload.PORT),),
+        timeout=_resolve_timeout(scope, ingress, provider),
+        retries=Retries(0) if reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
+        reason=f"router of {graph.namespace}/{graph.name}",
+    )
+    labels, annotations = metadata.build_route_metadata(graph, scope.config, {}, provider, reads)
+    result = Route(
+        ref=Ref(graph.ref.group, graph.ref.kind, graph.namespace, get_route_name(scope)),
+        owner=graph.owner,
+        groups=(Group(tuple(names), gateways.select_gateways(ingress, provider), (rule,)),),
+        labels=labels,
+        annotations=annotations,
+    )
+    return ingress_extras.add((result,), graph, ingress)[0] if provider == "ingress" else result
+
+
+def _resolve_timeout(scope: GraphScope, ingress: IngressConfig, provider: str) -> str:
+    """Return the graph's timeout, or the router's default if the provider supports it."""
+    if ingress.disableHTTPRouteTimeout:
+        return ""
+    spec = scope.graph.spec
+    seconds = spec.timeout if scope.reads.differs(Switch.GRAPH_REQUEST_DEADLINE) else None
+    if seconds is None and spec.routerTimeouts is not None:
+        seconds = spec.routerTimeouts.serverWrite
+    if seconds is None:
+        known = "timeout" in scope.reads.providers[provider].capabilities
+        return f"{DEFAULT_TIMEOUT}s" if known else ""
+    return durations.format_seconds(max(seconds, 0))

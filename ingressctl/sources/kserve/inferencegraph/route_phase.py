@@ -1,0 +1,101 @@
+"""The routing phase of a graph: wait for the router, route it, check the gateway."""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.core import findings, naming, passes
+from ingressctl.core.conditions import Status
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.values import Value, replace
+from ingressctl.sources.kserve.common import deployment_modes
+from ingressctl.sources.kserve.inferencegraph import knative_workload, route_builder
+from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
+
+NOT_PUBLISHED = ConditionState(
+    "True", "ClusterLocal", "the graph is reachable only inside the cluster"
+)
+
+
+class GraphRoutingResult(Value, frozen=True):
+    """The desired routes, the RouteReady condition (`said`) and the URL to publish.
+
+    `url` is "" until the gateway serves it. `lost` means that another owner holds the host.
+    """
+
+    said: ConditionState
+    routes: tuple[Route, ...] = ()
+    provider: str = ""
+    url: str = ""
+    lost: bool = False
+    keep: Keep = Keep()
+    findings: tuple[Finding, ...] = ()
+    faults: tuple[Fault, ...] = ()
+    again: float | None = None
+
+
+def skip_route(condition: ConditionState) -> GraphRoutingResult:
+    """Return a result without routes, so that any existing route is pruned."""
+    return GraphRoutingResult(condition)
+
+
+def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
+    """Check that the host Knative would assign does not belong to another owner."""
+    try:
+        host = knative_workload.render_public_host(scope)
+    except (ConfigError, naming.NameFault):  # Knative reports this itself
+        return skip_route(ConditionState("True"))
+    found = passes.ownership.loss(host, scope.graph.ref, scope.reads)
+    if found is None:
+        return skip_route(ConditionState("True"))
+    condition = ConditionState("False", "HostInUse", findings.format_message(found))
+    return GraphRoutingResult(condition, lost=True, findings=(found,))
+
+
+def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
+    """Return the route once the router is ready. Raises ConfigFault."""
+    ingress = scope.load_ingress()
+    if route_builder.is_private(scope, ingress):
+        return GraphRoutingResult(
+            NOT_PUBLISHED, url=route_builder.format_internal_url(scope), keep=Keep(hidden=True)
+        )
+    provider = deployment_modes.select_provider(scope.mode, ingress, scope.reads)
+    if problem := deployment_modes.check_provider_enabled(provider, scope.reads):
+        condition = ConditionState("False", "ProviderNotFollowed", problem)
+        return GraphRoutingResult(
+            condition, keep=Keep(everything=True), faults=(Fault(problem, "routes"),)
+        )
+    if not router.ready:
+        text = "waiting for the router to become ready"
+        return GraphRoutingResult(
+            ConditionState("Unknown", "RouterNotReady", text), keep=Keep(everything=True)
+        )
+    try:
+        route = route_builder.build_route(scope, ingress, provider)
+        url = f"{ingress.urlScheme}://{route_builder.render_host(scope, ingress)}"
+    except naming.NameFault as error:
+        return _fail_invalid_host(scope, str(error))
+    passed, found = passes.apply((route,), scope.reads)
+    lost = [finding for finding in found if finding.code == passes.ownership.CODE]
+    if lost:
+        condition = ConditionState(
+            "False", "HostInUse", "; ".join(map(findings.format_message, lost))
+        )
+        return GraphRoutingResult(condition, passed, provider, lost=True, findings=found)
+    verdict = scope.reads.providers[provider].readiness(passed[0], reads=scope.reads)
+    result = GraphRoutingResult(ConditionState("True"), passed, provider, url=url, findings=found)
+    if verdict.ready:
+        return result
+    status: Status = "Unknown" if verdict.ready is None else "False"
+    condition = ConditionState(status, verdict.reason, verdict.message)
+    return replace(result, said=condition, url="", again=verdict.again)
+
+
+def _fail_invalid_host(scope: GraphScope, text: str) -> GraphRoutingResult:
+    return GraphRoutingResult(
+        ConditionState("False", "InvalidHost", text),
+        keep=Keep(everything=True),
+        findings=(Finding.of("IC2001", scope.graph.ref, text=text),),
+        faults=(Fault(text, "routes"),),
+    )

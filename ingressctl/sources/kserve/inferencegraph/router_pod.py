@@ -1,0 +1,130 @@
+"""Build the router's pod spec for both deployment modes."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from ingressctl.api import dns
+from ingressctl.api.formats import quantities
+from ingressctl.api.kserve.configmaps import RouterConfig
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.inferencegraph import graph_json
+from ingressctl.sources.kserve.inferencegraph.scope import CONFIG_MAP, GRAPH_LABEL, GraphScope
+
+PORT = 8080
+GRAPH_DIR = "/etc/ingressctl/graph"
+GRAPH_FILE = "graph.json"
+PROPAGATE_HEADERS_ENV = "PROPAGATE_HEADERS"
+_VOLUME = "graph"
+
+_PROBE = {
+    "httpGet": {"path": "/readyz", "port": PORT, "scheme": "HTTP"},
+    "initialDelaySeconds": 5,
+    "timeoutSeconds": 2,
+    "periodSeconds": 5,
+    "successThreshold": 1,
+    "failureThreshold": 3,
+}
+_SECURITY = {
+    "privileged": False,
+    "runAsNonRoot": True,
+    "readOnlyRootFilesystem": True,
+    "allowPrivilegeEscalation": False,
+    "capabilities": {"drop": ["ALL"]},
+}
+
+
+def build_container(scope: GraphScope, stored: Raw | None) -> dict[str, Any]:
+    """Return the router container, without a name as in a Knative Service."""
+    router = scope.router
+    result: dict[str, Any] = {"image": router.image}
+    if router.command:
+        result["command"] = list(router.command)
+    result["args"] = _build_args(scope, stored)
+    headers = format_propagated_headers(scope.router, scope.reads)
+    if headers is not None:  # the API server omits an empty value
+        result["env"] = [{"name": PROPAGATE_HEADERS_ENV, **({"value": headers} if headers else {})}]
+    if scope.mounts_graph:
+        result["volumeMounts"] = [{"name": _VOLUME, "mountPath": GRAPH_DIR, "readOnly": True}]
+    return {
+        **result,
+        "resources": _resolve_resources(scope),
+        "readinessProbe": _PROBE,
+        "securityContext": _SECURITY,
+    }
+
+
+def build_pod_spec(scope: GraphScope, router: Raw) -> dict[str, Any]:
+    """Return the pod spec for the router container.
+
+    nodeName is omitted in Knative mode, because Knative silently drops it.
+    """
+    graph = scope.graph.spec
+    result: dict[str, Any] = {"containers": [router], "automountServiceAccountToken": False}
+    optional = {
+        "affinity": graph.affinity,
+        "tolerations": graph.tolerations,
+        "nodeSelector": graph.nodeSelector,
+        "nodeName": graph.nodeName if scope.is_standard else "",
+        "serviceAccountName": graph.serviceAccountName,
+        "imagePullSecrets": [{"name": name} for name in scope.router.imagePullSecrets],
+    }
+    result.update({key: value for key, value in optional.items() if value})
+    if scope.mounts_graph:
+        result["volumes"] = [{"name": _VOLUME, "configMap": {"name": get_configmap_name(scope)}}]
+    return result
+
+
+def get_configmap_name(scope: GraphScope) -> str:
+    """Return the name of the ConfigMap that contains the graph."""
+    return dns.cut(f"{scope.graph.name}-graph", dns.SUBDOMAIN_LIMIT)
+
+
+def build_configmap(scope: GraphScope) -> Raw:
+    """Return the ConfigMap from which the router loads and reloads the graph."""
+    labels = {GRAPH_LABEL: scope.graph.name}
+    frame = scope.build_skeleton("v1", CONFIG_MAP[1], labels, {}, get_configmap_name(scope))
+    return {**frame, "data": {GRAPH_FILE: graph_json.serialize(scope.spec, None)}}
+
+
+def _build_args(scope: GraphScope, stored: Raw | None) -> list[str]:
+    if not scope.mounts_graph:
+        return [graph_json.FLAG, graph_json.serialize(scope.spec, stored)]
+    args = ["--graph-file", f"{GRAPH_DIR}/{GRAPH_FILE}"]
+    compat = scope.reads.settings.compat.text
+    return args if compat == "better" else [*args, "--compat", compat]
+
+
+def format_propagated_headers(router: RouterConfig, reads: Reads) -> str | None:
+    """Return the value of PROPAGATE_HEADERS, or None to omit the variable.
+
+    Compatibility switches fix two KServe problems. Empty patterns are dropped, because they would
+    forward every header. The list is JSON-encoded if a pattern contains a comma.
+    """
+    names = router.headers.propagate
+    if names is None:
+        return None
+    if reads.differs(Switch.ROUTER_EMPTY_HEADER_LIST):
+        names = tuple(name for name in names if name)
+        if not names:
+            return None
+    if reads.differs(Switch.ROUTER_EXACT_HEADER_MATCH) and any("," in name for name in names):
+        return json.dumps(names, separators=(",", ":"), ensure_ascii=False)
+    return ",".join(names)
+
+
+def _resolve_resources(scope: GraphScope) -> dict[str, Any]:
+    """Return the graph's resources or else the configured ones, without merging them."""
+    own = scope.graph.spec.resources
+    if own:
+        return quantities.canonicalize_resources(own)
+    router = scope.router
+    return quantities.canonicalize_resources(
+        {
+            "limits": {"cpu": router.cpuLimit, "memory": router.memoryLimit},
+            "requests": {"cpu": router.cpuRequest, "memory": router.memoryRequest},
+        }
+    )

@@ -1,0 +1,86 @@
+"""Read the observed or assumed status of a graph's router workload."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.core import naming
+from ingressctl.core.conditions import Status
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.inferencegraph import knative_workload
+from ingressctl.sources.kserve.inferencegraph.scope import DEPLOYMENT, KNATIVE_SERVICE, GraphScope
+
+
+class ConditionState(Value, frozen=True):
+    """The status, reason and message of a condition."""
+
+    status: Status
+    reason: str = ""
+    message: str = ""
+
+    @property
+    def ready(self) -> bool:
+        """Whether the status is True."""
+        return self.status == "True"
+
+
+ASSUMED = ConditionState("True", "AssumedReady", "the input has no status; assumed to be ready")
+STOPPED = ConditionState("False", "Stopped", "the graph is stopped")
+
+
+def get_workload(scope: GraphScope) -> Raw | None:
+    """Return the router's stored Deployment or Knative Service.
+
+    If ingressctl manages workloads, an object that the graph does not control is ignored.
+    """
+    stored = scope.reads.get(scope.build_ref(DEPLOYMENT if scope.is_standard else KNATIVE_SERVICE))
+    foreign = stored is not None and not scope.graph.owner.controls(stored)
+    return None if foreign and scope.writes_workloads else stored
+
+
+def get_condition(obj: Raw | None, kind: str) -> Mapping[str, Any] | None:
+    """Return a condition of a stored object, or None."""
+    found = ((obj or {}).get("status") or {}).get("conditions") or ()
+    return next((item for item in found if item.get("type") == kind), None)
+
+
+def get_readiness(scope: GraphScope) -> ConditionState:
+    """Return the readiness of the router's pods."""
+    stored = get_workload(scope)
+    observed = get_condition(stored, "Available" if scope.is_standard else "Ready")
+    if observed is not None:
+        return ConditionState(
+            _parse_status(observed),
+            str(observed.get("reason") or ""),
+            str(observed.get("message") or ""),
+        )
+    if scope.reads.assumes_ready(scope.graph.ref):
+        return ASSUMED
+    kind = "Deployment" if scope.is_standard else "Knative Service"
+    return ConditionState(
+        "Unknown", "RouterStarting", f"the {kind} has not reported its status yet"
+    )
+
+
+def _parse_status(observed: Mapping[str, Any]) -> Status:
+    status = observed.get("status")
+    return "True" if status == "True" else "False" if status == "False" else "Unknown"
+
+
+def get_knative_urls(scope: GraphScope) -> tuple[str, str]:
+    """Return the Knative Service's URL and address, predicted if readiness is assumed."""
+    status = (get_workload(scope) or {}).get("status") or {}
+    url = str(status.get("url") or "")
+    address = str((status.get("address") or {}).get("url") or "")
+    if url or not scope.reads.assumes_ready(scope.graph.ref):
+        return url, address
+    graph = scope.graph
+    internal = f"http://{domain_templates.format_internal_host(graph, graph.name, scope.reads)}"
+    try:
+        host = knative_workload.render_host(scope)
+    except naming.NameFault:
+        return "", internal
+    return f"http://{host}", internal

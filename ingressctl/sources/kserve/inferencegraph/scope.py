@@ -1,0 +1,88 @@
+"""The inputs shared by all phases of an InferenceGraph reconcile."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.kserve.configmaps import IngressConfig, RouterConfig
+from ingressctl.api.kserve.inferencegraphs import Spec
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.values import Value
+from ingressctl.core.world import Kind, Reads
+from ingressctl.sources.kserve.common import configuration, metadata
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferencegraph.view import GraphView
+
+KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
+DEPLOYMENT: Kind = ("apps", "Deployment")
+SERVICE: Kind = ("", "Service")
+CONFIG_MAP: Kind = ("", "ConfigMap")
+
+GRAPH_LABEL = "serving.kserve.io/inferencegraph"
+KIND_LABEL = "serving.kserve.io/kind"
+
+
+class GraphScope(Value, frozen=True):
+    """The graph, its configuration and the reader. `spec` has step URLs resolved."""
+
+    graph: GraphView
+    config: KServeConfig
+    router: RouterConfig
+    mode: str
+    reads: Reads
+    spec: Spec
+
+    @property
+    def is_standard(self) -> bool:
+        """Whether the router runs as a Deployment instead of a Knative Service."""
+        return self.mode == "Standard"
+
+    @property
+    def writes_workloads(self) -> bool:
+        """Whether ingressctl manages the router's objects."""
+        return "workloads" in self.reads.settings.write
+
+    @property
+    def mounts_graph(self) -> bool:
+        """Whether the router reads the graph from a ConfigMap instead of an argument."""
+        return self.router.graphSource == "ConfigMap"
+
+    def load_ingress(self) -> IngressConfig:
+        """Return the `ingress` configuration. Raises ConfigFault."""
+        return configuration.load_ingress(self.reads)
+
+    def build_ref(self, kind: Kind, name: str = "") -> Ref:
+        """Return the Ref of an owned object, named after the graph by default."""
+        return Ref(*kind, self.graph.namespace, name or self.graph.name)
+
+    def get_propagated_annotations(self) -> dict[str, str]:
+        """Return the graph's annotations to copy to its objects."""
+        own = self.graph.annotations
+        disallowed = (
+            configuration.load_disallowed_annotations(self.reads)
+            if self.reads.differs(Switch.GRAPH_FILTER_ANNOTATIONS)
+            else ()
+        )
+        return metadata.drop_disallowed(own, frozenset(disallowed))
+
+    def build_skeleton(
+        self,
+        api_version: str,
+        kind: str,
+        labels: Mapping[str, str],
+        annotations: Mapping[str, str],
+        name: str = "",
+    ) -> dict[str, Any]:
+        """Return apiVersion, kind and metadata for an owned object."""
+        meta: dict[str, Any] = {
+            "name": name or self.graph.name,
+            "namespace": self.graph.namespace,
+            "ownerReferences": [self.graph.owner.reference()],
+        }
+        if labels:
+            meta["labels"] = dict(labels)
+        if annotations:
+            meta["annotations"] = dict(annotations)
+        return {"apiVersion": api_version, "kind": kind, "metadata": meta}

@@ -1,0 +1,147 @@
+"""Resolve an InferenceService to the URL that a graph step calls.
+
+The URL is the service's address plus the inference path of its protocol, or the step's own path.
+KServe takes the protocol from a named runtime and ignores the service's protocolVersion. A
+compatibility switch honours protocolVersion if the runtime supports it, and rejects gRPC.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from itertools import pairwise
+from typing import Any
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.schemas import shapes
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import models
+
+RUNTIMES = ("serving.kserve.io", "ServingRuntime")
+CLUSTER_RUNTIMES = ("serving.kserve.io", "ClusterServingRuntime")
+_V2_KEYS = ("triton", "huggingface")
+_NAME_FLAG = "--model_name"
+
+
+class TargetError(Exception):
+    """A step's target cannot be resolved. `waits` means the cause may be temporary."""
+
+    def __init__(self, reason: str, text: str, *, waits: bool) -> None:
+        super().__init__(text)
+        self.reason = reason
+        self.waits = waits
+
+
+def resolve_url(namespace: str, name: str, path: str, reads: Reads) -> str:
+    """Return the service's URL, using `path` if it is not empty. Raises TargetError."""
+    obj = reads.get(Ref(*inferenceservices.KIND, namespace, name))
+    if obj is None:
+        text = (
+            f"Failed to find graph service {name}: "
+            f'inferenceservices.serving.kserve.io "{name}" not found in namespace {namespace}'
+        )
+        raise TargetError("ServiceNotFound", text, waits=True)
+    error = shapes.find_type_error(obj)
+    if error is not None:
+        text = f"service {name} cannot be read: {error.path}: {error.text}"
+        raise TargetError("ServiceUnreadable", text, waits=True)
+    address = ((obj.get("status") or {}).get("address") or {}).get("url")
+    if not address:
+        text = f"service {name} is not ready: it has no address yet"
+        raise TargetError("ServiceNotReady", text, waits=True)
+    return f"{str(address).rstrip('/')}{path or _resolve_path(obj, reads)}"
+
+
+def _resolve_path(obj: Raw, reads: Reads) -> str:
+    spec = obj.get("spec") or {}
+    transformer, predictor = spec.get("transformer"), spec.get("predictor") or {}
+    if transformer:
+        return _format_path(models.get_env_var(transformer, "PROTOCOL") or "v1", obj)
+    if models.is_multi_model(predictor):
+        return ""
+    protocol = _resolve_protocol(obj, predictor, reads)
+    if protocol.startswith("grpc") and reads.differs(Switch.GRAPH_SERVICE_PROTOCOL):
+        name = obj["metadata"]["name"]
+        text = f"service {name} speaks {protocol}, but graph steps support only HTTP; use v1 or v2"
+        raise TargetError("ProtocolNotSupported", text, waits=False)
+    return _format_path(protocol, obj)
+
+
+def _format_path(protocol: str, obj: Raw) -> str:
+    if protocol == "v1":
+        return f"/v1/models/{_resolve_model_name(obj)}:predict"
+    return f"/v2/models/{_resolve_model_name(obj)}/infer" if protocol == "v2" else ""
+
+
+def _resolve_protocol(obj: Raw, predictor: Raw, reads: Reads) -> str:
+    key, model = models.find_model_spec(predictor)
+    if model is None:
+        return models.get_custom_protocol(predictor)
+    declared = str(model.get("protocolVersion") or "")
+    runtime = model.get("runtime")
+    if runtime:
+        supported = _get_runtime_protocols(
+            str(runtime), obj["metadata"].get("namespace") or "", reads
+        )
+        if declared and declared in supported and reads.differs(Switch.GRAPH_SERVICE_PROTOCOL):
+            return declared
+        if supported:
+            return _select_http_protocol(supported, str(runtime))
+    return declared or ("v2" if key in _V2_KEYS else "v1")
+
+
+def _get_runtime_protocols(name: str, namespace: str, reads: Reads) -> tuple[str, ...]:
+    found = reads.get(Ref(*RUNTIMES, namespace, name))
+    if found is None:
+        found = reads.get(Ref(*CLUSTER_RUNTIMES, "", name))
+    if found is None:
+        text = f"No ServingRuntimes or ClusterServingRuntimes with the name: {name}"
+        raise TargetError("RuntimeNotFound", text, waits=True)
+    return tuple((found.get("spec") or {}).get("protocolVersions") or ())
+
+
+def _select_http_protocol(supported: Iterable[str], runtime: str) -> str:
+    for protocol in supported:
+        if protocol in ("v1", "v2"):
+            return protocol
+    text = f"the runtime {runtime} does not support a protocol compatible with Inference Graphs"
+    raise TargetError("ProtocolNotSupported", text, waits=False)
+
+
+def _resolve_model_name(obj: Raw) -> str:
+    """Return the model name from the transformer, the predictor or the service name."""
+    spec = obj.get("spec") or {}
+    predictor = spec.get("predictor") or {}
+    transformer = (spec.get("transformer") or {}).get("containers") or ()
+    _, model = models.find_model_spec(predictor)
+    container = model or next(iter(predictor.get("containers") or ()), {})
+    return (
+        _get_name_from_args(next(iter(transformer), {}))
+        or _get_name_from_env(model or {})
+        or _get_name_from_args(container)
+        or str(obj["metadata"]["name"])
+    )
+
+
+def _get_name_from_env(model: Mapping[str, Any]) -> str:
+    return models.get_env_var({"containers": [model]}, "MLSERVER_MODEL_NAME") or ""
+
+
+def _get_name_from_args(container: Mapping[str, Any]) -> str:
+    """Return the value of the last `--model_name` argument.
+
+    As in KServe, any argument with that prefix counts, and a separate value must not start with
+    `--`.
+    """
+    found = ""
+    args = [str(item) for item in container.get("args") or ()]
+    for item, following in pairwise((*args, "--")):
+        if not item.startswith(_NAME_FLAG):
+            continue
+        _, separator, value = item.partition("=")
+        if separator:
+            found = value
+        elif not following.startswith("--"):
+            found = following
+    return found

@@ -1,0 +1,87 @@
+"""Build the Service and Deployment of a graph's router in Standard mode."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
+from ingressctl.sources.kserve.inferencegraph import router_pod
+from ingressctl.sources.kserve.inferencegraph.scope import DEPLOYMENT, GRAPH_LABEL, GraphScope
+
+PORT = 80
+
+
+def get_app_label(scope: GraphScope) -> str:
+    """Return the value of the `app` label that selects the router's pods."""
+    return f"isvc.{scope.graph.name}"
+
+
+def build_labels(scope: GraphScope) -> dict[str, str]:
+    """Return the labels shared by the router's objects."""
+    graph = scope.graph
+    return {**graph.labels, GRAPH_LABEL: graph.name, "app": get_app_label(scope)}
+
+
+def build_service(scope: GraphScope) -> Raw:
+    """Return the router's Service."""
+    port = {
+        "name": scope.graph.name,
+        "protocol": "TCP",
+        "port": PORT,
+        "targetPort": router_pod.PORT,
+    }
+    spec: dict[str, Any] = {"ports": [port], "selector": {"app": get_app_label(scope)}}
+    if configuration.is_headless(scope.reads):
+        spec["clusterIP"] = "None"
+    return {
+        **scope.build_skeleton(
+            "v1", "Service", build_labels(scope), scope.get_propagated_annotations()
+        ),
+        "spec": spec,
+    }
+
+
+def build_deployment(scope: GraphScope) -> Raw:
+    """Return the router's Deployment. Raises ConfigFault."""
+    skeleton = scope.build_skeleton(
+        "apps/v1", "Deployment", build_labels(scope), scope.get_propagated_annotations()
+    )
+    metadata = {
+        key: value for key, value in skeleton["metadata"].items() if key != "ownerReferences"
+    }
+    spec: dict[str, Any] = {
+        "selector": {"matchLabels": {"app": get_app_label(scope)}},
+        "strategy": _build_strategy(scope),
+        "revisionHistoryLimit": 10,
+        "progressDeadlineSeconds": 600,
+        "template": {"metadata": metadata, "spec": _build_pod_spec(scope)},
+    }
+    fixed = scope.graph.annotations.get(CLASS_ANNOTATION) == "none"
+    if fixed and scope.graph.spec.minReplicas is not None:
+        spec["replicas"] = scope.graph.spec.minReplicas
+    return {**skeleton, "spec": spec}
+
+
+def _build_strategy(scope: GraphScope) -> dict[str, Any]:
+    default = {"maxSurge": "25%", "maxUnavailable": "25%"}
+    return {"type": "RollingUpdate", "rollingUpdate": dict(scope.config.rollout) or default}
+
+
+def _build_pod_spec(scope: GraphScope) -> dict[str, Any]:
+    router = {
+        "name": scope.graph.name,
+        "imagePullPolicy": scope.router.imagePullPolicy or "IfNotPresent",
+        **router_pod.build_container(scope, scope.reads.get(scope.build_ref(DEPLOYMENT))),
+        "terminationMessagePath": "/dev/termination-log",
+        "terminationMessagePolicy": "File",
+    }
+    return {
+        **router_pod.build_pod_spec(scope, router),
+        "dnsPolicy": "ClusterFirst",
+        "restartPolicy": "Always",
+        "terminationGracePeriodSeconds": 30,
+        "securityContext": {},
+        "schedulerName": "default-scheduler",
+    }

@@ -1,0 +1,130 @@
+"""Build a graph's status and Events from the results of the reconcile phases.
+
+Ready aggregates GraphValid, ServicesResolved, RouterReady and, if it applies, RouteReady.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ingressctl.api.switches import Switch
+from ingressctl.core.conditions import Conditions
+from ingressctl.core.outcome import Event
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.inferencegraph import route_builder, router_status
+from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
+from ingressctl.sources.kserve.inferencegraph.router_status import STOPPED, ConditionState
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
+from ingressctl.sources.kserve.inferencegraph.targets import UnresolvedTarget
+from ingressctl.sources.kserve.inferencegraph.view import GraphView
+
+VALID, RESOLVED, ROUTER, ROUTE = "GraphValid", "ServicesResolved", "RouterReady", "RouteReady"
+MAX_LISTED_PROBLEMS = 5
+
+
+class PhaseResults(Value, frozen=True):
+    """The result of each phase of one reconcile."""
+
+    valid: ConditionState
+    resolved: ConditionState
+    router: ConditionState
+    routing: GraphRoutingResult
+
+
+def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
+    """Return the complete status."""
+    graph = scope.graph
+    routed = scope.is_standard or results.routing.lost
+    dependents = (VALID, RESOLVED, ROUTER, *((ROUTE,) if routed else ()))
+    conditions = Conditions(dependents)
+    states = {VALID: results.valid, RESOLVED: results.resolved, ROUTER: results.router}
+    if routed:
+        states[ROUTE] = results.routing.said
+    for kind, state in states.items():
+        conditions.set(kind, state.status, state.reason, state.message)
+    conditions.set("Stopped", "True" if graph.stopped else "False")
+    if not scope.is_standard and not graph.stopped:
+        _copy_knative_conditions(scope, conditions)
+    return {**_build_fields(scope, results), "conditions": conditions.dump()}
+
+
+def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
+    graph = scope.graph
+    fields: dict[str, Any] = {}
+    if graph.generation:
+        fields["observedGeneration"] = graph.generation
+    if scope.reads.differs(Switch.GRAPH_KEEP_DEPLOYMENT_MODE):
+        fields["deploymentMode"] = scope.mode
+    if graph.stopped:
+        return fields
+    if scope.is_standard:
+        url, address = _get_standard_url(scope, results), route_builder.format_internal_url(scope)
+    else:
+        url, address = router_status.get_knative_urls(scope)
+        url = url if results.router.ready and not results.routing.lost else ""
+    if url:
+        fields["url"] = url
+    if address and (url or scope.is_standard):
+        fields["address"] = {"url": address}
+    return fields
+
+
+def _get_standard_url(scope: GraphScope, results: PhaseResults) -> str:
+    """Return the URL, keeping the stored one during a failure unless the host is lost."""
+    if results.routing.url or results.routing.lost:
+        return results.routing.url
+    return str(scope.graph.status.get("url") or "")
+
+
+def _copy_knative_conditions(scope: GraphScope, conditions: Conditions) -> None:
+    for kind in ("ConfigurationsReady", "RoutesReady"):
+        observed = router_status.get_condition(router_status.get_workload(scope), kind)
+        if observed is not None:
+            conditions.set(
+                kind,
+                observed.get("status") or "Unknown",
+                str(observed.get("reason") or ""),
+                str(observed.get("message") or ""),
+            )
+
+
+def build_stopped_results() -> PhaseResults:
+    """Return the results for a stopped graph, which is not validated or resolved."""
+    unknown = ConditionState("Unknown", STOPPED.reason, STOPPED.message)
+    return PhaseResults(unknown, unknown, STOPPED, GraphRoutingResult(STOPPED))
+
+
+def build_resolved_condition(problems: Iterable[UnresolvedTarget]) -> ConditionState:
+    """Return ServicesResolved, listing any targets that could not be resolved."""
+    listed = tuple(problems)
+    if not listed:
+        return ConditionState("True")
+    texts = [f"{problem.path}: {problem.message}" for problem in listed[:MAX_LISTED_PROBLEMS]]
+    more = len(listed) - len(texts)
+    return ConditionState(
+        "False", listed[0].reason, "; ".join([*texts, *([f"{more} more"] if more else [])])
+    )
+
+
+def build_events(graph: GraphView, status: Mapping[str, Any]) -> tuple[Event, ...]:
+    """Return an Event if Ready changed. The plan layer reports other conditions."""
+    before, now = _index_conditions(graph.status), _index_conditions(status)
+    emitted: list[Event] = []
+    was_ready, ready = _is_true(before.get("Ready")), _is_true(now.get("Ready"))
+    if ready and not was_ready:
+        text = f"InferenceGraph [{graph.name}] is Ready"
+        emitted.append(Event("Normal", "InferenceGraphReady", text, topic="Ready"))
+    if was_ready and not ready:
+        detail = str(now.get("Ready", {}).get("message") or "")
+        text = f"InferenceGraph [{graph.name}] is no longer Ready: {detail}".rstrip(": ")
+        emitted.append(Event("Warning", "InferenceGraphNotReady", text, topic="Ready"))
+    return tuple(emitted)
+
+
+def _index_conditions(status: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+    return {str(item.get("type")): item for item in status.get("conditions") or ()}
+
+
+def _is_true(condition: Mapping[str, Any] | None) -> bool:
+    return condition is not None and condition.get("status") == "True"

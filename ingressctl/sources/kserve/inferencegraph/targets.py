@@ -1,0 +1,116 @@
+"""Resolve each step's serviceName or graphName to a URL on every reconcile.
+
+The lookups are recorded, so the graph is reconciled again whenever a target changes.
+"""
+
+from __future__ import annotations
+
+from typing import TypeVar
+
+import msgspec
+
+from ingressctl.api.admission.graphs import locations, steps
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferencegraphs import Fallback, Node, Spec, Step
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.inferencegraph import service_urls
+from ingressctl.sources.kserve.inferencegraph.service_urls import TargetError
+
+Target = TypeVar("Target", Step, Fallback)
+
+
+class UnresolvedTarget(Value, frozen=True):
+    """A target that cannot be resolved. `path` is the field that refers to it."""
+
+    path: str
+    reason: str
+    message: str
+    waits: bool
+
+
+class ResolvedGraph(Value, frozen=True):
+    """The spec with step URLs filled in, and the targets that could not be resolved."""
+
+    spec: Spec
+    problems: tuple[UnresolvedTarget, ...] = ()
+
+
+def resolve(namespace: str, spec: Spec, reads: Reads) -> ResolvedGraph:
+    """Resolve all steps and fallbacks, leaving an explicit serviceUrl unchanged."""
+    problems: list[UnresolvedTarget] = []
+    nodes = {
+        name: _resolve_node(namespace, name, node, reads, problems)
+        for name, node in sorted(spec.nodes.items())
+    }
+    return ResolvedGraph(msgspec.structs.replace(spec, nodes=nodes), tuple(problems))
+
+
+def _resolve_node(
+    namespace: str, name: str, node: Node, reads: Reads, problems: list[UnresolvedTarget]
+) -> Node:
+    if not node.steps:
+        return node
+    steps = []
+    for location in locations.iter_node_steps(name, node):
+        step = _resolve_target(
+            namespace, location.step, location.step.path, location.path, reads, problems
+        )
+        if step.fallback is not None:
+            path = f"{location.path}.fallback"
+            fallback = _resolve_target(namespace, step.fallback, "", path, reads, problems)
+            step = msgspec.structs.replace(step, fallback=fallback)
+        steps.append(step if not step.serviceUrl else msgspec.structs.replace(step, path=""))
+    return msgspec.structs.replace(node, steps=steps)
+
+
+def _resolve_target(
+    namespace: str,
+    target: Target,
+    path: str,
+    field_path: str,
+    reads: Reads,
+    problems: list[UnresolvedTarget],
+) -> Target:
+    """Return the step or fallback with its URL, or unchanged after recording a problem."""
+    if target.serviceUrl or not (target.serviceName or target.graphName):
+        return target
+    field = "serviceName" if target.serviceName else "graphName"
+    try:
+        if target.serviceName:
+            url = service_urls.resolve_url(namespace, target.serviceName, path, reads)
+        else:
+            url = _resolve_graph_url(namespace, target.graphName, path, reads)
+    except TargetError as error:
+        problems.append(
+            UnresolvedTarget(f"{field_path}.{field}", error.reason, str(error), error.waits)
+        )
+        return target
+    if reads.differs(Switch.GRAPH_VALIDATE_URLS) and (problem := steps.find_url_error(url)):
+        text = f"{url} cannot be called: {problem}"
+        problems.append(
+            UnresolvedTarget(f"{field_path}.{field}", "AddressUnusable", text, waits=True)
+        )
+        return target
+    return msgspec.structs.replace(target, serviceUrl=url)
+
+
+def _resolve_graph_url(namespace: str, name: str, path: str, reads: Reads) -> str:
+    """Return the URL of another graph, whose Service has the graph's name in both modes."""
+    graph = reads.get(Ref(*inferencegraphs.KIND, namespace, name))
+    if graph is None:
+        text = f'inferencegraphs.serving.kserve.io "{name}" not found in namespace {namespace}'
+        raise TargetError("GraphNotFound", text, waits=True)
+    status = graph.get("status") or {}
+    address = (status.get("address") or {}).get("url")
+    if not address and not status.get("url"):
+        raise TargetError("GraphNotReady", f"graph {name} is not ready", waits=True)
+    if not address:
+        host = naming.internal_host(name, namespace, reads.settings.cluster_domain)
+        port = ":8080" if configuration.is_headless(reads) else ""
+        address = f"http://{host}{port}"
+    return f"{str(address).rstrip('/')}{path or '/'}"

@@ -1,0 +1,87 @@
+"""A typed view of an InferenceGraph.
+
+The spec is parsed leniently, because KServe's minimal CRD stores it unvalidated. Violations of the
+full schema are reported by validation instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferencegraphs import Spec
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, FieldTypeError
+from ingressctl.api.refs import Owner, Raw, annotations_of, labels_of, owner_of, ref_of
+from ingressctl.core.world import World
+
+
+class GraphView:
+    """An InferenceGraph's metadata, typed spec and status, with the raw object."""
+
+    __slots__ = (
+        "annotations",
+        "generation",
+        "labels",
+        "leaving",
+        "name",
+        "namespace",
+        "owner",
+        "raw",
+        "ref",
+        "spec",
+        "status",
+    )
+
+    def __init__(self, raw: Raw) -> None:
+        self.raw = raw
+        self.ref = ref_of(raw)
+        self.owner: Owner = owner_of(raw)
+        self.name, self.namespace = self.ref.name, self.ref.namespace
+        self.labels: Mapping[str, str] = labels_of(raw)
+        self.annotations: Mapping[str, str] = annotations_of(raw)
+        self.status: Mapping[str, Any] = _sanitize_status(raw.get("status"))
+        meta = raw.get("metadata") or {}
+        self.generation = meta.get("generation")
+        self.leaving = meta.get("deletionTimestamp") is not None
+        self.spec: Spec = _parse_spec(raw)
+
+    @property
+    def stopped(self) -> bool:
+        """Whether the stop annotation is "true", ignoring case."""
+        return self.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+
+
+def _parse_spec(raw: Raw) -> Spec:
+    spec = inferencegraphs.parse_lenient(raw)
+    if spec is not None:
+        return spec
+    try:
+        inferencegraphs.parse_spec(raw.get("spec") or {})
+    except msgspec.ValidationError as error:
+        text, _, path = str(error).partition(" - at `$.")
+        where = f"spec.{path.rstrip('`')}" if path else "spec"
+        raise FieldTypeError(ref_of(raw), where, text) from None
+    raise FieldTypeError(ref_of(raw), "spec", "the graph has no nodes")
+
+
+def _sanitize_status(status: Any) -> Mapping[str, Any]:
+    """Drop status fields of the wrong type. The reconcile rebuilds them."""
+    if not isinstance(status, Mapping):
+        return {}
+    found = status.get("conditions")
+    fits = isinstance(found, list) and all(isinstance(item, Mapping) for item in found)
+    wrong = set() if found is None or fits else {"conditions"}
+    wrong |= {key for key in ("url", "deploymentMode") if not isinstance(status.get(key, ""), str)}
+    return {key: value for key, value in status.items() if key not in wrong}
+
+
+def get_view(obj: Raw, world: World) -> GraphView:
+    """Return the object's view, cached per snapshot. Raises ViewFault."""
+    key = (GraphView, id(obj))
+    graph: GraphView | None = world.memo.get(key)
+    if graph is None:
+        graph = world.memo[key] = GraphView(obj)
+    return graph

@@ -1,0 +1,1 @@
+"""The InferenceService reconciler. The entry point is `reconcile.py`."""

@@ -1,0 +1,126 @@
+"""Compute the public hosts that an InferenceService claims.
+
+Hosts for path-based routing are shared and never claimed. Stopped and cluster-local services claim
+nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.model import Host
+from ingressctl.core.world import Claim, Claimant, Reads
+from ingressctl.sources.kserve.common import (
+    claim_priority,
+    configuration,
+    deployment_modes,
+    domain_templates,
+    visibility,
+)
+from ingressctl.sources.kserve.inferenceservice import views
+from ingressctl.sources.kserve.inferenceservice.reconcile import should_skip_update
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
+
+
+def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+    """Return a claim for each public host of the service."""
+    try:
+        config, ingress = configuration.load(reads), configuration.load_ingress(reads)
+        service = views.get_view(obj, reads.world)
+        names = tuple(
+            _list_public_hosts(
+                service, deployment_modes.resolve(service, config, reads), ingress, reads
+            )
+        )
+    except (configmaps.ConfigError, FieldTypeError, naming.NameFault):
+        return claim_priority.build_claims(obj, (), reads, kept=True)
+    return claim_priority.build_claims(
+        obj, names, reads, kept=should_skip_update(service, config, reads)
+    )
+
+
+def _list_public_hosts(
+    service: InferenceService, resolved: str, ingress: IngressConfig, reads: Reads
+) -> Iterable[str]:
+    if service.stopped:
+        return ()
+    if resolved == "Standard":
+        return _iter_standard_hosts(
+            service, ingress, deployment_modes.select_provider(resolved, ingress, reads), reads
+        )
+    return _iter_knative_hosts(service, ingress, reads)
+
+
+def _iter_standard_hosts(
+    service: InferenceService, ingress: IngressConfig, provider: str, reads: Reads
+) -> Iterator[str]:
+    if ingress.disableIngressCreation or visibility.is_local_in_standard_mode(
+        service, ingress, reads
+    ):
+        return
+    primary_host = domain_templates.render_host(service, service.name, ingress, reads)
+    yield primary_host
+    if ingress.additionalIngressDomains:
+        known = (ingress.ingressDomain,)
+        yield from _iter_names(
+            domain_templates.list_additional_hosts(
+                primary_host, known, ingress.additionalIngressDomains, reads
+            )
+        )
+    for component, _ in service.components:
+        name = component_hosts.get_template_name(service, component, provider, reads)
+        yield domain_templates.render_host(service, name, ingress, reads)
+
+
+def _iter_knative_hosts(
+    service: InferenceService, ingress: IngressConfig, reads: Reads
+) -> Iterator[str]:
+    private = visibility.has_local_label(service, "Knative", reads)
+    if ingress.disableIstioVirtualHost or private:
+        return
+    host = component_hosts.derive_knative_host(service, _build_url_resolver(service, reads), reads)
+    if not host or host == domain_templates.format_internal_host(service, service.name, reads):
+        return
+    yield host
+    if ingress.additionalIngressDomains:
+        known = configuration.list_knative_domains(reads)
+        yield from _iter_names(
+            domain_templates.list_additional_hosts(
+                host, known, ingress.additionalIngressDomains, reads
+            )
+        )
+
+
+def _build_url_resolver(service: InferenceService, reads: Reads) -> Callable[[str], str]:
+    """Return a function that gives a component's stored or predicted Knative URL.
+
+    The prediction lets a new service claim its host before it is ready.
+    """
+    get_stored_url = StatusDraft.of(service, reads).get_component_url
+
+    def url(component: str) -> str:
+        if found := get_stored_url(component):
+            return found
+        host = knative_hosts.render_host(
+            service.object_name(component),
+            service.namespace,
+            labels=service.labels,
+            annotations=service.annotations,
+            reads=reads,
+        )
+        return f"http://{host}"
+
+    return url
+
+
+def _iter_names(found: Iterable[Host]) -> Iterator[str]:
+    return (host.name for host in found)
+
+
+CLAIMANT = Claimant(KIND, list_claims)

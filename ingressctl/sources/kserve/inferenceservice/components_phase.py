@@ -1,0 +1,214 @@
+"""The components phase: build each component's workloads and read their status.
+
+The order is predictor, transformer, explainer. The first error ends the phase without deleting
+anything or changing routes.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, Canary
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.outcome import Event, Fault, Finding
+from ingressctl.sources.kserve.common import deployment_modes
+from ingressctl.sources.kserve.inferenceservice.errors import (
+    ComponentError,
+    InvalidObjectError,
+    KServePanicError,
+    ModelError,
+)
+from ingressctl.sources.kserve.inferenceservice.podspec import (
+    predictor_pod,
+    runtime_selection,
+    storage_uris,
+    transformer_explainer,
+)
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import (
+    readiness,
+    runtime_status,
+    workload_status,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    canaries,
+    component_objects,
+    handover,
+    stale_workloads,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+
+MODELMESH_REQUEUE_SECONDS = 3.0
+"""Requeue delay while waiting for ModelMesh to publish the predictor's URL."""
+
+
+def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
+    """Build a running service's components and update its status. Raises ConfigFault."""
+    result = ComponentsResult()
+    try:
+        _clear_removed_components(scope)
+        _reconcile_components(scope, result, now)
+    except ComponentError as error:
+        _record_failure(scope, result, error)
+    except naming.NameFault as error:
+        _record_failure(scope, result, ComponentError(str(error)))
+    else:
+        result.gone = _list_stale_workloads(scope, result)
+    handover.reconcile(scope, result, now)
+    return result
+
+
+def observe(scope: ServiceScope) -> None:
+    """Update component status from existing workloads without building any objects."""
+    for name, _ in scope.service.components:
+        if scope.is_standard:
+            workload_status.update_standard_status(scope, name, None)
+        else:
+            workload_status.update_knative_status(scope, name, None)
+    if scope.is_standard:
+        workload_status.update_canary_statuses(scope, _list_ready_canaries(scope))
+    else:
+        workload_status.aggregate_conditions(scope)
+
+
+def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
+    _check_mode(scope)
+    if scope.mode == "ModelMesh":
+        if not scope.draft.get_component_url("predictor"):
+            result.again, result.writes_status = MODELMESH_REQUEUE_SECONDS, False
+            return
+    else:
+        _reconcile_predictor(scope, result)
+        scope.draft.former = handover.find_former_predictor(scope, result, now)
+    for name, typed in scope.service.components[1:]:
+        raw = scope.get_component_spec(name)
+        storage_uris.check(scope, result, name, raw)
+        pod = transformer_explainer.build_pod(name, raw, typed, scope)
+        component_objects.add_component(scope, result, name, pod, raw, replicas=typed.minReplicas)
+    if scope.mode == "Knative":
+        workload_status.aggregate_conditions(scope)
+
+
+def _check_mode(scope: ServiceScope) -> None:
+    """Fail, as KServe does, if a service in Standard mode is annotated with another mode."""
+    annotated = scope.service.annotations.get(MODE_ANNOTATION, "")
+    if not scope.is_standard or not annotated or scope.reads.differs(Switch.RESOLVE_MODE_ONCE):
+        return
+    if deployment_modes.get_annotated_mode(scope.service, scope.config) != "Standard":
+        raise ComponentError(f"unsupported deployment mode for workload: {annotated}")
+
+
+def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult) -> None:
+    """Build the canaries, then the stable predictor, scaled down by the ready ones."""
+    selected = runtime_status.select_and_record(scope, result)
+    storage_uris.check(scope, result, "predictor", selected.written)
+    result.labels = selected.labels
+    pod = predictor_pod.build_pod(selected, scope.service, reads=scope.reads)
+    ready: tuple[Canary, ...] = ()
+    if scope.is_standard:
+        ready = _list_ready_canaries(scope)
+        _reconcile_canaries(scope, result, selected)
+        workload_status.update_canary_statuses(scope, ready)
+    replicas = canaries.compute_stable_replicas(scope.service, ready, reads=scope.reads)
+    component_objects.add_component(
+        scope, result, "predictor", pod, selected.written, replicas=replicas
+    )
+
+
+def _list_ready_canaries(scope: ServiceScope) -> tuple[Canary, ...]:
+    return tuple(
+        canary
+        for canary in scope.service.canaries
+        if workload_status.is_canary_ready(scope, canary)
+    )
+
+
+def _reconcile_canaries(
+    scope: ServiceScope, result: ComponentsResult, stable: predictor_pod.ResolvedPredictor
+) -> None:
+    """Build each canary. With the switch on, one canary's error does not stop the rest."""
+    for index, canary in enumerate(scope.service.canaries):
+        raw = scope.service.raw["spec"]["canary"][index].get("predictor") or {}
+        try:
+            component_objects.add_canary(scope, result, canary, raw, stable)
+        except ComponentError as error:
+            name = canary.predictor.name
+            if not scope.reads.differs(Switch.SELECT_CANARY_RUNTIME):
+                raise _wrap_canary_error(name, error) from None
+            result.kept.add(scope.service.canary_name(canary))
+            path, text = f"spec.canary[{index}].predictor", f"canary {name}: {error}"
+            result.findings.append(
+                Finding.of(
+                    "IC3001",
+                    scope.service.ref,
+                    path=path,
+                    difference=Switch.SELECT_CANARY_RUNTIME,
+                    text=text,
+                    remedy=_suggest_fix(scope, error),
+                )
+            )
+
+
+def _wrap_canary_error(name: str | None, error: ComponentError) -> ComponentError:
+    """Wrap a canary's error so it stays out of modelStatus, which covers only the stable."""
+    if isinstance(error, InvalidObjectError):
+        refusal = f"fails to reconcile canary {name}: {error.refusal}"
+        return InvalidObjectError(refusal, of="canary deployments")
+    built = f"fails to build resources for canary {name}: {error}"
+    return ComponentError(f"fails to reconcile canary deployments: {built}")
+
+
+def _list_stale_workloads(scope: ServiceScope, result: ComponentsResult) -> tuple[Ref, ...]:
+    """Return the workloads to delete, or none if ingressctl does not manage workloads."""
+    if result.again is not None or "workloads" not in scope.reads.settings.write:
+        return ()
+    desired = {child.ref for child in result.children}
+    return (*stale_workloads.list_stale(scope, desired, result.kept), *result.stopped)
+
+
+def _clear_removed_components(scope: ServiceScope) -> None:
+    """Drop the status of a transformer or explainer that is no longer in the spec."""
+    if not scope.reads.differs(Switch.PRUNE_COMPONENT_STATUS):
+        return
+    present = dict(scope.service.components)
+    fields, conditions = scope.draft.fields, scope.draft.conditions
+    for name in ("transformer", "explainer"):
+        components = fields.get("components") or {}
+        if name in present or not (name in components or conditions.has(readiness.READY[name])):
+            continue
+        for kinds in (
+            readiness.READY,
+            workload_status.ROUTE_READY,
+            workload_status.CONFIGURATION_READY,
+        ):
+            conditions.drop(kinds[name])
+        fields["components"] = {key: value for key, value in components.items() if key != name}
+
+
+def _record_failure(scope: ServiceScope, result: ComponentsResult, error: ComponentError) -> None:
+    """Report the error in the status, an Event, a finding and the result."""
+    draft, text, reason = scope.draft, str(error), "ReconcileFailed"
+    if isinstance(error, ModelError):
+        stored = draft.fields.get("modelStatus") or {}
+        draft.fields["modelStatus"] = error.build_model_status(stored)
+        reason = error.reason
+    if isinstance(error, InvalidObjectError) or scope.reads.differs(Switch.REPORT_MISSING_RUNTIME):
+        draft.conditions.set(readiness.READY[error.component], "False", reason, text)
+    result.writes_status = not isinstance(error, KServePanicError)
+    result.events.append(Event("Warning", "InternalError", text))
+    remedy = _suggest_fix(scope, error)
+    result.findings.append(Finding.of("IC3001", scope.service.ref, text=text, remedy=remedy))
+    result.faults = (Fault(f"fails to reconcile component: {text}", "components"),)
+
+
+def _suggest_fix(scope: ServiceScope, error: ComponentError) -> str:
+    """Return help text. If there are no runtimes at all, the input may be incomplete."""
+    if not isinstance(error, ModelError):
+        return "correct the component"
+    if runtime_selection.has_any_runtime(scope.service.namespace, scope.reads):
+        return "set model.runtime to a runtime that supports the model, or install one"
+    return (
+        "install a runtime, add the cluster's ServingRuntimes to the input, or use --assume ready"
+    )

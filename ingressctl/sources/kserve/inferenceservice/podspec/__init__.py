@@ -1,0 +1,1 @@
+"""Select serving runtimes and build the pod spec of each component."""

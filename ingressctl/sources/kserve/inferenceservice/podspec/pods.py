@@ -1,0 +1,98 @@
+"""A component's pod, and helpers for working with its containers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from types import MappingProxyType
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.values import Value
+
+MAIN = "kserve-container"
+COLLOCATED = "transformer-container"
+ISVC_NAME = "INFERENCE_SERVICE_NAME"
+
+POD_FIELDS = frozenset(
+    (
+        "volumes initContainers nodeSelector affinity tolerations serviceAccountName "
+        "automountServiceAccountToken securityContext imagePullSecrets schedulerName "
+        "priorityClassName priority runtimeClassName hostIPC hostNetwork hostPID hostAliases "
+        "dnsPolicy dnsConfig terminationGracePeriodSeconds activeDeadlineSeconds restartPolicy "
+        "shareProcessNamespace enableServiceLinks topologySpreadConstraints preemptionPolicy "
+        "overhead resourceClaims resources setHostnameAsFQDN"
+    ).split()
+)
+"""Component fields that are copied to the pod spec, apart from containers."""
+
+RUNTIME_POD_FIELDS = (
+    "nodeSelector",
+    "affinity",
+    "tolerations",
+    "volumes",
+    "imagePullSecrets",
+    "schedulerName",
+    "resourceClaims",
+)
+"""The only pod fields that KServe copies from a runtime."""
+
+
+_EMPTY: Mapping[str, Any] = MappingProxyType({})
+
+
+class ComponentPod(Value, frozen=True):
+    """Containers, other pod fields, and the labels and annotations from the runtime."""
+
+    containers: tuple[Raw, ...]
+    fields: Raw = _EMPTY
+    labels: Mapping[str, str] = _EMPTY
+    annotations: Mapping[str, str] = _EMPTY
+
+    def build_spec(self) -> dict[str, Any]:
+        """Return the pod spec, with port protocols defaulted as the API server would."""
+        return {
+            **self.fields,
+            "containers": [_default_port_protocols(item) for item in self.containers],
+        }
+
+
+def extract_pod_fields(component: Raw) -> dict[str, Any]:
+    """Return the pod-level fields of a component spec."""
+    return {key: value for key, value in component.items() if key in POD_FIELDS}
+
+
+def find_container(containers: Iterable[Raw], name: str) -> Raw | None:
+    """Return the first container with this name, or None."""
+    for item in containers:
+        if item.get("name") == name:
+            return item
+    return None
+
+
+def find_exposed_container(containers: tuple[Raw, ...]) -> Raw:
+    """Return the container whose ports the component's Service exposes."""
+    found = find_container(containers, COLLOCATED) or find_container(containers, MAIN)
+    return found or (containers[0] if containers else {})
+
+
+def set_env_var(container: Raw, name: str, value: str) -> Raw:
+    """Return a copy of the container with a variable replaced or appended."""
+    env = list(container.get("env") or ())
+    indexes = [index for index, entry in enumerate(env) if entry.get("name") == name]
+    for index in indexes:
+        env[index] = {"name": name, "value": value}
+    if not indexes:
+        env.append({"name": name, "value": value})
+    return {**container, "env": env}
+
+
+def has_argument(args: Iterable[str], name: str) -> bool:
+    """Return whether `args` has the flag as ``--x``, ``--x=...`` or ``--x ...``."""
+    return any(str(arg).split("=", 1)[0].split(" ", 1)[0] == name for arg in args)
+
+
+def _default_port_protocols(container: Raw) -> Raw:
+    ports = container.get("ports")
+    if not ports:
+        return container
+    return {**container, "ports": [{"protocol": "TCP", **port} for port in ports]}

@@ -1,0 +1,321 @@
+"""Select the ServingRuntime or ClusterServingRuntime for a model.
+
+A named runtime is looked up and validated. Otherwise the candidates are ranked, with namespaced
+runtimes ahead of cluster ones. Parsed runtimes and rankings are cached per snapshot and shared by
+all services.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import Any, NamedTuple
+
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.values import Value
+from ingressctl.core.world import Kind, Reads
+from ingressctl.sources.kserve.inferenceservice.errors import ModelError
+from ingressctl.sources.kserve.inferenceservice.podspec import default_runtimes
+
+GROUP = "serving.kserve.io"
+NAMESPACED: Kind = (GROUP, "ServingRuntime")
+CLUSTER: Kind = (GROUP, "ClusterServingRuntime")
+PROTOCOL_RANK = {"v1": 0, "v2": 1, "grpc-v1": 2, "grpc-v2": 3}
+UNRANKED = len(PROTOCOL_RANK)
+
+
+class ModelFormat(NamedTuple):
+    """One entry of supportedModelFormats."""
+
+    name: str
+    version: str | None
+    auto: bool
+    priority: int | None
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class ServingRuntime:
+    """The runtime fields used for selection, plus the raw `spec`.
+
+    `assumed` marks one of KServe's default runtimes that was not in the input.
+    """
+
+    ref: Ref
+    formats: tuple[ModelFormat, ...]
+    protocols: tuple[str, ...]
+    disabled: bool
+    multi_model: bool
+    workers: bool
+    created: str
+    annotations: Mapping[str, str]
+    spec: Raw
+    assumed: bool = False
+
+    @property
+    def lowest_protocol(self) -> str:
+        """The runtime's first protocol in KServe's order, or "" if it lists none."""
+        return min(self.protocols, key=rank_protocol, default="")
+
+
+class RuntimeRequirements(NamedTuple):
+    """A predictor's requirements for a runtime. `protocol` is None if unspecified."""
+
+    format: str
+    version: str | None
+    protocol: str | None
+    workers: bool
+
+
+class RuntimeChoice(Value, frozen=True):
+    """The result of runtime selection.
+
+    `serves` provides the pod, and `named` the status and annotations. They differ only when
+    KServe's second lookup by name is reproduced. `better` is a higher-ranked runtime that was
+    passed over to keep the current one.
+    """
+
+    serves: ServingRuntime
+    named: ServingRuntime
+    better: ServingRuntime | None = None
+
+
+def choose(
+    requirements: RuntimeRequirements,
+    *,
+    name: str | None,
+    service: Ref,
+    serving: Ref | None,
+    reads: Reads,
+) -> RuntimeChoice:
+    """Return the named runtime or the best candidate. Raises ModelError.
+
+    `serving` is the runtime in the status. A compatibility switch keeps it while it is still a
+    candidate.
+    """
+    if name is not None:
+        runtime = get_runtime(name, service, reads)
+        check(runtime, requirements)
+        return RuntimeChoice(runtime, runtime)
+    found = list_candidates(requirements, service, reads)
+    if not found:
+        raise _build_no_runtime_error(requirements, reads)
+    best = found[0]
+    if serving is not None and reads.differs(Switch.KEEP_SELECTED_RUNTIME):
+        kept = next((runtime for runtime in found if runtime.ref == serving), None)
+        if kept is not None and kept is not best:
+            return RuntimeChoice(kept, kept, best)
+    return RuntimeChoice(
+        best,
+        best
+        if reads.differs(Switch.CONSISTENT_RUNTIME_METADATA)
+        else _look_up_again(best, service, reads),
+    )
+
+
+def get_runtime(name: str, service: Ref, reads: Reads) -> ServingRuntime:
+    """Look up a runtime in the namespace, then in the cluster. Raises ModelError."""
+    for ref in (Ref(*NAMESPACED, service.namespace, name), Ref(*CLUSTER, "", name)):
+        if reads.get(ref) is not None:
+            return _load_runtime(ref, reads)
+    for runtime in _list_assumed_runtimes(service, reads):
+        if runtime.ref.name == name:
+            return runtime
+    raise ModelError(
+        f"No ServingRuntimes or ClusterServingRuntimes with the name: {name}",
+        "RuntimeNotRecognized",
+        "Waiting for runtime to become available",
+    )
+
+
+def check(runtime: ServingRuntime, requirements: RuntimeRequirements) -> None:
+    """Raise ModelError unless the runtime supports the model. autoSelect is ignored."""
+    name = runtime.ref.name
+    if runtime.disabled:
+        raise ModelError(
+            f"specified runtime {name} is disabled",
+            "RuntimeDisabled",
+            "Specified runtime is disabled",
+        )
+    if (
+        requirements.protocol
+        and runtime.protocols
+        and requirements.protocol not in runtime.protocols
+    ):
+        raise _build_unsupported_error(name, "protocol version")
+    if not any(_is_format_match(entry, requirements) for entry in runtime.formats):
+        raise _build_unsupported_error(name, "framework/version")
+
+
+def list_candidates(
+    requirements: RuntimeRequirements, service: Ref, reads: Reads
+) -> tuple[ServingRuntime, ...]:
+    """Return the runtimes eligible for automatic selection, best first."""
+    namespace, assumed = service.namespace, reads.assumes_ready(service)
+    exact = reads.differs(Switch.MATCHING_FORMAT_PRIORITY)
+
+    def in_order(reads: Reads) -> tuple[ServingRuntime, ...]:
+        scopes = _list_by_scope(namespace, reads, assumed=assumed)
+        return tuple(
+            runtime
+            for scope in scopes
+            for runtime in _rank_candidates(scope, requirements, exact=exact)
+        )
+
+    return reads.derived(("candidates", namespace, requirements, exact, assumed), in_order)
+
+
+def rank_protocol(protocol: str) -> int:
+    """Return the protocol's position in KServe's order. Unknown protocols come last."""
+    return PROTOCOL_RANK.get(protocol, UNRANKED)
+
+
+def parse(obj: Raw) -> ServingRuntime:
+    """Parse a ServingRuntime or ClusterServingRuntime."""
+    spec = obj.get("spec") or {}
+    return ServingRuntime(
+        ref=ref_of(obj),
+        formats=tuple(map(_parse_format, spec.get("supportedModelFormats") or ())),
+        protocols=tuple(spec.get("protocolVersions") or ()),
+        disabled=bool(spec.get("disabled")),
+        multi_model=bool(spec.get("multiModel")),
+        workers=spec.get("workerSpec") is not None,
+        created=str((obj.get("metadata") or {}).get("creationTimestamp") or "")[:19],
+        annotations=annotations_of(obj),
+        spec=spec,
+    )
+
+
+def _parse_format(entry: Mapping[str, Any]) -> ModelFormat:
+    version = entry.get("version")
+    return ModelFormat(
+        str(entry.get("name") or ""),
+        None if version is None else str(version),
+        bool(entry.get("autoSelect")),
+        entry.get("priority"),
+    )
+
+
+def _is_format_match(entry: ModelFormat, requirements: RuntimeRequirements) -> bool:
+    return entry.name == requirements.format and requirements.version in (None, entry.version)
+
+
+def _list_by_scope(
+    namespace: str, reads: Reads, *, assumed: bool
+) -> tuple[tuple[ServingRuntime, ...], tuple[ServingRuntime, ...]]:
+    """Return the namespaced runtimes and the cluster runtimes."""
+    namespaced, cluster_scoped = (
+        _load_runtimes(NAMESPACED, namespace, reads),
+        _load_runtimes(CLUSTER, "", reads),
+    )
+    return namespaced, cluster_scoped or (_load_default_runtimes() if assumed else ())
+
+
+def _load_runtimes(kind: Kind, namespace: str, reads: Reads) -> tuple[ServingRuntime, ...]:
+    return reads.derived(
+        ("runtimes", kind, namespace), lambda inner: tuple(map(parse, inner.list(kind, namespace)))
+    )
+
+
+def _load_runtime(ref: Ref, reads: Reads) -> ServingRuntime:
+    """Parse a runtime, reading it inside `derived` so a change invalidates the cache."""
+    return reads.derived(("runtime", ref), lambda inner: parse(inner.get(ref) or {}))
+
+
+def has_any_runtime(namespace: str, reads: Reads) -> bool:
+    """Return whether any runtime is visible from the namespace."""
+    return bool(reads.list(CLUSTER, "") or reads.list(NAMESPACED, namespace))
+
+
+def _list_assumed_runtimes(service: Ref, reads: Reads) -> tuple[ServingRuntime, ...]:
+    """Return KServe's default runtimes if offline input has no cluster runtimes."""
+    use_defaults = reads.assumes_ready(service) and not reads.list(CLUSTER, "")
+    return _load_default_runtimes() if use_defaults else ()
+
+
+@cache
+def _load_default_runtimes() -> tuple[ServingRuntime, ...]:
+    return tuple(replace(parse(obj), assumed=True) for obj in default_runtimes.list_runtimes())
+
+
+def _rank_candidates(
+    scope: Iterable[ServingRuntime], requirements: RuntimeRequirements, *, exact: bool
+) -> list[ServingRuntime]:
+    """Sort the candidates by priority, then protocol, newest first, and name."""
+    found = sorted(
+        (runtime for runtime in scope if _is_candidate(runtime, requirements)),
+        key=lambda runtime: runtime.ref.name,
+    )
+    found.sort(key=lambda runtime: runtime.created, reverse=True)
+    found.sort(key=lambda runtime: rank_protocol(runtime.lowest_protocol))
+    found.sort(key=_build_priority_key(requirements, exact=exact))
+    return found
+
+
+def _is_candidate(runtime: ServingRuntime, requirements: RuntimeRequirements) -> bool:
+    if runtime.disabled or runtime.multi_model or runtime.workers != requirements.workers:
+        return False
+    if runtime.protocols and (requirements.protocol or "v1") not in runtime.protocols:
+        return False
+    return any(entry.auto and _is_format_match(entry, requirements) for entry in runtime.formats)
+
+
+def _build_priority_key(
+    requirements: RuntimeRequirements, *, exact: bool
+) -> Callable[[ServingRuntime], tuple[bool, int]]:
+    def key(runtime: ServingRuntime) -> tuple[bool, int]:
+        priority = _get_priority(runtime, requirements, exact=exact)
+        return priority is None, -(priority or 0)
+
+    return key
+
+
+def _get_priority(
+    runtime: ServingRuntime, requirements: RuntimeRequirements, *, exact: bool
+) -> int | None:
+    """Return the runtime's priority for the model format.
+
+    KServe uses the first entry with the format's name, regardless of version. With `exact`, the
+    highest priority among matching entries is used.
+    """
+    same_format = [entry for entry in runtime.formats if entry.name == requirements.format]
+    if not exact:
+        return same_format[0].priority if same_format else None
+    matching = (
+        entry.priority
+        for entry in same_format
+        if entry.auto and _is_format_match(entry, requirements)
+    )
+    return max((number for number in matching if number is not None), default=None)
+
+
+def _look_up_again(runtime: ServingRuntime, service: Ref, reads: Reads) -> ServingRuntime:
+    """Repeat KServe's lookup by name, which may find a namespaced runtime instead."""
+    if runtime.ref.kind == NAMESPACED[1]:
+        return runtime
+    return get_runtime(runtime.ref.name, service, reads)
+
+
+def _build_unsupported_error(name: str, description: str) -> ModelError:
+    return ModelError(
+        f"specified runtime {name} does not support specified {description}",
+        "NoSupportingRuntime",
+        f"Specified runtime does not support specified {description}",
+    )
+
+
+def _build_no_runtime_error(requirements: RuntimeRequirements, reads: Reads) -> ModelError:
+    """Return the no-match error. KServe prints a pointer in place of the version."""
+    if reads.differs(Switch.READABLE_RUNTIME_ERROR):
+        description = requirements.format + (
+            f" version {requirements.version}" if requirements.version else ""
+        )
+    else:
+        pointer = "<nil>" if requirements.version is None else "0xc000000000"
+        description = f"{{{requirements.format} {pointer}}}"
+    return ModelError(
+        f"no runtime found to support predictor with model type: {description}",
+        "NoSupportingRuntime",
+        "No runtime found to support specified framework/version",
+    )

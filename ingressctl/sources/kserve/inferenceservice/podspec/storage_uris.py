@@ -1,0 +1,88 @@
+"""Validate model storage URIs.
+
+A URI needs a built-in scheme or a ClusterStorageContainer that supports it.
+ClusterStorageContainers are listed only for other schemes, which are rare.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ingressctl.api.formats import re2
+from ingressctl.api.refs import Raw
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Kind
+from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
+from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+
+STORAGE_CONTAINER: Kind = ("serving.kserve.io", "ClusterStorageContainer")
+SCHEMES = (
+    "gs://",
+    "s3://",
+    "pvc://",
+    "file://",
+    "https://",
+    "http://",
+    "hdfs://",
+    "webhdfs://",
+    "oci://",
+    "oci+native://",
+    "oci+fetch://",
+    "hf://",
+)
+"""Built-in schemes. Azure Blob Storage uses https."""
+
+INIT_CONTAINER = "initContainer"
+"""The default workloadType, and the only one that downloads models for pods."""
+
+_HAS_SCHEME = re.compile(r"\w://")
+
+
+def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Raw) -> None:
+    """Raise ComponentError if the component's storage URI is not supported.
+
+    Offline input may lack the cluster's ClusterStorageContainers, so support is then assumed.
+    """
+    uri = webhook_annotations.get_storage_uri(raw)
+    if uri is None:
+        return
+    if component == "predictor" and _has_path(raw):
+        raise ComponentError("must provide only one of storageUri and storage.path")
+    if uri.startswith(SCHEMES) or not _HAS_SCHEME.search(uri):
+        return
+    containers = scope.reads.list(STORAGE_CONTAINER, "")
+    if scope.assumes_ready and not containers:
+        result.findings.append(Finding.of("IC1204", scope.service.ref, uri=uri))
+    elif not any(_can_download(container, uri) for container in containers):
+        raise ComponentError(_format_unsupported(uri), component)
+
+
+def _has_path(raw: Raw) -> bool:
+    storage = (raw.get("model") or {}).get("storage") or {}
+    return storage.get("path") is not None
+
+
+def _can_download(container: Raw, uri: str) -> bool:
+    spec = container.get("spec") or {}
+    if container.get("disabled") or (spec.get("workloadType") or INIT_CONTAINER) != INIT_CONTAINER:
+        return False
+    return any(_is_format_match(entry, uri) for entry in spec.get("supportedUriFormats") or ())
+
+
+def _is_format_match(entry: Raw, uri: str) -> bool:
+    prefix, pattern = entry.get("prefix"), entry.get("regex")
+    if prefix:
+        return uri.startswith(prefix)
+    if not pattern or re2.find_error(pattern):
+        return False
+    return re2.compile_pattern(pattern).search(uri) is not None
+
+
+def _format_unsupported(uri: str) -> str:
+    return (
+        f"StorageURI not supported: storageUri, must be one of: [{', '.join(SCHEMES)}] or match "
+        "https://{}.blob.core.windows.net/{}/{} or be an absolute or relative local path. "
+        f"StorageUri [{uri}] is not supported"
+    )

@@ -1,0 +1,127 @@
+"""Merge pod specs like a Kubernetes strategic merge patch.
+
+The runtime is the base and the service is the patch. Lists with a merge key are merged, args are
+concatenated, and other lists are replaced.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ingressctl.api.refs import MAPPINGS, Raw
+
+MERGE_KEYS = {
+    "env": "name",
+    "ports": "containerPort",
+    "volumeMounts": "mountPath",
+    "volumeDevices": "devicePath",
+    "volumes": "name",
+    "imagePullSecrets": "name",
+    "initContainers": "name",
+    "resourceClaims": "name",
+}
+PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
+HANDLERS = ("exec", "httpGet", "tcpSocket", "grpc")
+"""Probe handlers in the API server's validation order. A probe may have only one."""
+
+_SOURCES = ("value", "valueFrom")
+
+
+def merge_container(base: Raw, patch: Raw) -> dict[str, Any]:
+    """Merge the service's container into the runtime's, concatenating args."""
+    merged = merge_fields(base, {key: value for key, value in patch.items() if key != "args"})
+    args = [*(base.get("args") or ()), *(patch.get("args") or ())]
+    if args:
+        merged["args"] = args
+    return merged
+
+
+def merge_fields(base: Raw, patch: Raw) -> dict[str, Any]:
+    """Apply `patch` to `base`, ignoring empty values as Go's omitempty does.
+
+    Only top-level lists are merged by key. Nested lists are replaced.
+    """
+    merged = dict(base)
+    for key, value in patch.items():
+        if _is_set(value):
+            merged[key] = _merge_value(key, base.get(key), value)
+    return merged
+
+
+def drop_replaced_probe_handlers(base: Raw, patch: Raw) -> Raw:
+    """Return `base` without probe handlers that `patch` replaces with another type."""
+    replaced = {
+        probe: {
+            key: value
+            for key, value in base[probe].items()
+            if key not in HANDLERS or key in patch[probe]
+        }
+        for probe in PROBES
+        if base.get(probe) and any(handler in (patch.get(probe) or ()) for handler in HANDLERS)
+    }
+    return {**base, **replaced} if replaced else base
+
+
+def _is_set(value: Any) -> bool:
+    """Return whether Go would serialize the value. Numbers and booleans are pointers."""
+    return bool(value) or value == 0
+
+
+def _merge_value(key: str, base: Any, patch: Any) -> Any:
+    if isinstance(patch, MAPPINGS) and isinstance(base, MAPPINGS):
+        return overlay(base, patch)
+    merge_key = MERGE_KEYS.get(key)
+    if merge_key and base and _has_keys(base, merge_key) and _has_keys(patch, merge_key):
+        return _merge_list(key, base, patch)
+    return patch
+
+
+def _has_keys(entries: Any, merge_key: str) -> bool:
+    """Return whether this is a list of items with the merge key. Input is unvalidated."""
+    return isinstance(entries, list | tuple) and all(
+        isinstance(entry, MAPPINGS) and isinstance(entry.get(merge_key), str | int)
+        for entry in entries
+    )
+
+
+def _merge_list(key: str, base: Sequence[Raw], patch: Sequence[Raw]) -> list[Raw]:
+    """Merge items by key, in the order of Kubernetes' strategicpatch package.
+
+    Patch items keep their order. A base-only item stays ahead of shared items that it preceded.
+    """
+    merge_key = MERGE_KEYS[key]
+    merge = _merge_env_var if key == "env" else merge_fields
+    stored = {entry.get(merge_key): entry for entry in base}
+    positions = {name: index for index, name in enumerate(stored)}
+    named = {entry.get(merge_key) for entry in patch}
+    rest = [entry for entry in base if entry.get(merge_key) not in named]
+    merged: list[Raw] = []
+    for entry in patch:
+        name = entry.get(merge_key)
+        while name in positions and rest and positions[rest[0].get(merge_key)] < positions[name]:
+            merged.append(rest.pop(0))
+        merged.append(merge(stored[name], entry) if name in stored else entry)
+    return [*merged, *rest]
+
+
+def _merge_env_var(base: Raw, patch: Raw) -> dict[str, Any]:
+    """Merge a variable. The patch's value or valueFrom replaces both in the base."""
+    if not any(patch.get(source) is not None for source in _SOURCES):
+        return merge_fields(base, patch)
+    kept = {key: value for key, value in base.items() if key not in _SOURCES}
+    return {**kept, **patch}
+
+
+def overlay(base: Raw, patch: Raw) -> dict[str, Any]:
+    """Apply the non-empty fields of `patch`, merging maps and replacing lists."""
+    merged = dict(base)
+    for key, value in patch.items():
+        if not _is_set(value):
+            continue
+        present = base.get(key)
+        if isinstance(value, MAPPINGS) and isinstance(present, MAPPINGS):
+            merged[key] = overlay(present, value)
+        else:
+            merged[key] = value
+    return merged

@@ -1,0 +1,348 @@
+"""Reconcile an InferenceService: configuration, mode, components, routes, status."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import findings, passes
+from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
+from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import (
+    claim_priority,
+    configuration,
+    deployment_modes,
+    initial_scale,
+    visibility,
+)
+from ingressctl.sources.kserve.inferenceservice import (
+    components_phase,
+    last_applied,
+    rejection,
+    validation,
+    views,
+)
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
+    RoutingContext,
+    RoutingResult,
+    StatusDraft,
+)
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    knative_mode,
+    standard_mode,
+    stopped_routes,
+)
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import ready_events
+from ingressctl.sources.kserve.inferenceservice.workloads import handover, stopped_workloads
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+
+KNATIVE_SERVICE = ("serving.knative.dev", "Service")
+DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the desired workloads, routes and status of an InferenceService."""
+    try:
+        service = views.get_view(obj, reads.world)
+        config = configuration.load(reads)
+        deployment_mode = deployment_modes.resolve(service, config, reads)
+        if should_skip_update(service, config, reads):
+            return _keep_existing(service, config, deployment_mode, reads)
+        if deployment_mode == "ModelMesh" and service.spec.transformer is None:
+            return _record_modelmesh_mode(service, reads)
+        if errors := validation.find_errors(service, deployment_mode, reads):
+            return _reject_spec(service, errors, config, deployment_mode, reads)
+        if deployment_mode == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
+            return rejection.reject_knative_mode(service, reads)
+        draft = StatusDraft.of(service, reads)
+        draft.conditions.initialise()
+        draft.fields["deploymentMode"] = deployment_mode
+        rejection.clear(draft.conditions)
+        if deployment_mode == "Knative" and not initial_scale.is_valid(service, reads):
+            service = service.without_annotation(initial_scale.ANNOTATION)
+        scope = ServiceScope(service, config, deployment_mode, draft, reads)
+        return _build_outcome(scope, _reconcile_components(scope, now))
+    except FieldTypeError as error:
+        return rejection.reject_malformed(obj, error, reads)
+    except configmaps.ConfigError as error:
+        return _fail_invalid_config(str(error), _keep_after_failure(obj, reads), reads)
+
+
+def reconcile_routes(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Run only the routing phase, taking readiness and URLs from the stored status."""
+    try:
+        service = views.get_view(obj, reads.world)
+        config = configuration.load(reads)
+        deployment_mode = deployment_modes.resolve(service, config, reads)
+        draft = StatusDraft.of(service, reads)
+        routing, provider = run_routing_phase(service, config, deployment_mode, {}, draft, reads)
+    except FieldTypeError as error:
+        return unreadable(error, _keep_after_failure(obj, reads))
+    except configmaps.ConfigError as error:
+        return _fail_invalid_config(str(error), _keep_after_failure(obj, reads), reads)
+    draft.fields["deploymentMode"] = deployment_mode
+    return Outcome(
+        routes=routing.routes,
+        provider=provider,
+        status=draft.dump(),
+        findings=(*deployment_modes.check_mode(service, config), *routing.findings),
+        faults=routing.faults,
+        again=routing.again,
+        keep=routing.keep,
+        answers_for="IngressReady",
+    )
+
+
+def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Compute only the status from existing workloads, without building objects."""
+    try:
+        service = views.get_view(obj, reads.world)
+        config = configuration.load(reads)
+        deployment_mode = deployment_modes.resolve(service, config, reads)
+        draft = StatusDraft.of(service, reads)
+        components_phase.observe(ServiceScope(service, config, deployment_mode, draft, reads))
+    except FieldTypeError as error:
+        return unreadable(error, _keep_after_failure(obj, reads))
+    except configmaps.ConfigError as error:
+        return _fail_invalid_config(str(error), _keep_after_failure(obj, reads), reads)
+    return Outcome(status=draft.dump(), keep=Keep(everything=True))
+
+
+def run_routing_phase(
+    service: InferenceService,
+    config: configuration.KServeConfig,
+    deployment_mode: str,
+    labels: Mapping[str, str],
+    draft: StatusDraft,
+    reads: Reads,
+    desired_services: Iterable[Raw] = (),
+) -> tuple[RoutingResult, str]:
+    """Return the routing result and its provider. Raises ConfigFault.
+
+    `desired_services` are treated as if they already existed.
+    """
+    ingress = configuration.load_ingress(reads)
+    provider = deployment_modes.select_provider(deployment_mode, ingress, reads)
+    if not provider:
+        return _fail_routing(f"unsupported deployment mode for ingress: {deployment_mode}")
+    if problem := deployment_modes.check_provider_enabled(provider, reads):
+        return _fail_routing(problem)
+    context = RoutingContext(
+        service, config, ingress, provider, labels, draft, reads.over(desired_services)
+    )
+    if service.stopped:
+        return stopped_routes.reconcile_routes(context, deployment_mode), provider
+    step = standard_mode if deployment_mode == "Standard" else knative_mode
+    routing = _run_passes(step.reconcile_routes(context), context)
+    if not reads.differs(Switch.PRUNE_STALE_ROUTES):
+        routing = replace(routing, keep=Keep(everything=True))
+    return routing, provider
+
+
+def _fail_routing(text: str) -> tuple[RoutingResult, str]:
+    """Return a routing error that keeps the existing routes."""
+    return RoutingResult(keep=Keep(everything=True), faults=(Fault(text, "routes"),)), ""
+
+
+def _run_passes(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
+    """Run the route passes and report host conflicts in the status."""
+    routes, found = passes.apply(routing.routes, context.reads)
+    if not found:
+        return routing
+    lost = [finding for finding in found if finding.code == passes.ownership.CODE]
+    if lost:
+        context.draft.fields.pop("url", None)
+        message = "; ".join(findings.format_message(finding) for finding in lost)
+        context.draft.conditions.set("IngressReady", "False", "HostInUse", message)
+    return replace(routing, routes=routes, findings=(*routing.findings, *found))
+
+
+def should_skip_update(
+    service: InferenceService, config: configuration.KServeConfig, reads: Reads
+) -> bool:
+    """Return whether the service's objects must be left unchanged.
+
+    This applies while it is being deleted (garbage collection removes its objects), and when it is
+    ready with auto-update disabled, unless it still has to become cluster-local.
+    """
+    if service.meta.deletionTimestamp is not None:
+        return True
+    if DISABLE_AUTO_UPDATE in config.disallowed_annotations:
+        return False
+    if service.annotations.get(DISABLE_AUTO_UPDATE) != "true":
+        return False
+    if _keep_after_failure(service.raw, reads).hidden and claim_priority.has_public_url(
+        service.raw, reads
+    ):
+        return False
+    conditions = service.status.get("conditions") or ()
+    return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)
+
+
+def _keep_existing(
+    service: InferenceService,
+    config: configuration.KServeConfig,
+    deployment_mode: str,
+    reads: Reads,
+) -> Outcome:
+    """Keep all existing objects.
+
+    A provider that writes no objects loses its routes on restart, so they are rebuilt from the
+    stored status.
+    """
+    keep = replace(_keep_after_failure(service.raw, reads), frozen=True)
+    try:
+        name = deployment_modes.select_provider(
+            deployment_mode, configuration.load_ingress(reads), reads
+        )
+    except configmaps.ConfigError:
+        return Outcome(keep=keep)
+    if name not in reads.providers or reads.providers[name].kinds:
+        return Outcome(keep=keep)
+    draft = StatusDraft.of(service, reads)
+    draft.leaving = handover.list_stored_leaving_canaries(
+        ServiceScope(service, config, deployment_mode, draft, reads)
+    )
+    routing, _ = run_routing_phase(service, config, deployment_mode, {}, draft, reads)
+    return Outcome(routes=routing.routes, provider=name, keep=keep)
+
+
+def _reject_spec(
+    service: InferenceService,
+    errors: tuple[Refusal, ...],
+    config: configuration.KServeConfig,
+    deployment_mode: str,
+    reads: Reads,
+) -> Outcome:
+    """Keep the last good objects, and recover routes that are not stored as objects."""
+    outcome = rejection.reject_spec(service, errors, reads)
+    applied = last_applied.reconstruct(service, reads)
+    if applied is None:
+        return outcome
+    recovered = _keep_existing(applied, config, deployment_mode, reads)
+    keep = replace(outcome.keep, frozen=True)
+    return replace(outcome, routes=recovered.routes, provider=recovered.provider, keep=keep)
+
+
+def _reconcile_components(scope: ServiceScope, now: datetime) -> ComponentsResult:
+    """Run the components phase and set the Stopped condition."""
+    stopped = scope.service.stopped
+    components = (
+        stopped_workloads.reconcile(scope) if stopped else components_phase.reconcile(scope, now)
+    )
+    if not components.faults:
+        scope.draft.conditions.set("Stopped", "True" if stopped else "False")
+    return components
+
+
+def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome:
+    """Run the routing phase and combine its result with the components'."""
+    routing, provider = _route_components(scope, components)
+    status = scope.draft.dump() if components.writes_status else None
+    return Outcome(
+        children=tuple(components.children),
+        gone=components.gone,
+        serving=components.serving,
+        routes=routing.routes,
+        provider=provider,
+        status=status,
+        events=(
+            *components.events,
+            *ready_events.build_events(scope.service, scope.draft.conditions),
+        ),
+        findings=(
+            *deployment_modes.check_mode(scope.service, scope.config),
+            *components.findings,
+            *routing.findings,
+        ),
+        faults=(*components.faults, *routing.faults),
+        again=routing.again,
+        keep=replace(routing.keep, hidden=_should_remove_public_routes(scope)),
+        answers_for="IngressReady",
+    )
+
+
+def _route_components(
+    scope: ServiceScope, components: ComponentsResult
+) -> tuple[RoutingResult, str]:
+    """Build routes, or keep the existing ones if the components phase did not finish."""
+    if components.faults or components.again is not None:
+        return RoutingResult(keep=Keep(everything=True), again=components.again), ""
+    services = _list_services_to_overlay(scope, components)
+    return run_routing_phase(
+        scope.service,
+        scope.config,
+        scope.mode,
+        components.labels,
+        scope.draft,
+        scope.reads,
+        services,
+    )
+
+
+def _should_remove_public_routes(scope: ServiceScope) -> bool:
+    """Return whether the service is cluster-local, which applies even after a failure."""
+    return scope.reads.differs(Switch.PRUNE_STALE_ROUTES) and visibility.has_local_label(
+        scope.service, scope.mode, scope.reads
+    )
+
+
+def _list_services_to_overlay(scope: ServiceScope, components: ComponentsResult) -> list[Raw]:
+    """Return the desired Services, except existing ones that ingressctl will not update."""
+    owner = scope.service.owner
+    manages_workloads = "workloads" in scope.reads.settings.write
+    services = []
+    for ref, body in components.list_services():
+        stored = scope.reads.get(ref)
+        if stored is None or (
+            manages_workloads and owner.controls(stored) and _is_written_first(stored, scope)
+        ):
+            services.append(body)
+    return services
+
+
+def _is_written_first(stored: Raw, scope: ServiceScope) -> bool:
+    """Whether an update of this Service is stored before the routes that depend on it.
+
+    Routes served over xDS take effect before any write, so they must follow the stored ports.
+    """
+    name = deployment_modes.select_provider(scope.mode, scope.load_ingress(), scope.reads)
+    provider = scope.reads.providers.get(name)
+    is_xds = provider is not None and not provider.kinds
+    return not (is_paused(stored) or (is_xds and uid_of(stored)))
+
+
+def _record_modelmesh_mode(service: InferenceService, reads: Reads) -> Outcome:
+    """Record only the mode. ModelMesh's controller handles services with no transformer."""
+    draft = StatusDraft.of(service, reads)
+    draft.fields["deploymentMode"] = "ModelMesh"
+    return Outcome(status=draft.dump(), keep=_keep_after_failure(service.raw, reads))
+
+
+def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
+    return visibility.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+
+
+def _fail_invalid_config(text: str, keep: Keep, reads: Reads) -> Outcome:
+    """Return a failed outcome with a finding for each invalid ConfigMap key."""
+    configmap = Ref("", "ConfigMap", reads.settings.config_namespace, configuration.NAME)
+    data = (reads.get(configmap) or {}).get("data") or {}
+    config_findings = tuple(
+        configuration.build_invalid_key_finding(configmap, error)
+        for error in config_checks.find_errors(
+            data, gateway_optional=reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+        )
+    )
+    return Outcome(
+        findings=config_findings,
+        faults=(Fault(text, "config"),),
+        keep=keep,
+    )

@@ -1,0 +1,112 @@
+"""The state of one reconcile: the status draft and the routing inputs and result."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit, urlunsplit
+
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.switches import Switch
+from ingressctl.core.conditions import Conditions
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice.status import readiness
+
+DEPENDENTS = ("PredictorReady", "IngressReady")
+
+
+@dataclass(slots=True)
+class StatusDraft:
+    """The mutable status that a reconcile builds up.
+
+    It also tracks backends that left the spec but still serve: `leaving` canaries and the Service
+    of a `former` predictor (see `workloads.handover`).
+    """
+
+    conditions: Conditions
+    fields: dict[str, Any]
+    leaving: tuple[Canary, ...] = ()
+    former: str = ""
+
+    @classmethod
+    def of(cls, service: InferenceService, reads: Reads) -> StatusDraft:
+        """Start a draft from the stored status."""
+        fields = dict(service.status)
+        stored = fields.pop("conditions", None) or ()
+        return cls(Conditions.load(_list_ready_dependents(service, reads), stored), fields)
+
+    def reset(self) -> None:
+        """Clear everything except the deployment mode."""
+        mode = self.fields.get("deploymentMode")
+        self.fields = {} if mode is None else {"deploymentMode": mode}
+        self.conditions = Conditions(self.conditions.dependents)
+
+    def get_component_url(self, component: str) -> str:
+        """Return a component's URL, or "" if it has none yet."""
+        found = (self.fields.get("components") or {}).get(component) or {}
+        return str(found.get("url") or "")
+
+    def overwrite_scheme(self, component: str, scheme: str) -> None:
+        """Overwrite a component URL's scheme, as KServe does when it sets the service URL."""
+        components = self.fields.get("components") or {}
+        if component not in components:
+            return
+        url = urlunsplit(urlsplit(self.get_component_url(component))._replace(scheme=scheme))
+        touched = {**components[component], "url": url}
+        self.fields["components"] = {**components, component: touched}
+
+    def publish(self, url: str, address: str) -> None:
+        """Set status.url and status.address.url."""
+        self.fields["url"] = url
+        self.fields["address"] = {**(self.fields.get("address") or {}), "url": address}
+
+    def dump(self) -> dict[str, Any]:
+        """Return the complete status."""
+        return {**self.fields, "conditions": self.conditions.dump()}
+
+
+def _list_ready_dependents(service: InferenceService, reads: Reads) -> tuple[str, ...]:
+    """Return the conditions that Ready depends on. A switch includes every component."""
+    if (
+        not reads.differs(Switch.READY_REQUIRES_COMPONENTS)
+        or service.entry == "predictor" == service.components[-1][0]
+    ):
+        return DEPENDENTS
+    return ("IngressReady", *(readiness.READY[name] for name, _ in service.components))
+
+
+class RoutingContext(Value, frozen=True):
+    """The inputs to the routing phase for one service."""
+
+    service: InferenceService
+    config: KServeConfig
+    ingress: IngressConfig
+    provider: str
+    labels: Mapping[str, str]
+    draft: StatusDraft
+    reads: Reads
+
+    def get_backend_name(self, component: str) -> str:
+        """Return the name of the Service that receives a component's traffic."""
+        if self.draft.former and component == "predictor":
+            return self.draft.former
+        return self.service.object_name(component)
+
+
+class RoutingResult(Value, frozen=True):
+    """The result of the routing phase.
+
+    `routes` are all desired routes, changed or not. `keep` exempts objects from pruning.
+    """
+
+    routes: tuple[Route, ...] = ()
+    keep: Keep = Keep()
+    findings: tuple[Finding, ...] = ()
+    faults: tuple[Fault, ...] = ()
+    again: float | None = None

@@ -1,0 +1,102 @@
+"""Report an InferenceService that cannot be applied, and leave its objects unchanged."""
+
+from __future__ import annotations
+
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve.inferenceservices import (
+    MODE_ANNOTATION,
+    FieldTypeError,
+    InferenceService,
+)
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import conditions
+from ingressctl.core.outcome import Event, Fault, Finding, Outcome, unreadable
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import claim_priority, visibility
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.status import ready_events
+
+INVALID_SPEC = "InvalidSpec"
+KNATIVE_MISSING = "ServerlessModeRejected"
+
+_CONDITION = "IngressReady"
+_MAX_LISTED_ERRORS = 5
+
+
+def reject_spec(service: InferenceService, errors: tuple[Refusal, ...], reads: Reads) -> Outcome:
+    """Name the invalid fields in the status."""
+    messages = [_format_error(error) for error in errors[:_MAX_LISTED_ERRORS]]
+    if len(errors) > len(messages):
+        messages.append(f"{len(errors) - len(messages)} more")
+    message = "; ".join(messages)
+    return replace(
+        _reject(service, INVALID_SPEC, message, reads),
+        findings=tuple(_to_finding(service, error) for error in errors),
+        faults=(Fault(message, "admission", errors[0].path),),
+    )
+
+
+def reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:
+    """Report a field of the wrong type, which a CRD without a full schema lets through."""
+    outcome = unreadable(
+        error, visibility.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+    )
+    try:
+        service = InferenceService({**obj, "spec": {}})
+    except FieldTypeError:  # malformed metadata, which only a file can have
+        return outcome
+    rejected = _reject(service, INVALID_SPEC, f"{error.path}: {error.text}", reads)
+    return replace(rejected, findings=outcome.findings, faults=outcome.faults)
+
+
+def reject_knative_mode(service: InferenceService, reads: Reads) -> Outcome:
+    """Report that the service needs Knative Serving and the cluster does not have it."""
+    message = (
+        "It is not possible to use Knative deployment mode when Knative Services are not "
+        "available: Knative Serving is not available. Install and enable it, or set the "
+        f"annotation {MODE_ANNOTATION} to Standard"
+    )
+    outcome = _reject(service, KNATIVE_MISSING, message, reads)
+    return replace(
+        outcome,
+        events=(*outcome.events, Event("Warning", KNATIVE_MISSING, message)),
+        faults=(Fault(message, "components"),),
+    )
+
+
+def clear(current: conditions.Conditions) -> None:
+    """Remove an earlier rejection, even if this reconcile ends before the routing step."""
+    if current.get(_CONDITION).get("reason") in (INVALID_SPEC, KNATIVE_MISSING):
+        current.set(_CONDITION, "Unknown")
+
+
+def _reject(service: InferenceService, reason: str, message: str, reads: Reads) -> Outcome:
+    keep = visibility.keep_after_failure(
+        service.raw, hides=reads.differs(Switch.PRUNE_STALE_ROUTES)
+    )
+    draft = StatusDraft.of(service, reads)
+    draft.conditions.set(_CONDITION, "False", reason, message)
+    if keep.hidden and claim_priority.has_public_url(service.raw, reads):
+        draft.fields.pop("url", None)
+    if reason == KNATIVE_MISSING and not draft.fields.get("components"):
+        draft.fields.pop("deploymentMode", None)  # a recorded mode would override the annotation
+    events = ready_events.build_events(service, draft.conditions)
+    return Outcome(status=draft.dump(), events=events, keep=keep, answers_for=_CONDITION)
+
+
+def _format_error(error: Refusal) -> str:
+    field = "" if error.path in error.message else f"{error.path}: "
+    return f"{field}{error.message} ({error.remedy})"
+
+
+def _to_finding(service: InferenceService, error: Refusal) -> Finding:
+    return Finding.of(
+        "IC1302",
+        service.ref,
+        path=error.path,
+        difference=error.difference,
+        text=error.message,
+        remedy=error.remedy,
+    )

@@ -1,0 +1,1 @@
+"""Build an InferenceService's routes in Standard and Knative mode."""

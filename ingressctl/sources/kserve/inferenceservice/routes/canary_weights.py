@@ -1,0 +1,77 @@
+"""Compute the traffic weights of the stable predictor and canaries in Standard mode."""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.switches import Switch
+from ingressctl.core.model import Rule, Service, Split
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+
+
+def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
+    """Return the canaries that receive traffic.
+
+    Ready canaries come first, in spec order. Removed canaries that still serve follow, with their
+    percentages capped so that the total stays within 100.
+    """
+    statuses = context.draft.fields.get("canaryStatuses") or ()
+    ready = {str(item.get("name")) for item in statuses if item.get("ready")}
+    active = [canary for canary in context.service.canaries if canary.predictor.name in ready]
+    for canary in context.draft.leaving:
+        remaining = max(100 - sum(other.trafficPercent for other in active), 0)
+        active.append(replace(canary, trafficPercent=min(canary.trafficPercent, remaining)))
+    return tuple(active)
+
+
+def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
+    """Split each rule's traffic between its backend and the ready canaries.
+
+    KServe splits every rule of the predictor and top-level routes. A compatibility switch limits
+    this to rules whose backend is the predictor.
+    """
+    if not (context.service.canaries or context.draft.leaving):
+        return rules
+    only_predictor = context.reads.differs(Switch.SPLIT_PREDICTOR_ONLY)
+    return tuple(
+        _split_rule(rule, context)
+        if rule.splits and (rule.splits[0].role == "stable" or not only_predictor)
+        else rule
+        for rule in rules
+    )
+
+
+def _split_rule(rule: Rule, context: RoutingContext) -> Rule:
+    stable = rule.splits[0]
+    canaries = list_ready_canaries(context)
+    stable_weight = 100 - sum(canary.trafficPercent for canary in canaries)
+    splits = [replace(stable, weight=stable_weight)]
+    splits += [_build_canary_split(canary, stable, context) for canary in canaries]
+    return replace(rule, splits=tuple(splits))
+
+
+def _build_canary_split(canary: Canary, stable: Split, context: RoutingContext) -> Split:
+    service = context.service
+    name = service.canary_name(canary)
+    port = stable.port
+    if context.reads.differs(Switch.CANARY_SERVICE_PORTS):
+        canary_ports = service_ports.get_ports(service.namespace, name, context.reads)
+        port = _find_matching_port(canary_ports, stable, context)
+    return Split(Service(service.namespace, name), port, canary.trafficPercent, role="canary")
+
+
+def _find_matching_port(
+    canary_ports: service_ports.ServicePorts, stable: Split, context: RoutingContext
+) -> int:
+    """Return the canary's port with the same protocol as the stable port."""
+    if not isinstance(stable.target, Service):
+        return stable.port
+    stable_ports = service_ports.get_ports(
+        stable.target.namespace, stable.target.name, context.reads
+    )
+    if stable.port == stable_ports.grpc:
+        return canary_ports.grpc or stable.port
+    if stable.port == stable_ports.rest:
+        return canary_ports.rest or stable.port
+    return stable.port

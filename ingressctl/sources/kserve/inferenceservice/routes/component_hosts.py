@@ -1,0 +1,59 @@
+"""Derive host names from the components of an InferenceService."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+
+
+def get_template_name(
+    service: InferenceService, component: str, provider: str, reads: Reads
+) -> str:
+    """Return the name to pass to domainTemplate for a component in Standard mode.
+
+    KServe uses ``<isvc>-predictor`` for HTTPRoutes, but includes predictor.name for Ingresses. A
+    compatibility switch uses the first form everywhere.
+    """
+    if provider == "ingress" and not reads.differs(Switch.CONSISTENT_COMPONENT_HOST):
+        return service.object_name(component)
+    return f"{service.name}-{component}"
+
+
+def derive_knative_host(
+    service: InferenceService, component_url: Callable[[str], str], reads: Reads
+) -> str:
+    """Derive the service host from the entry component's URL, or return "".
+
+    KServe removes the component suffix by substring replacement. With the compatibility switch on,
+    only the leading object name is replaced, and other components' URLs serve as a fallback.
+    """
+    if reads.differs(Switch.EXACT_SERVICE_HOST):
+        order = dict.fromkeys((service.entry, *(name for name, _ in service.components)))
+        hosts = ((component, _parse_host(component_url(component))) for component in order)
+        return next(
+            (_strip_component_name(host, service, name) for name, host in hosts if host), ""
+        )
+    component = service.entry
+    host = _parse_host(component_url(component))
+    if "-default" in host:
+        return host.replace(f"-{component}-default", "", 1)
+    return host.replace(f"-{component}", "", 1)
+
+
+def _parse_host(url: str) -> str:
+    return urlsplit(url).hostname or ""
+
+
+def _strip_component_name(host: str, service: InferenceService, component: str) -> str:
+    object_name = service.object_name(component)
+    if not host.startswith(object_name):
+        return host
+    rest = host[len(object_name) :]
+    legacy = rest.removeprefix("-default")
+    if legacy != rest and legacy.startswith((f".{service.namespace}.", f"-{service.namespace}.")):
+        rest = legacy
+    return service.name + rest

@@ -1,0 +1,131 @@
+"""The routing phase in Knative mode: wait for components, route them, publish URLs."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit, urlunsplit
+
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.sources.kserve.common import domain_templates, visibility
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, knative_routes
+from ingressctl.sources.kserve.inferenceservice.status import readiness
+
+
+def reconcile_routes(context: RoutingContext) -> RoutingResult:
+    """Return the service's route, and set IngressReady, url and address in the draft."""
+    service = context.service
+    if context.ingress.disableIstioVirtualHost:
+        return _publish_component_url(context)
+    waiting = _check_components(context)
+    try:
+        path = knative_routes.render_path(context)
+        _check_path(context, path)
+    except naming.NameFault as error:
+        return _handle_invalid_path(context, str(error))
+    host = component_hosts.derive_knative_host(
+        service, context.draft.get_component_url, context.reads
+    )
+    exposure = knative_routes.Exposure(host, _is_local(context, host), path)
+    if waiting or not host:
+        _publish(context, exposure, waiting)
+        return RoutingResult((knative_routes.build_alias(context),), Keep(everything=True))
+    _publish(context, exposure, waiting)
+    return RoutingResult((knative_routes.build_route(context, exposure),))
+
+
+def _check_components(context: RoutingContext) -> str:
+    """Return the first unready component and record it in IngressReady, or return ""."""
+    names = [name for name, _ in context.service.components]
+    waiting = readiness.find_first_unready(names, context.draft.conditions)
+    if waiting:
+        conditions = context.draft.conditions
+        failed = conditions.status(readiness.READY[waiting]) == "False"
+        conditions.set(
+            "IngressReady",
+            "False" if failed else "Unknown",
+            readiness.format_not_created_reason(waiting),
+        )
+    return waiting
+
+
+def _is_local(context: RoutingContext, host: str) -> bool:
+    internal = domain_templates.format_internal_host(
+        context.service, context.service.name, context.reads
+    )
+    return visibility.has_local_label(context.service, "Knative", context.reads) or host == internal
+
+
+def _check_path(context: RoutingContext, path: str) -> None:
+    template = context.ingress.pathTemplate
+    if not path or not context.reads.differs(Switch.VALIDATE_PATH_TEMPLATE):
+        return
+    other = naming.render_path(template, name=context.service.name, namespace="another-namespace")
+    if other.rstrip("/") == path.rstrip("/"):
+        raise naming.NameFault(
+            f"pathTemplate {template!r} lacks {{{{ .Namespace }}}}; add it, or services with the "
+            "same name in different namespaces would share a path"
+        )
+
+
+def _handle_invalid_path(context: RoutingContext, text: str) -> RoutingResult:
+    """Keep the existing route. KServe only logs the error; a switch reports it."""
+    keep = Keep(everything=True)
+    alias = (knative_routes.build_alias(context),)
+    if not context.reads.differs(Switch.VALIDATE_PATH_TEMPLATE):
+        return RoutingResult(alias, keep)
+    context.draft.conditions.set("IngressReady", "False", "PathTemplateInvalid", text)
+    finding = Finding.of(
+        "IC2002", context.service.ref, text=text, difference=Switch.VALIDATE_PATH_TEMPLATE
+    )
+    return RoutingResult(alias, keep, (finding,), (Fault(text, "routes", "pathTemplate"),))
+
+
+def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting: str) -> None:
+    """Set url, address and IngressReady once the entry component has a URL.
+
+    A compatibility switch delays this until all components are ready.
+    """
+    if not exposure.host or (waiting and context.reads.differs(Switch.READY_REQUIRES_ROUTE)):
+        return
+    internal = domain_templates.format_internal_host(
+        context.service, context.service.name, context.reads
+    )
+    scheme = context.ingress.urlScheme
+    url = f"{scheme}://{exposure.host}"
+    if exposure.local and context.reads.differs(Switch.NO_PRIVATE_PATH_ROUTES):
+        url = f"http://{internal}"
+    elif exposure.path:
+        rendered = naming.render_path(
+            context.ingress.pathTemplate,
+            name=context.service.name,
+            namespace=context.service.namespace,
+        )
+        url = f"{scheme}://{context.ingress.ingressDomain}{rendered}"
+    if not exposure.path:
+        _overwrite_component_scheme(context)
+    context.draft.publish(url, f"http://{internal}")
+    context.draft.conditions.set("IngressReady", "True")
+
+
+def _publish_component_url(context: RoutingContext) -> RoutingResult:
+    """Handle disableIstioVirtualHost: publish the entry component's URL, with no route."""
+    waiting = _check_components(context)
+    service = context.service
+    url = context.draft.get_component_url(service.entry)
+    if url and not (waiting and context.reads.differs(Switch.READY_REQUIRES_ROUTE)):
+        parts = urlsplit(url)
+        address = domain_templates.format_internal_host(
+            service, service.object_name(service.entry), context.reads
+        )
+        published = urlunsplit(parts._replace(scheme=context.ingress.urlScheme))
+        _overwrite_component_scheme(context)
+        context.draft.publish(published, f"http://{address}")
+        context.draft.conditions.set("IngressReady", "True")
+    return RoutingResult()
+
+
+def _overwrite_component_scheme(context: RoutingContext) -> None:
+    if not context.reads.differs(Switch.KEEP_COMPONENT_SCHEME):
+        context.draft.overwrite_scheme(context.service.entry, context.ingress.urlScheme)

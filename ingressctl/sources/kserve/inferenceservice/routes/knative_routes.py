@@ -1,0 +1,225 @@
+"""Build an InferenceService's route in Knative mode.
+
+Requests are forwarded to Knative's local gateway with the Host rewritten to the entry component's.
+Knative's route for that component then splits traffic between revisions (see
+`sources.knative.traffic`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.model import (
+    ANY,
+    MESH,
+    Entry,
+    External,
+    Group,
+    Host,
+    Match,
+    PathMatch,
+    Retries,
+    RewriteHost,
+    RewritePath,
+    Route,
+    Rule,
+    Split,
+)
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.common import configuration, domain_templates, metadata
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.routes import patterns
+
+
+@dataclass(frozen=True, slots=True)
+class Exposure:
+    """A service's host ("" if unknown), whether it is cluster-local, and its path."""
+
+    host: str
+    local: bool
+    path: str
+
+
+def build_route(context: RoutingContext, exposure: Exposure) -> Route:
+    """Return the service's route, covering all its hosts."""
+    labels, annotations = metadata.build_route_metadata(
+        context.service, context.config, context.labels, context.provider, context.reads
+    )
+    return Route(
+        ref=context.service.ref,
+        owner=context.service.owner,
+        groups=_build_groups(context, exposure),
+        labels=labels,
+        annotations=annotations,
+        alias=context.ingress.localGatewayService,
+    )
+
+
+def build_alias(context: RoutingContext) -> Route:
+    """Return only the ExternalName alias, which KServe creates regardless of readiness."""
+    return Route(
+        ref=context.service.ref,
+        owner=context.service.owner,
+        groups=(),
+        alias=context.ingress.localGatewayService,
+    )
+
+
+def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[Group, ...]:
+    rules = _build_host_rules(context)
+    public = list_public_gateways(context)
+    groups = [
+        Group(
+            domain_templates.list_internal_hosts(context.service, context.reads),
+            _list_local_gateways(context),
+            rules,
+        )
+    ]
+    if not exposure.local:
+        service_hosts = (Host(exposure.host, "exact", "public", "url"),)
+        groups += _add_forwarded_host(Group(service_hosts, public, rules), context)
+    if exposure.path and (not exposure.local or _has_dead_path_rules(context)):
+        path_rules = _build_path_rules(context, exposure.path)
+        shared = Group(_list_shared_hosts(context), public, path_rules, "path", dead=exposure.local)
+        groups += _add_forwarded_host(shared, context)
+    if not exposure.local:
+        extra = _list_additional_hosts(context, exposure.host)
+        groups += (
+            _add_forwarded_host(Group(extra, public, rules, "additional"), context) if extra else []
+        )
+    return tuple(groups)
+
+
+def _add_forwarded_host(group: Group, context: RoutingContext) -> Iterator[Group]:
+    """Split the group by host to set X-Forwarded-Host, if that switch is on."""
+    if not context.reads.differs(Switch.FORWARD_ORIGINAL_HOST):
+        yield group
+        return
+    for index, host in enumerate(group.hosts):
+        rules = group.rules
+        if host.kind != "wildcard":
+            rules = tuple(patterns.add_forwarded_host(rule, host.name) for rule in rules)
+        suffix = f"{group.suffix}-{index}" if index else group.suffix
+        yield replace(group, hosts=(host,), rules=rules, suffix=suffix)
+
+
+def _has_dead_path_rules(context: RoutingContext) -> bool:
+    """Return whether to emit unreachable path rules for a cluster-local service.
+
+    KServe writes them for a gateway that the VirtualService is not bound to.
+    """
+    return context.provider == "istio" and not context.reads.differs(Switch.NO_PRIVATE_PATH_ROUTES)
+
+
+def _list_local_gateways(context: RoutingContext) -> tuple[Entry, ...]:
+    local = context.ingress.localGateway
+    return (Entry("gateway", local, reach="local"), MESH)
+
+
+def list_public_gateways(context: RoutingContext) -> tuple[Entry, ...]:
+    """Return the gateways selected by the service's annotation, or the configured ones.
+
+    KServe supports only Istio in Knative mode, so the Ingress and Gateway API providers use the
+    class or gateway configured for Standard mode.
+    """
+    if context.provider == "ingress":
+        return (Entry("class", context.ingress.ingressClassName or ""),)
+    if context.provider == "gateway_api" and context.ingress.kserveIngressGateway:
+        return (Entry("gateway", context.ingress.kserveIngressGateway),)
+    chosen = context.service.annotations.get(GATEWAYS_ANNOTATION, "")
+    names = [name.strip() for name in chosen.split(",") if name.strip()]
+    allowed = [name for name in names if name in context.ingress.ingressGateways]
+    return tuple(Entry("gateway", name) for name in allowed or context.ingress.gateways)
+
+
+def _list_shared_hosts(context: RoutingContext) -> tuple[Host, ...]:
+    names = context.ingress.pathTemplateHosts or (context.ingress.ingressDomain,)
+    return tuple(
+        Host(name, "wildcard" if "*" in name else "exact", "public", "shared") for name in names
+    )
+
+
+def _list_additional_hosts(context: RoutingContext, host: str) -> tuple[Host, ...]:
+    if not context.ingress.additionalIngressDomains:
+        return ()
+    return domain_templates.list_additional_hosts(
+        host,
+        configuration.list_knative_domains(context.reads),
+        context.ingress.additionalIngressDomains,
+        context.reads,
+    )
+
+
+def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:
+    rules = [_build_rule(context, "predict", context.service.entry, ANY)]
+    if context.service.spec.explainer is not None:
+        rules.insert(
+            0,
+            _build_rule(
+                context, "explain", "explainer", patterns.build_explain_matches(context.reads)
+            ),
+        )
+    return tuple(rules)
+
+
+def _build_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:
+    prefix_match = (Match(PathMatch("prefix", path)),)
+    rules = [
+        _build_rule(
+            context, "path-predict", context.service.entry, prefix_match, RewritePath("prefix", "/")
+        )
+    ]
+    if context.service.spec.explainer is not None:
+        pattern = patterns.build_path_explain_regex(path, context.reads)
+        rules.insert(
+            0,
+            _build_rule(
+                context,
+                "path-explain",
+                "explainer",
+                (Match(PathMatch("regex", pattern)),),
+                RewritePath("regex", r"\1", pattern),
+            ),
+        )
+    return tuple(rules)
+
+
+def _build_rule(
+    context: RoutingContext,
+    name: str,
+    component: str,
+    matches: tuple[Match, ...],
+    rewrite: RewritePath | None = None,
+) -> Rule:
+    service, reads = context.service, context.reads
+    backend = domain_templates.format_internal_host(service, service.object_name(component), reads)
+    target = External(context.ingress.knativeLocalGatewayService, context.ingress.localGateway)
+    filters = (
+        *((rewrite,) if rewrite else ()),
+        RewriteHost(backend),
+        patterns.build_service_headers(service.name, service.namespace),
+    )
+    return Rule(
+        name=name,
+        matches=matches,
+        splits=(Split(target, 80, 100, role="gateway"),),
+        filters=filters,
+        retries=Retries(0) if reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
+        reason=f"{component} of {service.namespace}/{service.name} by Knative's local gateway",
+    )
+
+
+def render_path(context: RoutingContext) -> str:
+    """Render pathTemplate without a trailing slash, or "" if unset. Raises NameFault."""
+    if not context.ingress.pathTemplate:
+        return ""
+    path = naming.render_path(
+        context.ingress.pathTemplate,
+        name=context.service.name,
+        namespace=context.service.namespace,
+    )
+    return path.removesuffix("/") or "/"

@@ -1,0 +1,73 @@
+"""Request matches and headers shared by InferenceService routes.
+
+The expressions used in KServe-compatible mode must be identical to KServe's.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.switches import Switch
+from ingressctl.core.model import HeaderMatch, Match, PathMatch, Rule, SetHeaders
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+
+EXPLAIN = r"^/v1/models/[\w-]+:explain$"
+EXPLAIN_ANY_NAME = r"^/(v1/models/.+:|v2/models/.+/)explain$"
+PATH_EXPLAIN = r"(/v1/models/[\w-]+:explain)$"
+PATH_EXPLAIN_ANY_NAME = r"(/(?:v1/models/.+:|v2/models/.+/)explain)$"
+GRPC_PATH = r"^/inference\.GRPCInferenceService/.*$"
+GRPC_CONTENT_TYPE = "^application/grpc.*"
+GRPC_CONTENT_TYPES = ("application/grpc", "application/grpc+proto", "application/grpc+json")
+
+
+def list_explain_paths(model: str, reads: Reads) -> tuple[str, ...]:
+    """Return a model's exact explain paths, for providers without regex support."""
+    first = f"/v1/models/{model}:explain"
+    return (
+        (first, f"/v2/models/{model}/explain")
+        if reads.differs(Switch.MATCH_GRPC_AND_EXPLAIN)
+        else (first,)
+    )
+
+
+def build_explain_matches(reads: Reads) -> tuple[Match, ...]:
+    """Return the matches for explain requests on a service host."""
+    pattern = EXPLAIN_ANY_NAME if reads.differs(Switch.MATCH_GRPC_AND_EXPLAIN) else EXPLAIN
+    return (Match(PathMatch("regex", pattern)),)
+
+
+def build_path_explain_regex(path: str, reads: Reads) -> str:
+    """Return the regex for explain requests under `path`. Group 1 is the remainder."""
+    return path + (
+        PATH_EXPLAIN_ANY_NAME if reads.differs(Switch.MATCH_GRPC_AND_EXPLAIN) else PATH_EXPLAIN
+    )
+
+
+def build_grpc_matches(reads: Reads) -> tuple[Match, ...]:
+    """Match gRPC by path and content type, or by content type only if the switch is on."""
+    content_type = HeaderMatch("content-type", "regex", GRPC_CONTENT_TYPE)
+    if reads.differs(Switch.MATCH_GRPC_AND_EXPLAIN):
+        return (Match(headers=(content_type,)),)
+    return (Match(PathMatch("regex", GRPC_PATH), (content_type,)),)
+
+
+def build_exact_grpc_matches() -> tuple[Match, ...]:
+    """Match the common gRPC content types, for gateways without regex support."""
+    return tuple(
+        Match(headers=(HeaderMatch("content-type", "exact", value),))
+        for value in GRPC_CONTENT_TYPES
+    )
+
+
+def build_service_headers(name: str, namespace: str) -> SetHeaders:
+    """Return the headers that identify the InferenceService to the model server."""
+    return SetHeaders((("KServe-Isvc-Name", name), ("KServe-Isvc-Namespace", namespace)))
+
+
+def add_forwarded_host(rule: Rule, host: str) -> Rule:
+    """Return a copy of the rule that also sets X-Forwarded-Host."""
+    header = ("X-Forwarded-Host", host)
+    filters = tuple(
+        SetHeaders((*item.headers, header), item.remove) if isinstance(item, SetHeaders) else item
+        for item in rule.filters
+    )
+    return replace(rule, filters=filters)

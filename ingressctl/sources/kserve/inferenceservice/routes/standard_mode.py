@@ -1,0 +1,252 @@
+"""The routing phase in Standard mode: wait for components, route them, publish URLs."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.conditions import Status
+from ingressctl.core.model import Group, Route
+from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
+from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.routes import compat_ingress, standard_routes
+from ingressctl.sources.kserve.inferenceservice.status import readiness
+
+TOP_LEVEL = "InferenceService"
+
+
+def reconcile_routes(context: RoutingContext) -> RoutingResult:
+    """Return the service's routes, and set IngressReady, url and address in the draft."""
+    local = visibility.is_local_in_standard_mode(context.service, context.ingress, context.reads)
+    if local or context.ingress.disableIngressCreation:
+        return _publish_without_routes(context)
+    try:
+        if context.provider == "ingress":
+            return _reconcile_ingress(context)
+        return _reconcile_per_component(context)
+    except naming.NameFault as error:
+        return _fail_invalid_host(context, error)
+
+
+def _publish_without_routes(context: RoutingContext) -> RoutingResult:
+    """Set IngressReady without routes. A switch publishes the cluster-local URL."""
+    return RoutingResult(
+        faults=_publish(context, private=context.reads.differs(Switch.PRIVATE_STATUS_URL))
+    )
+
+
+def _fail_invalid_host(context: RoutingContext, error: naming.NameFault) -> RoutingResult:
+    """Fail on an invalid host or path. A switch also reports it in IngressReady."""
+    text = str(error)
+    if context.reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+        context.draft.conditions.set("IngressReady", "False", "InvalidHost", text)
+    code = "IC2002" if isinstance(error, naming.PathFault) else "IC2001"
+    return RoutingResult(
+        keep=Keep(everything=True),
+        findings=(Finding.of(code, context.service.ref, text=text),),
+        faults=(Fault(text, "routes"),),
+    )
+
+
+def _reconcile_ingress(context: RoutingContext) -> RoutingResult:
+    """Return the routes of the single Ingress, once all its backends are ready."""
+    components = dict(context.service.components)
+    if not context.reads.differs(Switch.INGRESS_COMPONENT_HOSTS) and "transformer" in components:
+        components.pop("explainer", None)
+    waiting = readiness.find_first_unready(components, context.draft.conditions)
+    if waiting:
+        reason = readiness.format_not_created_reason(waiting)
+        context.draft.conditions.set("IngressReady", "False", reason)
+        return RoutingResult(keep=Keep(everything=True))  # including a previous provider's objects
+    if context.reads.differs(Switch.INGRESS_COMPONENT_HOSTS):
+        routes = _build_all_routes(context)
+    else:
+        routes = compat_ingress.build_routes(context)
+    desired = ingress_extras.add(routes, context.service, context.ingress)
+    verdict = context.reads.providers[context.provider].readiness(desired[0], reads=context.reads)
+    if context.reads.differs(Switch.READY_REQUIRES_ROUTE) and not verdict.ready:
+        context.draft.conditions.set("IngressReady", "False", verdict.reason, verdict.message)
+        return RoutingResult(desired, again=verdict.again)
+    return RoutingResult(desired, faults=_publish(context))
+
+
+def _build_all_routes(context: RoutingContext) -> tuple[Route, ...]:
+    order = [name for name, _ in context.service.components if name != "predictor"]
+    return (
+        standard_routes.build_top_level_route(context),
+        *(standard_routes.build_component_route(context, name) for name in (*order, "predictor")),
+    )
+
+
+def _reconcile_per_component(context: RoutingContext) -> RoutingResult:
+    """Route each ready component, and add the top-level route once all are ready."""
+    conditions = context.draft.conditions
+    desired: dict[str, Route] = {}
+    waiting: list[str] = []
+    components = [name for name, _ in context.service.components]
+    awaited = _list_awaited_components(context, components)
+    for name in (*components, TOP_LEVEL):
+        own = (name,) if name in awaited else ()
+        unready = readiness.find_first_unready(awaited if name == TOP_LEVEL else own, conditions)
+        if unready:
+            conditions.set("IngressReady", "False", readiness.format_not_created_reason(unready))
+            waiting.append(_get_route_name(context, name))
+        elif name == TOP_LEVEL:
+            desired[name] = standard_routes.build_top_level_route(context)
+        else:
+            desired[name] = standard_routes.build_component_route(context, name)
+    requeue_after = _check_route_readiness(context, components, desired)
+    errors: tuple[Fault, ...] = ()
+    if requeue_after is None:
+        errors = _publish(context)
+    elif (
+        TOP_LEVEL in desired
+        and standard_routes.render_path(context)
+        and context.reads.differs(Switch.PATH_PREFIX_ROUTING)
+    ):
+        context.draft.fields["url"] = _build_public_url(context)
+    keep = Keep(
+        names=frozenset((*waiting, *_stored_route_names(context, components)) if waiting else ())
+    )
+    return RoutingResult(tuple(desired.values()), keep, faults=errors, again=requeue_after)
+
+
+def _stored_route_names(context: RoutingContext, components: list[str]) -> list[str]:
+    """Return the names of the provider's objects, except those of removed components.
+
+    One route can be several objects, such as one per host, and all of them must stay with it.
+    """
+    kinds = context.reads.providers[context.provider].kinds
+    removed = tuple(
+        _get_route_name(context, name) for name in readiness.READY if name not in components
+    )
+    refs = map(ref_of, context.reads.owned(context.service.owner))
+    return [ref.name for ref in refs if ref[:2] in kinds and not ref.name.startswith(removed)]
+
+
+def _list_awaited_components(context: RoutingContext, components: list[str]) -> list[str]:
+    """Return the components whose readiness gates the routes.
+
+    Canary weights must be able to change while a component is down. With canaries and the switch
+    on, only components that have never been ready (and so have no URL) are awaited.
+    """
+    if not (
+        context.service.knows_canaries and context.reads.differs(Switch.UPDATE_UNREADY_WEIGHTS)
+    ):
+        return components
+    return [name for name in components if not context.draft.get_component_url(name)]
+
+
+def _get_route_name(context: RoutingContext, name: str) -> str:
+    service = context.service.name
+    return service if name == TOP_LEVEL else f"{service}-{name}"
+
+
+def _check_route_readiness(
+    context: RoutingContext, components: list[str], desired: dict[str, Route]
+) -> float | None:
+    """Record the first unready route in IngressReady and return the requeue delay.
+
+    Returns None if the gateway has accepted all routes.
+    """
+    provider = context.reads.providers[context.provider]
+    for name in (*components, TOP_LEVEL):
+        title = readiness.TITLE.get(name, name)
+        if name not in desired and (
+            context.reads.differs(Switch.READY_REQUIRES_ROUTE)
+            or not _is_route_stored(context, name)
+        ):
+            _report_missing_route(context, title)
+            return 1.0
+        route = desired.get(name) or _build_retained_route(context, name)
+        verdict = provider.readiness(route, reads=context.reads)
+        if not verdict.ready:
+            status: Status = "Unknown" if verdict.ready is None else "False"
+            message = f"{title} {verdict.message}"
+            context.draft.conditions.set("IngressReady", status, verdict.reason, message)
+            return verdict.again or 1.0
+    return None
+
+
+def _report_missing_route(context: RoutingContext, title: str) -> None:
+    if context.reads.differs(Switch.READY_REQUIRES_ROUTE):
+        return
+    context.draft.conditions.set(
+        "IngressReady",
+        "False",
+        f"{title} Deployment NotReady",
+        f"{title} HTTPRoute not created",
+    )
+
+
+def _is_route_stored(context: RoutingContext, name: str) -> bool:
+    """Return whether the route's object exists. False for providers without objects."""
+    kinds = context.reads.providers[context.provider].kinds[:1]
+    namespace, own = context.service.namespace, _get_route_name(context, name)
+    return any(context.reads.get(Ref(*kind, namespace, own)) is not None for kind in kinds)
+
+
+def _build_retained_route(context: RoutingContext, name: str) -> Route:
+    """Return a placeholder for checking the existing route of an unready component."""
+    own = context.service.ref
+    ref = Ref(own.group, own.kind, own.namespace, _get_route_name(context, name))
+    group = Group((), gateways.select_gateways(context.ingress, context.provider), ())
+    return Route(ref=ref, owner=context.service.owner, groups=(group,))
+
+
+def _publish(context: RoutingContext, *, private: bool = False) -> tuple[Fault, ...]:
+    """Set url, address and IngressReady, or return an error if the Service is missing."""
+    service, reads = context.service, context.reads
+    name = context.get_backend_name(service.entry)
+    backend = reads.get(Ref("", "Service", service.namespace, name))
+    if backend is None and not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+        return (Fault(f"failed to get entry point service: {name} not found", "routes"),)
+    internal_host = domain_templates.format_internal_host(service, name, reads)
+    address = f"http://{internal_host}{_format_headless_port(backend)}"
+    context.draft.publish(address if private else _select_url(context, address), address)
+    context.draft.conditions.set("IngressReady", "True")
+    return ()
+
+
+def _select_url(context: RoutingContext, address: str) -> str:
+    """Return the public URL.
+
+    If ingress creation is disabled, an invalid host is harmless, so a compatibility switch falls
+    back to the cluster-local address.
+    """
+    if not context.ingress.disableIngressCreation or not context.reads.differs(
+        Switch.VALIDATE_PUBLISHED_HOSTS
+    ):
+        return _build_public_url(context)
+    try:
+        for component, _ in context.service.components:
+            standard_routes.build_component_route(context, component)
+        return _build_public_url(context)
+    except naming.NameFault:
+        return address
+
+
+def _build_public_url(context: RoutingContext) -> str:
+    """Return the path-based URL if path routing is in effect, else the host-based URL."""
+    ingress = context.ingress
+    path = standard_routes.render_path(context)
+    if path and context.reads.differs(Switch.PATH_PREFIX_ROUTING):
+        return f"{ingress.urlScheme}://{ingress.ingressDomain}{path}"
+    host = domain_templates.render_host(
+        context.service, context.service.name, ingress, context.reads
+    )
+    return f"{ingress.urlScheme}://{host}"
+
+
+def _format_headless_port(service: Raw | None) -> str:
+    """Return ``:port`` for a headless Service: its first REST targetPort, or 8080."""
+    spec = (service or {}).get("spec") or {}
+    if spec.get("clusterIP") != "None":
+        return ""
+    for port in spec.get("ports") or ():
+        target = port.get("targetPort")
+        if not service_ports.is_grpc(port):
+            return f":{target}" if isinstance(target, int) and target > 0 else ":8080"
+    return ":8080"

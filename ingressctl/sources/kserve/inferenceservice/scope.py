@@ -1,0 +1,70 @@
+"""The inputs shared by all steps of an InferenceService's components phase."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+
+RECONCILER_REASONS = frozenset({"Stopped", "ReconcileFailed"})
+"""Condition reasons that come from the reconciler, not from an observed workload."""
+
+
+class ServiceScope(Value, frozen=True):
+    """The service, its configuration and mode, the status draft and the reader."""
+
+    service: InferenceService
+    config: KServeConfig
+    mode: str
+    draft: StatusDraft
+    reads: Reads
+
+    @property
+    def is_standard(self) -> bool:
+        """Whether components run as Deployments instead of Knative Services."""
+        return self.mode == "Standard"
+
+    def load_ingress(self) -> IngressConfig:
+        """Return the `ingress` configuration. Raises ConfigFault."""
+        return configuration.load_ingress(self.reads)
+
+    def get_component_spec(self, name: str) -> Raw:
+        """Return a component's raw spec."""
+        found: Raw = (self.service.raw.get("spec") or {}).get(name) or {}
+        return found
+
+    def get_component_status(self, name: str) -> Mapping[str, Any]:
+        """Return a component's status from the draft."""
+        found: Mapping[str, Any] = (self.draft.fields.get("components") or {}).get(name) or {}
+        return found
+
+    @property
+    def assumes_ready(self) -> bool:
+        """Whether workloads without a status count as ready."""
+        return self.reads.assumes_ready(self.service.ref)
+
+    def has_observed_condition(self, kind: str) -> bool:
+        """Return whether the stored status has this condition from an observed workload."""
+        return not self.is_fresh and any(
+            item.get("type") == kind and item.get("reason") not in RECONCILER_REASONS
+            for item in self.service.status.get("conditions") or ()
+        )
+
+    @property
+    def stored_canaries(self) -> Mapping[str, bool]:
+        """The readiness of each canary in the stored status, by name."""
+        canaries = self.service.status.get("canaryStatuses") or ()
+        return {str(item.get("name")): bool(item.get("ready")) for item in canaries}
+
+    @property
+    def is_fresh(self) -> bool:
+        """Whether the service exists only in files, so that its status is simulated."""
+        return self.service.ref in self.reads.settings.fresh

@@ -1,0 +1,1 @@
+"""Derive an InferenceService's conditions and Events from its workloads."""

@@ -1,0 +1,110 @@
+"""Predict the revision of a changed Knative Service when readiness is assumed.
+
+Knative creates a numbered revision for each new template and points `latestRevision` targets at it
+once it is ready. Predicting this lets users trace a canary before rolling it out. Without the
+stored Knative Service, template changes cannot be detected. A split that pins the newest revision
+is then treated as a change, because it would otherwise have no effect.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.drift import spec_comparison
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import revisions
+
+READY_TYPES = ("Ready", "RoutesReady", "ConfigurationsReady")
+
+
+def predict_status(scope: ServiceScope, component: str, desired: Raw) -> dict[str, Any] | None:
+    """Return the status that the desired Knative Service would reach, or None.
+
+    There is no prediction if the Service is unchanged, has another owner or has no ready revision.
+    `workload_status` handles the first revision.
+    """
+    component_status = scope.get_component_status(component)
+    if not scope.assumes_ready or not component_status.get("latestReadyRevision"):
+        return None
+    stored = _get_stored_service(scope, desired)
+    if stored is not None and not scope.service.owner.controls(stored):
+        return None
+    knative_status = (stored or {}).get("status") or {}
+    name = desired["metadata"]["name"]
+    if stored is None:
+        revision = _predict_from_component_status(name, desired, component_status)
+    elif not spec_comparison.is_same_template(desired["spec"], stored.get("spec") or {}):
+        revision = format_revision_name(
+            name, _find_highest_number(name, knative_status, component_status) + 1
+        )
+    elif desired["spec"]["traffic"] == (stored.get("spec") or {}).get("traffic"):
+        return None
+    else:
+        revision = str(
+            knative_status.get("latestReadyRevisionName") or component_status["latestReadyRevision"]
+        )
+    return {**knative_status, **build_ready_status(revision, desired)}
+
+
+def _get_stored_service(scope: ServiceScope, desired: Raw) -> Raw | None:
+    meta = desired["metadata"]
+    return scope.reads.get(Ref("serving.knative.dev", "Service", meta["namespace"], meta["name"]))
+
+
+def _predict_from_component_status(
+    name: str, desired: Raw, component_status: Mapping[str, Any]
+) -> str:
+    """Return the newest known revision, or the next one if the traffic block pins it."""
+    newest = format_revision_name(name, _find_highest_number(name, {}, component_status))
+    pinned = {target.get("revisionName") for target in desired["spec"]["traffic"]}
+    return (
+        format_revision_name(name, _find_highest_number(name, {}, component_status) + 1)
+        if newest in pinned
+        else newest
+    )
+
+
+def _find_highest_number(
+    name: str, knative_status: Mapping[str, Any], component_status: Mapping[str, Any]
+) -> int:
+    """Return the highest revision number in either status, or 0."""
+    numbers = (
+        text.removeprefix(f"{name}-")
+        for text in _iter_revision_names(knative_status, component_status)
+    )
+    return max((int(text) for text in numbers if text.isdecimal()), default=0)
+
+
+def _iter_revision_names(
+    knative_status: Mapping[str, Any], component_status: Mapping[str, Any]
+) -> Iterator[str]:
+    for key in revisions.REVISION_FIELDS:
+        yield str(component_status.get(key) or "")
+    for key in ("latestCreatedRevisionName", "latestReadyRevisionName"):
+        yield str(knative_status.get(key) or "")
+    for target in (
+        *(knative_status.get("traffic") or ()),
+        *(component_status.get("traffic") or ()),
+    ):
+        yield str(target.get("revisionName") or "")
+
+
+def format_revision_name(service: str, number: int) -> str:
+    """Return a revision name such as ``NAME-00001``."""
+    return f"{service}-{number:05d}"
+
+
+def build_ready_status(revision: str, desired: Raw) -> dict[str, Any]:
+    """Return the status of a Knative Service once `revision` is ready."""
+    return {
+        "conditions": [{"type": kind, "status": "True"} for kind in READY_TYPES],
+        "latestCreatedRevisionName": revision,
+        "latestReadyRevisionName": revision,
+        "traffic": [_resolve_target(target, revision) for target in desired["spec"]["traffic"]],
+    }
+
+
+def _resolve_target(target: Raw, revision: str) -> dict[str, Any]:
+    return {**target, "revisionName": revision} if target.get("latestRevision") else dict(target)

@@ -1,0 +1,68 @@
+"""Track a component's revisions from the status of its Knative Service.
+
+`latestRolledoutRevision` is the last revision that received all traffic. Lowering the percentage of
+a revision that is already rolled out is a rollback.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw
+
+FULL = 100
+REVISION_FIELDS = (
+    "latestRolledoutRevision",
+    "previousRolledoutRevision",
+    "latestCreatedRevision",
+    "latestReadyRevision",
+)
+"""Component status fields that contain a revision name."""
+
+Status = Mapping[str, Any]
+
+
+def track(stored: Status, knative: Status) -> dict[str, Any]:
+    """Return the component status updated from the Knative Service's status."""
+    traffic = knative.get("traffic") or ()
+    tracked = {
+        **stored,
+        **_track_rollout(stored, knative, traffic),
+        "latestCreatedRevision": knative.get("latestCreatedRevisionName") or "",
+        "latestReadyRevision": knative.get("latestReadyRevisionName") or "",
+        "traffic": [dict(target) for target in traffic],
+    }
+    if _is_ready(knative):
+        tracked.update({key: knative[key] for key in ("url", "address") if knative.get(key)})
+    return {key: value for key, value in tracked.items() if value not in ("", [], None)}
+
+
+def _track_rollout(stored: Status, knative: Status, traffic: Iterable[Raw]) -> dict[str, str]:
+    """Return the new latestRolledoutRevision and previousRolledoutRevision."""
+    latest = str(stored.get("latestRolledoutRevision") or "")
+    previous = str(stored.get("previousRolledoutRevision") or "")
+    ready = str(knative.get("latestReadyRevisionName") or "")
+    for target in traffic:
+        if not target.get("latestRevision") or target.get("revisionName") != ready:
+            continue
+        if ready != latest:
+            if target.get("percent") == FULL:
+                previous, latest = latest, ready
+        elif previous and _is_rollback(target, knative, traffic):
+            latest = previous
+    return {"latestRolledoutRevision": latest, "previousRolledoutRevision": previous}
+
+
+def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
+    """Return whether the newest revision gets all traffic, split over several targets."""
+    ready = target["revisionName"]
+    if ready != knative.get("latestCreatedRevisionName") or (target.get("percent") or 0) >= FULL:
+        return False
+    shares = (item.get("percent") or 0 for item in traffic if item.get("revisionName") == ready)
+    return sum(shares) == FULL
+
+
+def _is_ready(knative: Status) -> bool:
+    conditions = knative.get("conditions") or ()
+    return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)

@@ -1,0 +1,63 @@
+"""Select the predictor's runtime and record it in the status."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.outcome import Event, Finding
+from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, runtime_selection
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+
+NAME_FIELDS = {
+    runtime_selection.NAMESPACED[1]: "servingRuntimeName",
+    runtime_selection.CLUSTER[1]: "clusterServingRuntimeName",
+}
+
+
+def select_and_record(
+    scope: ServiceScope, result: ComponentsResult
+) -> predictor_pod.ResolvedPredictor:
+    """Return the normalized predictor with its runtime. Raises ComponentError."""
+    spec = predictor_pod.normalize(scope.get_component_spec("predictor"))
+    selected = predictor_pod.select_runtime(
+        spec, scope.service, reads=scope.reads, serving=_get_current_runtime(scope)
+    )
+    if selected.choice is not None:
+        _record_choice(scope, result, selected.choice)
+    elif scope.reads.differs(Switch.PRUNE_COMPONENT_STATUS):
+        _clear_runtime_names(scope)  # KServe leaves the last runtime's name in the status
+    return selected
+
+
+def _get_current_runtime(scope: ServiceScope) -> Ref | None:
+    """Return the runtime recorded in the stored status."""
+    status = scope.service.status
+    namespaced, cluster_scoped = (
+        status.get("servingRuntimeName"),
+        status.get("clusterServingRuntimeName"),
+    )
+    if namespaced:
+        return Ref(*runtime_selection.NAMESPACED, scope.service.namespace, str(namespaced))
+    return Ref(*runtime_selection.CLUSTER, "", str(cluster_scoped)) if cluster_scoped else None
+
+
+def _record_choice(
+    scope: ServiceScope, result: ComponentsResult, choice: runtime_selection.RuntimeChoice
+) -> None:
+    named = choice.named.ref
+    _clear_runtime_names(scope)
+    scope.draft.fields[NAME_FIELDS[named.kind]] = named.name
+    if choice.named.assumed:
+        result.findings.append(Finding.of("IC1203", scope.service.ref, runtime=named.name))
+    if choice.better is not None:
+        text = (
+            f"runtime {choice.better.ref.name} is now the preferred match, but the service stays "
+            f"on {named.name}; set model.runtime to switch"
+        )
+        result.events.append(Event("Normal", "BetterRuntimeAvailable", text))
+
+
+def _clear_runtime_names(scope: ServiceScope) -> None:
+    for name in NAME_FIELDS.values():
+        scope.draft.fields.pop(name, None)

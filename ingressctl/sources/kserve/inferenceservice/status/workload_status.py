@@ -1,0 +1,301 @@
+"""Derive component status from observed or assumed workloads.
+
+With `--assume ready`, a workload that is missing or has no status counts as ready, unless the
+service's stored status already reports on it. When KServe manages the workloads, a missing one
+leaves the status unchanged.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import knative_hosts, naming
+from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import (
+    deployment_status,
+    next_revision,
+    readiness,
+    revisions,
+)
+from ingressctl.sources.kserve.inferenceservice.status.deployment_status import Readiness
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import SERVICE
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+DEPLOYMENT = ("apps", "Deployment")
+KNATIVE_SERVICE = ("serving.knative.dev", "Service")
+
+ROUTE_READY = {
+    "predictor": "PredictorRouteReady",
+    "transformer": "TransformerRouteReady",
+    "explainer": "ExplainerRoutesReady",
+}
+CONFIGURATION_READY = {
+    "predictor": "PredictorConfigurationReady",
+    "transformer": "TransformerConfigurationReady",
+    "explainer": "ExplainerConfigurationReady",
+}
+ASSUMED = Readiness("True", "AssumedReady", "the input has no status; assumed to be ready")
+
+
+def update_standard_status(scope: ServiceScope, component: str, workload: Workload | None) -> None:
+    """Set the component's Ready condition and URL. Raises naming.NameFault.
+
+    The URL is rendered from the merged metadata of `workload`, or from the service's if it is None.
+    """
+    service, draft = scope.service, scope.draft
+    name = service.object_name(component)
+    deployments = _get_deployments(scope, name)
+    if deployments and deployments[0].get("status"):
+        ready = deployment_status.compute_readiness(deployments)
+        _copy_observed_generation(scope, deployments[0])
+    elif scope.assumes_ready:
+        ready = _get_stored_readiness(scope, component) or ASSUMED
+    elif "workloads" in scope.reads.settings.write:
+        ready = deployment_status.compute_readiness(deployments)
+    else:
+        return
+    draft.conditions.set(readiness.READY[component], *ready)
+    _update(scope, component, {})
+    if ready.status == "True":
+        _set_standard_url(scope, component, workload)
+
+
+def _get_deployments(scope: ServiceScope, name: str) -> list[Raw]:
+    """Return the component's Deployment and its worker Deployment, if they exist."""
+    namespace = scope.service.namespace
+    refs = (Ref(*DEPLOYMENT, namespace, name), Ref(*DEPLOYMENT, namespace, f"{name}-worker"))
+    return [obj for obj in map(scope.reads.get, refs) if obj is not None]
+
+
+def _get_stored_readiness(scope: ServiceScope, component: str) -> Readiness | None:
+    """Return the component's readiness from the service's stored status, or None."""
+    kind = readiness.READY[component]
+    if not scope.has_observed_condition(kind):
+        return None
+    stored = scope.draft.conditions.get(kind)
+    return Readiness(
+        stored["status"], str(stored.get("reason") or ""), str(stored.get("message") or "")
+    )
+
+
+def _copy_observed_generation(scope: ServiceScope, obj: Raw) -> None:
+    generation = (obj.get("status") or {}).get("observedGeneration")
+    if generation:
+        scope.draft.fields["observedGeneration"] = generation
+
+
+def _set_standard_url(scope: ServiceScope, component: str, workload: Workload | None) -> None:
+    """Set the component's http URL.
+
+    KServe renders it from the object name and merged metadata. A compatibility switch uses the
+    route's host instead.
+    """
+    service, reads = scope.service, scope.reads
+    ingress = scope.load_ingress()
+    try:
+        if reads.differs(Switch.CONSISTENT_COMPONENT_HOST) or workload is None:
+            name = (
+                f"{service.name}-{component}"
+                if reads.differs(Switch.CONSISTENT_COMPONENT_HOST)
+                else None
+            )
+            host = domain_templates.render_host(
+                service, name or service.object_name(component), ingress, reads
+            )
+        else:
+            host = naming.render_host(
+                ingress.domainTemplate,
+                name=workload.name,
+                namespace=service.namespace,
+                domain=ingress.ingressDomain,
+                annotations=workload.annotations,
+                labels=workload.labels,
+                name_missing_keys=reads.differs(Switch.REPORT_MISSING_TEMPLATE_KEY),
+            )
+    except naming.NameFault:
+        if not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+            raise
+        return
+    _update(scope, component, {"url": f"http://{host}"})
+
+
+def update_knative_status(scope: ServiceScope, component: str, desired: Raw | None) -> None:
+    """Copy revisions, traffic, URL and conditions from the component's Knative Service.
+
+    If readiness is assumed, a missing status is predicted from the `desired` Service.
+    """
+    name = scope.service.object_name(component)
+    stored = scope.reads.get(Ref(*KNATIVE_SERVICE, scope.service.namespace, name))
+    status = (stored or {}).get("status")
+    if not status and scope.assumes_ready and desired is not None:
+        status = _predict_first_status(scope, component, desired)
+    if not status:
+        _reset_stale_readiness(scope, component, exists=stored is not None)
+        return
+    _update(scope, component, revisions.track(scope.get_component_status(component), status))
+    if status.get("observedGeneration"):
+        scope.draft.fields["observedGeneration"] = status["observedGeneration"]
+    _copy_knative_conditions(scope, component, status)
+
+
+def _reset_stale_readiness(scope: ServiceScope, component: str, *, exists: bool) -> None:
+    """Reset readiness left over from a previous Service while the new one has no status."""
+    known = exists or "workloads" in scope.reads.settings.write
+    was_ready = readiness.is_ready(component, scope.draft.conditions)
+    if (
+        known
+        and was_ready
+        and not scope.assumes_ready
+        and scope.reads.differs(Switch.READY_REQUIRES_COMPONENTS)
+    ):
+        scope.draft.conditions.set(readiness.READY[component], "Unknown")
+
+
+def _copy_knative_conditions(
+    scope: ServiceScope, component: str, status: Mapping[str, Any]
+) -> None:
+    kinds = {
+        "Ready": readiness.READY[component],
+        "RoutesReady": ROUTE_READY[component],
+        "ConfigurationsReady": CONFIGURATION_READY[component],
+    }
+    for condition in status.get("conditions") or ():
+        kind = kinds.get(condition.get("type"))
+        if kind:
+            scope.draft.conditions.set(
+                kind,
+                condition.get("status") or "Unknown",
+                condition.get("reason") or "",
+                condition.get("message") or "",
+            )
+
+
+def _predict_first_status(
+    scope: ServiceScope, component: str, desired: Raw
+) -> dict[str, Any] | None:
+    """Return a ready status with revision NAME-00001 and the URL Knative would assign.
+
+    If the service already has a stored status, only fill in a missing URL and return None.
+    """
+    address = _predict_urls(scope, desired)
+    if scope.has_observed_condition(readiness.READY[component]):
+        if readiness.is_ready(component, scope.draft.conditions):
+            _update(scope, component, {**address, **scope.get_component_status(component)})
+        return None
+    revision = next_revision.format_revision_name(desired["metadata"]["name"], 1)
+    return {**address, **next_revision.build_ready_status(revision, desired)}
+
+
+def _predict_urls(scope: ServiceScope, desired: Raw) -> dict[str, Any]:
+    meta = desired["metadata"]
+    try:
+        host = knative_hosts.render_host(
+            meta["name"],
+            meta["namespace"],
+            labels=meta["labels"],
+            annotations=meta.get("annotations") or {},
+            reads=scope.reads,
+        )
+    except naming.NameFault:
+        return {}
+    internal = domain_templates.format_internal_host(scope.service, meta["name"], scope.reads)
+    return {"url": f"http://{host}", "address": {"url": f"http://{internal}"}}
+
+
+def _update(scope: ServiceScope, component: str, status: Mapping[str, Any]) -> None:
+    """Merge fields into a component's status without mutating the stored object."""
+    components = scope.draft.fields.get("components") or {}
+    merged = {**(components.get(component) or {}), **status}
+    scope.draft.fields["components"] = {**components, component: merged}
+
+
+def _get_backend_objects(scope: ServiceScope, name: str) -> list[Raw]:
+    """Return the Service and Deployment with this name, if they exist."""
+    refs = (Ref(*kind, scope.service.namespace, name) for kind in (SERVICE, DEPLOYMENT))
+    return [obj for obj in map(scope.reads.get, refs) if obj is not None]
+
+
+def is_name_taken(scope: ServiceScope, name: str) -> bool:
+    """Return whether a live Service or Deployment of this name has another owner.
+
+    If ingressctl does not manage workloads, an object without a controller is accepted.
+    """
+    manages_workloads = "workloads" in scope.reads.settings.write
+    return any(
+        uid_of(obj)
+        and (manages_workloads or controller_of(obj))
+        and not scope.service.owner.controls(obj)
+        for obj in _get_backend_objects(scope, name)
+    )
+
+
+def is_terminating(scope: ServiceScope, name: str) -> bool:
+    """Return whether the Service or Deployment with this name is being deleted."""
+    return any(
+        obj["metadata"].get("deletionTimestamp") for obj in _get_backend_objects(scope, name)
+    )
+
+
+def is_canary_ready(scope: ServiceScope, canary: Canary) -> bool:
+    """Return whether the canary's Deployment has an available replica."""
+    name = scope.service.canary_name(canary)
+    if scope.reads.differs(Switch.SELECT_CANARY_RUNTIME) and (
+        is_name_taken(scope, name) or is_terminating(scope, name)
+    ):
+        return False
+    obj = scope.reads.get(Ref(*DEPLOYMENT, scope.service.namespace, name))
+    status = (obj or {}).get("status")
+    if status:
+        return (status.get("availableReplicas") or 0) > 0
+    stored = scope.stored_canaries.get(canary.predictor.name or "")
+    if scope.assumes_ready:
+        return True if stored is None or scope.is_fresh else stored
+    return bool(stored) and "workloads" not in scope.reads.settings.write
+
+
+def update_canary_statuses(scope: ServiceScope, ready: tuple[Canary, ...]) -> None:
+    """Set canaryStatuses and CanaryPredictorReady, or remove both without canaries."""
+    draft, present = scope.draft, scope.service.canaries
+    if not present:
+        draft.fields.pop("canaryStatuses", None)
+        draft.conditions.drop("CanaryPredictorReady")
+        return
+    draft.fields["canaryStatuses"] = [
+        build_canary_status(canary, ready=canary in ready) for canary in present
+    ]
+    if len(ready) == len(present):
+        draft.conditions.set("CanaryPredictorReady", "True", "AllCanariesReady")
+    else:
+        draft.conditions.set("CanaryPredictorReady", "False", "CanariesNotReady")
+
+
+def build_canary_status(canary: Canary, *, ready: bool) -> Raw:
+    """Return an entry for status.canaryStatuses."""
+    return {
+        "name": canary.predictor.name,
+        "ready": ready,
+        "trafficPercent": canary.trafficPercent,
+        "modelStatus": {"transitionStatus": ""},  # required by the schema, always empty
+    }
+
+
+def aggregate_conditions(scope: ServiceScope) -> None:
+    """Set RoutesReady and LatestDeploymentReady, naming the last unready component."""
+    for kind, parts in (
+        ("RoutesReady", ROUTE_READY),
+        ("LatestDeploymentReady", CONFIGURATION_READY),
+    ):
+        present = [parts[name] for name, _ in scope.service.components]
+        unready = [part for part in present if not scope.draft.conditions.is_true(part)]
+        if not unready:
+            scope.draft.conditions.set(kind, "True")
+            continue
+        known = scope.draft.conditions.status(unready[-1]) == "False"
+        scope.draft.conditions.set(
+            kind, "False" if known else "Unknown", f"{unready[-1]} not ready"
+        )

@@ -1,0 +1,98 @@
+"""Validate a stored InferenceService, which may never have passed an admission webhook.
+
+KServe's rules apply under every compatibility setting. The stricter rules of ingressctl do not,
+because an object that KServe admitted may be serving traffic.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api import admission
+from ingressctl.api.admission import Refusal, canaries
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.api.schemas import route_limits
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration, deployment_modes, visibility
+
+_MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", *FRAMEWORKS))
+"""Older KServe releases admitted these fields. They have no effect, so deployed services may keep
+them."""
+
+
+def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
+    """Return the errors that prevent applying the spec. Raises configmaps.ConfigFault."""
+    if service.stopped:
+        return ()
+    errors = _check_kserve_rules(service, mode)
+    if errors and service.status.get("components"):
+        errors = tuple(error for error in errors if error.path not in _MODEL_NAME_PATHS)
+    check_split = _check_backend_count if mode == "Standard" else _check_revision_split
+    return errors or tuple(check_split(service, reads))
+
+
+def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[Refusal, ...]:
+    """Defaulting copies the whole spec, so it only runs where it can change the result."""
+    annotated = service.annotations.get(MODE_ANNOTATION) or mode
+    annotations = {
+        **service.annotations,
+        MODE_ANNOTATION: configmaps.LEGACY_MODES.get(annotated, annotated),
+    }
+    metadata = {"name": service.name, "annotations": annotations}
+    obj = {**service.raw, "metadata": metadata, "status": None}
+    if service.spec.predictor.workerSpec is None and not _validate(obj):
+        return ()
+    return _validate(admission.default(obj, config={}, differs=_is_never_enabled))
+
+
+def _validate(obj: Raw) -> tuple[Refusal, ...]:
+    """Return KServe's errors, but allow canaries of a predictor with custom containers."""
+    errors = admission.validate(obj, operation="create", config={}, differs=_is_never_enabled)
+    return tuple(
+        error
+        for error in errors
+        if error.message != canaries.MODEL_REQUIRED
+        or not obj["spec"]["predictor"].get("containers")
+    )
+
+
+def _is_never_enabled(_switch: str) -> bool:
+    return False
+
+
+def _check_backend_count(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+    """Routes only list ready canaries, so the provider would notice after all are deployed."""
+    count, limit = len(service.canaries), route_limits.MAX_BACKEND_REFS
+    if count < limit:
+        return
+    ingress = configuration.load_ingress(reads)
+    unrouted = ingress.disableIngressCreation or visibility.is_local_in_standard_mode(
+        service, ingress, reads
+    )
+    if (
+        not unrouted
+        and deployment_modes.select_provider("Standard", ingress, reads) == "gateway_api"
+    ):
+        yield Refusal(
+            f"{count} canaries and the predictor need {count + 1} backendRefs; "
+            f"an HTTPRoute rule allows at most {limit}",
+            "spec.canary",
+            f"use at most {limit - 1} canaries",
+        )
+
+
+def _check_revision_split(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+    """KServe admits any percentage, but Knative rejects it once two revisions share traffic."""
+    for name, component in service.components:
+        percent = component.canaryTrafficPercent or 0
+        if 0 <= percent <= 100 or not reads.differs(Switch.VALIDATE_CANARY_PERCENT):
+            continue
+        if service.status.get("components", {}).get(name, {}).get("latestRolledoutRevision"):
+            path = f"spec.{name}.canaryTrafficPercent"
+            message = f"{path} must be between 0 and 100, it is {percent}"
+            yield Refusal(
+                message, path, "write a whole number from 0 to 100", Switch.VALIDATE_CANARY_PERCENT
+            )

@@ -1,0 +1,20 @@
+"""Cache typed InferenceService views per snapshot.
+
+Host claims and reconciles share the views. Objects are immutable and each view keeps its object
+alive, so `id(obj)` is a safe key.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.core.world import World
+
+
+def get_view(obj: Raw, world: World) -> InferenceService:
+    """Return the object's cached view. Raises ViewFault."""
+    key = (InferenceService, id(obj))
+    service: InferenceService | None = world.memo.get(key)
+    if service is None:
+        service = world.memo[key] = InferenceService(obj)
+    return service

@@ -1,0 +1,1 @@
+"""Build and prune component Deployments, Services, autoscalers and Knative Services."""

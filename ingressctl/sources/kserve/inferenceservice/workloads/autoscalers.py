@@ -1,0 +1,72 @@
+"""Build a component's HPA or KEDA ScaledObject in Standard mode.
+
+Autoscaler class "none" uses a fixed replica count, and "external" leaves scaling to another
+controller.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources.kserve.common.autoscaling import (
+    CLASS_ANNOTATION,
+    HPA,
+    SCALED_OBJECT,
+    Metric,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads import scaled_objects
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+
+def build_autoscaler(workload: Workload, *, reads: Reads) -> tuple[Ref, Raw] | None:
+    """Return the component's autoscaler, or None. Raises ConfigFault."""
+    autoscaler_class = workload.annotations.get(CLASS_ANNOTATION, "hpa")
+    if autoscaler_class == "hpa":
+        return workload.build_ref(*HPA), _build_hpa(workload, reads)
+    if autoscaler_class == "keda" and not is_keda_without_metrics(workload):
+        return workload.build_ref(*SCALED_OBJECT), scaled_objects.build_scaled_object(
+            workload, reads=reads
+        )
+    return None
+
+
+def has_fixed_replicas(workload: Workload) -> bool:
+    """Return whether the autoscaler class is "none", so spec.replicas must be set."""
+    return workload.annotations.get(CLASS_ANNOTATION) == "none"
+
+
+def is_keda_without_metrics(workload: Workload) -> bool:
+    """Return whether the component selects KEDA but defines no metrics."""
+    return workload.annotations.get(CLASS_ANNOTATION) == "keda" and not workload.metrics
+
+
+def _build_hpa(workload: Workload, reads: Reads) -> Raw:
+    raw = workload.raw
+    if workload.metrics:
+        metrics = [
+            converted for metric in workload.metrics for converted in _convert_metric(metric)
+        ]
+    else:
+        metrics = autoscaling.build_resource_metrics(raw.get("scaleMetric"), raw.get("scaleTarget"))
+    spec = autoscaling.build_hpa_spec(
+        workload.name,
+        autoscaling.resolve_replica_bounds(workload.replicas, raw.get("maxReplicas")),
+        metrics,
+        behavior=workload.scaling_behavior if reads.differs(Switch.COPY_SCALING_BEHAVIOR) else {},
+    )
+    return {**workload.build_autoscaler_skeleton(autoscaling.HPA_VERSION, HPA[1]), "spec": spec}
+
+
+def _convert_metric(metric: Raw) -> Iterator[Metric]:
+    """Convert a resource metric. KServe's HPAs ignore others and scale CPU by percentage."""
+    resource = metric.get("resource") or {}
+    name, target = resource.get("name"), resource.get("target") or {}
+    if name == "memory" and target.get("type") == "AverageValue":
+        value = {"type": "AverageValue", "averageValue": target.get("averageValue")}
+        yield {"type": "Resource", "resource": {"name": name, "target": value}}
+    elif name:
+        yield from autoscaling.build_resource_metrics(name, target.get("averageUtilization"))

@@ -1,0 +1,141 @@
+"""Derive the predictor spec and replica count of each entry in spec.canary.
+
+A canary inherits the stable predictor's spec, overridden by its own non-empty fields.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core import weights_annotation
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.inferenceservice.errors import ModelError
+from ingressctl.sources.kserve.inferenceservice.podspec import (
+    predictor_pod,
+    runtime_selection,
+    strategic_merge,
+)
+from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
+
+NOT_INHERITED = frozenset(
+    (
+        "name minReplicas maxReplicas scaleTarget scaleMetric scaleMetricType autoScaling "
+        "deploymentStrategy logger batcher storageUris"
+    ).split()
+)
+
+
+def select_runtime(
+    raw: Raw, stable: ResolvedPredictor, service: InferenceService, *, reads: Reads
+) -> ResolvedPredictor:
+    """Return the canary's merged predictor and its runtime. Raises ComponentError."""
+    overrides = predictor_pod.normalize(raw) if reads.differs(Switch.DEFAULT_CANARY_MODEL) else raw
+    if stable.effects is None or stable.choice is None:
+        return predictor_pod.select_runtime(
+            _inherit(stable.written, overrides, reads), service, reads=reads
+        )
+    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and not _can_inherit_runtime(
+        overrides, stable, reads
+    ):
+        unpinned = {**stable.written, "model": _drop_runtime(stable.written["model"])}
+        return predictor_pod.select_runtime(
+            _inherit(unpinned, overrides, reads), service, reads=reads
+        )
+    return predictor_pod.select_runtime(
+        _inherit({**stable.written, "model": _pin_stable_model(stable, reads)}, overrides, reads),
+        service,
+        reads=reads,
+    )
+
+
+def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
+    kept = {key: value for key, value in base.items() if key not in NOT_INHERITED}
+    if reads.differs(Switch.REPLACE_PROBE_HANDLER) and kept.get("model") and overrides.get("model"):
+        kept["model"] = strategic_merge.drop_replaced_probe_handlers(
+            kept["model"], overrides["model"]
+        )
+    return strategic_merge.overlay(kept, overrides)
+
+
+def _drop_runtime(model: Raw) -> dict[str, Any]:
+    return {key: value for key, value in model.items() if key != "runtime"}
+
+
+def _can_inherit_runtime(overrides: Raw, stable: ResolvedPredictor, reads: Reads) -> bool:
+    """Return whether the canary names a runtime or is supported by the stable's runtime."""
+    assert stable.choice is not None
+    if (overrides.get("model") or {}).get("runtime"):
+        return True
+    try:
+        runtime_selection.check(
+            stable.choice.serves,
+            predictor_pod.get_requirements(_inherit(stable.written, overrides, reads)),
+        )
+    except ModelError:
+        return False
+    return True
+
+
+def _pin_stable_model(stable: ResolvedPredictor, reads: Reads) -> dict[str, Any]:
+    """Return the stable model with its runtime and protocol set explicitly.
+
+    KServe copies the model after applying server type defaults, so they are applied twice.
+    """
+    assert stable.effects is not None
+    assert stable.choice is not None
+    model = (
+        stable.written["model"]
+        if reads.differs(Switch.DEFAULT_CANARY_ONCE)
+        else stable.effects.model
+    )
+    return {
+        **model,
+        "runtime": stable.choice.named.ref.name,
+        "protocolVersion": stable.effects.protocol,
+    }
+
+
+def compute_canary_replicas(canary: Canary, service: InferenceService, *, reads: Reads) -> int:
+    """Return minReplicas, or else the canary's share of the stable's, rounded up.
+
+    A compatibility switch raises a share of zero to one.
+    """
+    explicit = canary.predictor.minReplicas
+    if explicit is not None:
+        return explicit
+    stable = service.spec.predictor.minReplicas
+    share = -(-(1 if stable is None else stable) * canary.trafficPercent // 100)
+    return max(share, 1) if reads.differs(Switch.CANARY_MINIMUM_REPLICA) else share
+
+
+def compute_stable_replicas(
+    service: InferenceService, ready: Iterable[Canary], *, reads: Reads
+) -> int | None:
+    """Return minReplicas minus the ready canaries' replicas (at least 1), or None."""
+    min_replicas = service.spec.predictor.minReplicas
+    if min_replicas is None:
+        return None
+    canary_replicas = sum(_count_canary_replicas(canary, service, reads) for canary in ready)
+    return max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
+
+
+def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Reads) -> int:
+    """Return the number of replicas that a canary takes from the stable predictor.
+
+    With the compatibility switch on, only available replicas count, and none do if another
+    controller manages the weights.
+    """
+    if weights_annotation.is_external(service.raw) and reads.differs(
+        Switch.GRADUAL_STABLE_SCALE_DOWN
+    ):
+        return 0
+    desired = compute_canary_replicas(canary, service, reads=reads)
+    stored = reads.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
+    status = (stored or {}).get("status")
+    if not status or not reads.differs(Switch.GRADUAL_STABLE_SCALE_DOWN):
+        return desired
+    return min(desired, int(status.get("availableReplicas") or 0))

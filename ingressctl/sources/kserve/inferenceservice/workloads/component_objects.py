@@ -1,0 +1,169 @@
+"""Build one component's objects in apply order, and update its status.
+
+Standard mode has a Service, a Deployment and an autoscaler. Knative mode has a Knative Service. A
+component with its own stop annotation has no objects.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.sources.kserve.common import autoscaling, configuration, visibility
+from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
+from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, storage_uris
+from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import next_revision, workload_status
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    api_validation,
+    autoscalers,
+    canaries,
+    deployments,
+    knative_services,
+    knative_traffic,
+    services,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads import workload as workloads
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import (
+    SERVICE,
+    ComponentsResult,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+
+def add_component(
+    scope: ServiceScope,
+    result: ComponentsResult,
+    name: str,
+    pod: ComponentPod,
+    raw: Raw,
+    *,
+    replicas: int | None,
+) -> None:
+    """Add a component's objects and status. Raises ComponentError or NameFault."""
+    work = workloads.build_workload(
+        scope.service,
+        name,
+        raw,
+        pod,
+        name=scope.service.object_name(name),
+        added_labels=result.labels,
+        config=scope.config,
+        replicas=replicas,
+    )
+    if not scope.is_standard:
+        _add_knative_service(scope, result, work)
+        return
+    _add_standard_objects(
+        scope, result, work, fixed=scope.reads.differs(Switch.REQUIRE_KEDA_METRICS)
+    )
+    workload_status.update_standard_status(scope, name, work)
+
+
+def add_canary(
+    scope: ServiceScope,
+    result: ComponentsResult,
+    canary_spec: Canary,
+    raw: Raw,
+    stable: predictor_pod.ResolvedPredictor,
+) -> None:
+    """Add a canary's Service, Deployment and autoscaler. Raises ComponentError."""
+    service, reads = scope.service, scope.reads
+    name = service.canary_name(canary_spec)
+    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and workload_status.is_name_taken(scope, name):
+        raise ComponentError(f"Service or Deployment {name} has another owner; rename the canary")
+    selected = canaries.select_runtime(raw, stable, service, reads=reads)
+    storage_uris.check(scope, result, "predictor", selected.written)
+    pod = predictor_pod.build_pod(selected, service, reads=reads)
+    work = workloads.build_workload(
+        service,
+        "predictor",
+        selected.written,
+        pod,
+        name=name,
+        added_labels={**result.labels, **selected.labels},
+        config=scope.config,
+        replicas=canaries.compute_canary_replicas(canary_spec, service, reads=reads),
+    )
+    _add_standard_objects(
+        scope, result, work, fixed=reads.differs(Switch.FIXED_KEDA_CANARY_REPLICAS)
+    )
+
+
+def _add_standard_objects(
+    scope: ServiceScope, result: ComponentsResult, work: Workload, *, fixed: bool
+) -> None:
+    """Add the Service, Deployment and autoscaler, failing at the first invalid one.
+
+    Routes need only the Service, so the others are built only if ingressctl manages workloads. With
+    `fixed`, a KEDA component without metrics gets a fixed replica count instead of an error.
+    """
+    ref, deployment = work.build_ref(*SERVICE), work.build_ref(*workload_status.DEPLOYMENT)
+    if _is_stopped(work):
+        result.stopped += [ref, deployment, *(work.build_ref(*kind) for kind in autoscaling.KINDS)]
+        return
+    headless = configuration.is_headless(scope.reads)
+    service = services.build_service(work, headless=headless, reads=scope.reads)
+    _raise_if_invalid(work, api_validation.validate_service(service))
+    result.add(service, ref)
+    lacks_metrics = autoscalers.is_keda_without_metrics(work)
+    rollout = deployments.build_rollout_fields(work, config=scope.config)
+    _raise_if_invalid(
+        work,
+        api_validation.validate_deployment(work.name, work.pod.containers, rollout["strategy"]),
+    )
+    if "workloads" in scope.reads.settings.write:
+        replicas = (
+            work.replicas
+            if autoscalers.has_fixed_replicas(work) or (lacks_metrics and fixed)
+            else None
+        )
+        result.add(deployments.build_deployment(work, rollout, replicas=replicas), deployment, ref)
+        scaler = autoscalers.build_autoscaler(work, reads=scope.reads)
+        if scaler is not None:
+            result.add(scaler[1], scaler[0], deployment)
+    if lacks_metrics and not fixed:
+        _raise_if_invalid(work, api_validation.format_missing_triggers(work.name))
+
+
+def _is_stopped(work: Workload) -> bool:
+    """Check the merged annotations, so that a single component can be stopped."""
+    return work.annotations.get(STOP_ANNOTATION, "").lower() == "true"
+
+
+def _raise_if_invalid(work: Workload, problem: str) -> None:
+    if problem:
+        raise InvalidObjectError(problem, work.component)
+
+
+def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
+    ref = work.build_ref(*workload_status.KNATIVE_SERVICE)
+    if _is_stopped(work):
+        result.stopped.append(ref)
+        return
+    typed = dict(scope.service.components)[work.component]
+    table = _build_traffic_targets(scope, work, typed.canaryTrafficPercent)
+    private = visibility.has_local_label(scope.service, "Knative", scope.reads)
+    body = knative_services.build_service(work, typed, table, config=scope.config, private=private)
+    if scope.reads.differs(Switch.SKIP_OVERLONG_TAGS) and any("tag" in target for target in table):
+        table, findings = knative_traffic.drop_long_tags(
+            table, body, scope.service, reads=scope.reads
+        )
+        result.findings.extend(findings)
+        body["spec"]["traffic"] = table
+    result.add(body, ref, assumed=next_revision.predict_status(scope, work.component, body))
+    workload_status.update_knative_status(scope, work.component, body)
+
+
+def _build_traffic_targets(
+    scope: ServiceScope, work: Workload, percent: int | None
+) -> list[knative_traffic.Target]:
+    status = scope.get_component_status(work.component)
+    pin_newest = scope.reads.differs(Switch.SKIP_ROLLED_BACK_REVISION) and not scope.assumes_ready
+    return knative_traffic.build_targets(
+        percent,
+        str(status.get("latestRolledoutRevision") or ""),
+        work.annotations,
+        newest=knative_traffic.find_pending_revision(status) if pin_newest else "",
+    )

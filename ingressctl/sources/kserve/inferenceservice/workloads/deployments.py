@@ -1,0 +1,80 @@
+"""Build a component's Deployment in Standard mode.
+
+The pod spec comes from the runtime and the service. The storage initializer and agent containers
+are not added here.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice.podspec import pods
+from ingressctl.sources.kserve.inferenceservice.workloads.services import CONTAINER_PORT
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+ROLLING_UPDATE = {"maxSurge": "25%", "maxUnavailable": "25%"}
+
+
+def build_deployment(workload: Workload, rollout: Raw, *, replicas: int | None) -> Raw:
+    """Return the component's Deployment.
+
+    `rollout` comes from `build_rollout_fields`. `replicas` is None if an autoscaler sets it.
+    """
+    app = workload.app
+    labels = {**workload.labels, "app": app}
+    skeleton = workload.build_skeleton("apps/v1", "Deployment", labels, workload.annotations)
+    spec: dict[str, Any] = {
+        "selector": {"matchLabels": {"app": app}},
+        **rollout,
+        "template": {
+            "metadata": _build_template_metadata(skeleton),
+            "spec": _build_pod_spec(workload),
+        },
+    }
+    if replicas is not None:
+        spec["replicas"] = replicas
+    return {**skeleton, "spec": spec}
+
+
+def build_rollout_fields(workload: Workload, *, config: KServeConfig) -> dict[str, Any]:
+    """Return the component's deployment strategy, or else the configured default."""
+    strategy = workload.raw.get("deploymentStrategy")
+    if strategy:
+        return {"strategy": strategy}
+    rolling = {**ROLLING_UPDATE, **config.rollout}
+    return {
+        "strategy": {"type": "RollingUpdate", "rollingUpdate": rolling},
+        "revisionHistoryLimit": 10,
+        "progressDeadlineSeconds": 600,
+    }
+
+
+def _build_template_metadata(skeleton: Raw) -> dict[str, Any]:
+    return {key: value for key, value in skeleton["metadata"].items() if key != "ownerReferences"}
+
+
+def _build_pod_spec(workload: Workload) -> dict[str, Any]:
+    spec = workload.pod.build_spec()
+    spec["containers"] = [_apply_defaults(container) for container in spec["containers"]]
+    return spec
+
+
+def _apply_defaults(container: Raw) -> Raw:
+    """Default imagePullPolicy and, for serving containers, the readiness probe."""
+    filled = {"imagePullPolicy": "IfNotPresent", **container}
+    if container.get("name") in (pods.MAIN, pods.COLLOCATED):
+        filled.setdefault("readinessProbe", _build_readiness_probe(container))
+    return filled
+
+
+def _build_readiness_probe(container: Raw) -> dict[str, Any]:
+    ports = container.get("ports") or [{"containerPort": CONTAINER_PORT}]
+    return {
+        "tcpSocket": {"port": ports[0]["containerPort"]},
+        "timeoutSeconds": 1,
+        "periodSeconds": 10,
+        "successThreshold": 1,
+        "failureThreshold": 3,
+    }

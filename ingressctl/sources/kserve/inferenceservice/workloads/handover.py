@@ -1,0 +1,291 @@
+"""Keep traffic on a removed canary or renamed predictor until its successor is ready.
+
+A canary is promoted in place (the predictor gets its spec and rolls out) or by name (the predictor
+adopts its Deployment, which scales up while the former predictor serves). In both cases its
+percentage is no longer in the spec, so status.canaryStatuses keeps it across controller restarts.
+After the handover the canary is listed as not ready until its Deployment is deleted, so it neither
+regains traffic nor is mistaken for a former predictor.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime, timedelta
+
+from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import conditions, stored_routes
+from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import readiness, workload_status
+from ingressctl.sources.kserve.inferenceservice.status.workload_status import DEPLOYMENT
+from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import COMPONENT_LABEL
+
+SCALE_UP_TIMEOUT = timedelta(minutes=5)
+"""Maximum wait for the predictor to scale up. The canary may hold the GPUs it needs."""
+
+
+def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: datetime) -> str:
+    """Return the previous predictor's name if it still has to serve, otherwise "".
+
+    Of several, the newest is returned; older ones are only draining. `result` must contain the
+    predictor and canaries, but not yet the transformer or explainer.
+    """
+    service = scope.service
+    if not (service.knows_canaries or service.components[1:]) or not _is_enabled(scope):
+        return ""  # predictor-only routes stay unchanged until the new one is ready
+    found = [name for name in _list_former_predictors(scope, result) if _is_serving(scope, name)]
+    if not found or _has_taken_over(scope) or _can_take_over(scope, result, now):
+        return ""
+    return max(found, key=lambda name: (owner_of(_get_deployment(scope, name)).created, name))
+
+
+def reconcile(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
+    """Record which stale workloads still serve. Call after building all components."""
+    if not (result.gone or scope.service.knows_canaries) or not _is_enabled(scope):
+        return
+    _update_removed_canaries(scope, result, now)
+    leaving = map(scope.service.canary_name, scope.draft.leaving)
+    called = (
+        _list_former_predictors(scope, result)
+        if result.gone and _has_rolling_callers(scope, result, now)
+        else ()
+    )
+    result.serving = tuple(filter(None, (scope.draft.former, *leaving, *called)))
+
+
+def list_stored_leaving_canaries(scope: ServiceScope) -> tuple[Canary, ...]:
+    """Return the removed canaries that still serve, from the stored status alone."""
+    predictor_name = scope.service.spec.predictor.name
+    found = _list_removed_canaries(scope) if _is_enabled(scope) else ()
+    return tuple(
+        canary
+        for canary in found
+        if _was_ready(scope, canary) and canary.predictor.name != predictor_name
+    )
+
+
+def iter_predictor_names(objects: Iterable[Raw]) -> Iterator[str]:
+    """Yield the names of the predictor and canary Deployments among `objects`."""
+    for obj in objects:
+        if ref_of(obj)[:2] == DEPLOYMENT and labels_of(obj).get(COMPONENT_LABEL) == "predictor":
+            yield ref_of(obj).name
+
+
+def _is_enabled(scope: ServiceScope) -> bool:
+    manages_workloads = "workloads" in scope.reads.settings.write
+    return (
+        manages_workloads and scope.is_standard and scope.reads.differs(Switch.GRACEFUL_PROMOTION)
+    )
+
+
+def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
+    """Decide which removed canaries keep their traffic."""
+    removed = [_cap_to_routed_weight(scope, canary) for canary in _list_removed_canaries(scope)]
+    if result.faults:  # routes are unchanged, so keep their canary statuses too
+        _add_canary_statuses(scope, [(canary, _was_ready(scope, canary)) for canary in removed])
+        return
+    service, draft = scope.service, scope.draft
+    promoted = [
+        canary for canary in removed if canary.predictor.name == service.spec.predictor.name
+    ]
+    statuses = [
+        (canary, workload_status.is_canary_ready(scope, canary))
+        for canary in promoted
+        if draft.former
+    ]
+    stale = [
+        canary
+        for canary in removed
+        if _build_deployment_ref(scope, service.canary_name(canary)) in result.gone
+    ]
+    must_wait = bool(stale) and not _has_enough_pods(scope, result, now)
+    for canary in stale:
+        keeps_traffic = (
+            must_wait
+            and _was_ready(scope, canary)
+            and _is_serving(scope, service.canary_name(canary))
+        )
+        statuses.append(
+            (canary if keeps_traffic else replace(canary, trafficPercent=0), keeps_traffic)
+        )
+    _add_canary_statuses(scope, statuses)
+    draft.leaving = tuple(canary for canary, ready in statuses if ready)
+
+
+def _list_removed_canaries(scope: ServiceScope) -> list[Canary]:
+    """Return the canaries that are in the stored status but not in the spec."""
+    present = {canary.predictor.name for canary in scope.service.canaries}
+    return [
+        Canary(max(int(item.get("trafficPercent") or 0), 0), Component(name=item["name"]))
+        for item in scope.service.status.get("canaryStatuses") or ()
+        if item.get("name") and item["name"] not in present
+    ]
+
+
+def _cap_to_routed_weight(scope: ServiceScope, canary: Canary) -> Canary:
+    """Cap the percentage at the route's weight. The status is only requested, and lags."""
+    stored = stored_routes.get_weight(
+        scope.service.owner, scope.service.canary_name(canary), scope.reads
+    )
+    if stored is None or stored >= canary.trafficPercent:
+        return canary
+    return replace(canary, trafficPercent=stored)
+
+
+def _was_ready(scope: ServiceScope, canary: Canary) -> bool:
+    return scope.stored_canaries[str(canary.predictor.name)]
+
+
+def _add_canary_statuses(scope: ServiceScope, canaries: list[tuple[Canary, bool]]) -> None:
+    """Append the canaries to canaryStatuses unless they are already listed."""
+    for canary, ready in canaries:
+        statuses = scope.draft.fields.get("canaryStatuses") or ()
+        if all(item.get("name") != canary.predictor.name for item in statuses):
+            new = workload_status.build_canary_status(canary, ready=ready)
+            scope.draft.fields["canaryStatuses"] = [*statuses, new]
+
+
+def _list_former_predictors(scope: ServiceScope, result: ComponentsResult) -> list[str]:
+    """Return the names of stale predictor Deployments that were not canaries."""
+    others = {*result.kept, *map(scope.service.canary_name, _list_removed_canaries(scope))}
+    decided = {*result.stopped, *(child.ref for child in result.children)}
+    found = iter_predictor_names(scope.reads.owned(scope.service.owner, but=decided))
+    return [name for name in found if name not in others]
+
+
+def _list_callers(scope: ServiceScope) -> list[str]:
+    """Return the transformer and explainer, whose arguments name the predictor."""
+    return [scope.service.object_name(name) for name, _ in scope.service.components[1:]]
+
+
+def _has_rolling_callers(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
+    running = (
+        name
+        for name in _list_callers(scope)
+        if _get_status_count(_get_deployment(scope, name), "replicas")
+    )
+    return not all(_is_rolled_out(scope, result, name, now) for name in running)
+
+
+def _has_taken_over(scope: ServiceScope) -> bool:
+    """Return whether callers already point at the new predictor, which is irreversible."""
+    address = str((scope.service.status.get("address") or {}).get("url")).partition("://")[2]
+    references = [
+        address,
+        *(_get_deployment(scope, name).get("spec") for name in _list_callers(scope)),
+    ]
+    return stored_routes.has_service_reference(references, scope.service.object_name("predictor"))
+
+
+def _is_serving(scope: ServiceScope, name: str) -> bool:
+    """Check for available pods and a Service, which is not recreated for stale workloads."""
+    return (
+        _get_status_count(_get_deployment(scope, name), "availableReplicas") > 0
+        and scope.reads.exists(Ref("", "Service", scope.service.namespace, name))
+        and not workload_status.is_terminating(scope, name)
+    )
+
+
+def _can_take_over(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
+    """Return whether a renamed predictor can replace the former one.
+
+    A promoted canary is ready from the start, so its pods are counted: it needs all of them, or
+    three quarters after the timeout.
+    """
+    ready = readiness.is_ready("predictor", scope.draft.conditions)
+    if not ready or scope.service.spec.predictor.name not in scope.stored_canaries:
+        return ready
+    size = _get_target_replicas(scope, result)
+    return _count_updated_pods(scope, result, now) >= (
+        _compute_min_available(size) if _has_timed_out(scope, now) else size
+    )
+
+
+def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
+    """Return whether the predictor can take the removed canaries' traffic.
+
+    It needs three quarters of its pods, or one after the timeout. There is no wait for a predictor
+    that is stopped or scaled to zero.
+    """
+    name = scope.service.object_name("predictor")
+    if (
+        _build_deployment_ref(scope, name) in result.stopped
+        or autoscaling.get_min_replicas(_get_deployment(scope, name)) == 0
+    ):
+        return True
+    return _count_updated_pods(scope, result, now) >= (
+        1
+        if _has_timed_out(scope, now)
+        else _compute_min_available(_get_target_replicas(scope, result))
+    )
+
+
+def _compute_min_available(pods: int) -> int:
+    """Return three quarters of `pods`, as in a default rolling update."""
+    return max(pods * 3 // 4, 1)
+
+
+def _has_timed_out(scope: ServiceScope, now: datetime) -> bool:
+    since = conditions.get_unsettled_since(scope.service.status)
+    return since is not None and now - since >= SCALE_UP_TIMEOUT
+
+
+def _count_updated_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> int:
+    """Return the predictor's available pods, or 0 while old pods may remain."""
+    name = scope.service.object_name("predictor")
+    available = _get_status_count(_get_deployment(scope, name), "availableReplicas")
+    return available if _is_rolled_out(scope, result, name, now) else 0
+
+
+def _is_rolled_out(scope: ServiceScope, result: ComponentsResult, name: str, now: datetime) -> bool:
+    """Return whether a Deployment has the desired spec and no old pods.
+
+    The spec check is skipped after the timeout, because a mutating webhook may prevent a match.
+    """
+    stored = _get_deployment(scope, name)
+    desired = next(
+        (
+            child.body
+            for child in result.children
+            if child.ref == _build_deployment_ref(scope, name)
+        ),
+        None,
+    )
+    if not stored or desired is None:
+        return False
+    same = spec_comparison.is_same_spec(desired["spec"], stored.get("spec") or {})
+    return (
+        (
+            (same and not managed_fields.has_stale_fields(stored, desired))
+            or _has_timed_out(scope, now)
+        )
+        and _get_status_count(stored, "observedGeneration")
+        >= int(stored["metadata"].get("generation") or 0)
+        and _get_status_count(stored, "replicas") <= _get_status_count(stored, "updatedReplicas")
+    )
+
+
+def _get_target_replicas(scope: ServiceScope, result: ComponentsResult) -> int:
+    """Return the predictor's target size, which an autoscaler may not have applied yet."""
+    name = scope.service.object_name("predictor")
+    desired = (child.body for child in result.children if child.ref.name == name)
+    return max(
+        autoscaling.get_min_replicas(obj) or 1 for obj in (_get_deployment(scope, name), *desired)
+    )
+
+
+def _build_deployment_ref(scope: ServiceScope, name: str) -> Ref:
+    return Ref(*DEPLOYMENT, scope.service.namespace, name)
+
+
+def _get_deployment(scope: ServiceScope, name: str) -> Raw:
+    return scope.reads.get(_build_deployment_ref(scope, name)) or {}
+
+
+def _get_status_count(deployment: Raw, field: str) -> int:
+    return int((deployment.get("status") or {}).get(field) or 0)

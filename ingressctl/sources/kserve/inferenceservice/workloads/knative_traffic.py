@@ -1,0 +1,117 @@
+"""Compute the canary split and tags in a Knative Service's traffic block.
+
+A tag whose host would be too long is dropped. Otherwise Knative would fail to reconcile the whole
+Route, including its untagged host.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api import dns
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
+
+FULL = 100
+LATEST = "latest"
+PREVIOUS = "prev"
+
+Target = dict[str, Any]
+
+
+def build_targets(
+    percent: int | None, rolled_out: str, annotations: Mapping[str, str], *, newest: str = ""
+) -> list[Target]:
+    """Return the traffic targets for canaryTrafficPercent and the rolled-out revision.
+
+    If `newest` is set, the canary share goes to that revision instead of the latest ready one.
+    """
+    split = percent is not None and bool(rolled_out)
+    latest: Target = {"latestRevision": True, "percent": percent if split else FULL}
+    if split and newest and 0 < (percent or 0) < FULL:
+        latest = {"latestRevision": False, "percent": percent, "revisionName": newest}
+    if annotations.get(TAG_ANNOTATION) == "true":
+        latest["tag"] = LATEST
+    if not split or percent is None or percent >= FULL:
+        return [latest]
+    previous: Target = {
+        "latestRevision": False,
+        "percent": FULL - percent,
+        "revisionName": rolled_out,
+        "tag": PREVIOUS,
+    }
+    return [latest, previous]
+
+
+def find_pending_revision(component: Mapping[str, Any]) -> str:
+    """Return the newest revision if an abandoned canary is still the latest ready one.
+
+    A `latestRevision` target would send traffic to that abandoned canary. Naming the new revision
+    makes Knative leave traffic unchanged until it is ready. Returns "" in all other cases.
+    """
+    created, ready, rolled_out = (
+        str(component.get(key) or "")
+        for key in ("latestCreatedRevision", "latestReadyRevision", "latestRolledoutRevision")
+    )
+    return created if ready and ready not in (created, rolled_out) else ""
+
+
+def drop_long_tags(
+    table: list[Target], knative_service: Raw, service: InferenceService, *, reads: Reads
+) -> tuple[list[Target], tuple[Finding, ...]]:
+    """Remove tags whose hosts would be too long, and return a finding for each."""
+    findings: list[Finding] = []
+    kept = []
+    for target in table:
+        finding = _check_tag(target.get("tag") or "", knative_service, service, reads)
+        if finding is None:
+            kept.append(target)
+            continue
+        findings.append(finding)
+        kept.append({key: value for key, value in target.items() if key != "tag"})
+    return kept, tuple(findings)
+
+
+def _check_tag(
+    tag: str, knative_service: Raw, service: InferenceService, reads: Reads
+) -> Finding | None:
+    if not tag:
+        return None
+    label = _find_overlong_label(tag, knative_service, reads)
+    if not label:
+        return None
+    return Finding.of(
+        "IC3201",
+        service.ref,
+        path=f'metadata.annotations["{TAG_ANNOTATION}"]',
+        difference=Switch.SKIP_OVERLONG_TAGS,
+        tag=tag,
+        label=label,
+        length=len(label),
+    )
+
+
+def _find_overlong_label(tag: str, knative_service: Raw, reads: Reads) -> str:
+    """Return the DNS label of the tag's host that exceeds the limit, or "".
+
+    Rendering errors are ignored here, because they also affect the untagged host.
+    """
+    meta = knative_service["metadata"]
+    try:
+        host = knative_hosts.render_unvalidated_host(
+            meta["name"],
+            meta["namespace"],
+            labels=meta["labels"],
+            annotations=meta.get("annotations") or {},
+            reads=reads,
+            tag=tag,
+        )
+    except naming.NameFault:
+        return ""
+    label = max(host.split("."), key=len)
+    return label if len(label) > dns.LABEL_LIMIT else ""

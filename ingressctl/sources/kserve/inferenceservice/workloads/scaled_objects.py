@@ -1,0 +1,114 @@
+"""Build a component's KEDA ScaledObject."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import autoscaling, configuration
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+WINDOW = "stabilizationWindowSeconds"
+
+Trigger = dict[str, Any]
+
+
+def build_scaled_object(workload: Workload, *, reads: Reads) -> Raw:
+    """Return the ScaledObject for a component that has metrics. Raises ConfigFault."""
+    max_replicas = workload.raw.get("maxReplicas")
+    min_replicas, max_replicas = autoscaling.resolve_replica_bounds(
+        workload.replicas, max_replicas, lowest=0
+    )
+    spec: dict[str, Any] = {
+        "scaleTargetRef": {"name": workload.name},
+        "minReplicaCount": min_replicas,
+        "maxReplicaCount": max_replicas,
+        "triggers": [_build_trigger(metric, workload, reads) for metric in workload.metrics],
+    }
+    behavior = _build_behavior(workload.scaling_behavior, reads)
+    if behavior:
+        hpa = {"behavior": behavior}
+        spec["advanced"] = {"horizontalPodAutoscalerConfig": hpa, "scalingModifiers": {}}
+    kind = autoscaling.SCALED_OBJECT[1]
+    return {
+        **workload.build_autoscaler_skeleton(autoscaling.SCALED_OBJECT_VERSION, kind),
+        "spec": spec,
+    }
+
+
+def _build_behavior(spec: Raw, reads: Reads) -> dict[str, Any]:
+    """Merge the component's behavior over the configured stabilization windows.
+
+    KServe copies only the windows. A compatibility switch copies the other fields too.
+    """
+    config = configuration.load_autoscaler(reads)
+    windows = {
+        "scaleUp": config.scaleUpStabilizationWindowSeconds,
+        "scaleDown": config.scaleDownStabilizationWindowSeconds,
+    }
+    behavior = {}
+    for direction, window in windows.items():
+        own = spec.get(direction) or {}
+        overrides = (
+            own
+            if reads.differs(Switch.COPY_SCALING_BEHAVIOR)
+            else {key: own[key] for key in own if key == WINDOW}
+        )
+        behavior[direction] = {**({} if window is None else {WINDOW: window}), **overrides}
+    return {direction: rules for direction, rules in behavior.items() if rules}
+
+
+def _build_trigger(metric: Raw, workload: Workload, reads: Reads) -> Trigger:
+    if metric.get("external"):
+        return _build_external_trigger(metric["external"])
+    if metric.get("podmetric"):
+        return _build_pod_metric_trigger(metric["podmetric"], workload, reads)
+    return _build_resource_trigger(metric.get("resource") or {})
+
+
+def _build_resource_trigger(resource: Raw) -> Trigger:
+    target = resource.get("target") or {}
+    kind = target.get("type") or "Utilization"
+    value = target.get("averageUtilization" if kind == "Utilization" else "averageValue")
+    return {
+        "type": resource.get("name"),
+        "metricType": kind,
+        "metadata": {"value": str(autoscaling.DEFAULT_TARGET if value is None else value)},
+    }
+
+
+def _build_external_trigger(external: Raw) -> Trigger:
+    """Return a trigger that queries an external metrics server."""
+    metric, target = external.get("metric") or {}, external.get("target") or {}
+    access = external.get("authenticationRef") or {}
+    fields = {
+        "serverAddress": metric.get("serverAddress"),
+        "query": metric.get("query"),
+        "threshold": target.get("value"),
+        "namespace": metric.get("namespace") if metric.get("backend") == "prometheus" else None,
+        "authModes": access.get("authModes"),
+    }
+    trigger: Trigger = {"type": metric.get("backend"), "metadata": _stringify_set_fields(fields)}
+    if access.get("authenticationRef"):
+        trigger["authenticationRef"] = access["authenticationRef"]
+    return trigger
+
+
+def _build_pod_metric_trigger(spec: Raw, workload: Workload, reads: Reads) -> Trigger:
+    """Return a trigger for a pod metric gathered by an OpenTelemetry collector."""
+    metric, target = spec.get("metric") or {}, spec.get("target") or {}
+    selector = f'namespace="{workload.service.namespace}", deployment="{workload.name}"'
+    fields = {
+        "metricQuery": f"sum({metric.get('query')}{{{selector}}})",
+        "targetValue": target.get("value"),
+        "scalerAddress": metric.get("serverAddress")
+        or configuration.load_metric_scaler_endpoint(reads),
+        "operationOverTime": metric.get("operationOverTime"),
+    }
+    return {"type": "external", "metadata": _stringify_set_fields(fields)}
+
+
+def _stringify_set_fields(fields: Raw) -> dict[str, str]:
+    return {key: str(value) for key, value in fields.items() if value not in (None, "")}

@@ -1,0 +1,68 @@
+"""Build a component's Service in Standard mode."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice.podspec import pods
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+
+CONTAINER_PORT = 8080
+AGENT_PORT = 9081
+H2C = "kubernetes.io/h2c"
+
+
+def build_service(workload: Workload, *, headless: bool, reads: Reads) -> Raw:
+    """Return the Service for the component's pods."""
+    app = f"isvc.{workload.name}"
+    labels = {**workload.labels, "app": app}
+    spec: dict[str, Any] = {"ports": _build_ports(workload, reads), "selector": {"app": app}}
+    if headless:
+        spec["clusterIP"] = "None"
+    return {**workload.build_skeleton("v1", "Service", labels, workload.annotations), "spec": spec}
+
+
+def _build_ports(workload: Workload, reads: Reads) -> list[dict[str, Any]]:
+    container_ports = pods.find_exposed_container(workload.pod.containers).get("ports") or ()
+    if not container_ports:
+        container_ports = [{"name": workload.name, "containerPort": CONTAINER_PORT}]
+    elif len(container_ports) > 1 and reads.differs(Switch.NAME_UNNAMED_PORTS):
+        container_ports = _name_ports(container_ports)
+    exposed = [_build_port(entry, int(entry["containerPort"])) for entry in container_ports]
+    first = exposed[_select_primary_port(container_ports, reads)]
+    first["port"] = service_ports.COMMON_PORT
+    if workload.has_agent:
+        first["targetPort"] = AGENT_PORT
+    return exposed
+
+
+def _select_primary_port(container_ports: Sequence[Raw], reads: Reads) -> int:
+    """Return the index of the port to expose as 80. A switch prefers HTTP over gRPC."""
+    if len(container_ports) == 1 or not reads.differs(Switch.SELECT_HTTP_PORT):
+        return 0
+    http_indexes = (
+        index for index, entry in enumerate(container_ports) if not service_ports.is_grpc(entry)
+    )
+    return next(http_indexes, 0)
+
+
+def _name_ports(container_ports: Sequence[Raw]) -> list[Raw]:
+    return [
+        entry if entry.get("name") else {**entry, "name": f"port-{entry['containerPort']}"}
+        for entry in container_ports
+    ]
+
+
+def _build_port(entry: Raw, number: int) -> dict[str, Any]:
+    exposed: dict[str, Any] = {"port": number, "protocol": entry.get("protocol") or "TCP"}
+    name = entry.get("name")
+    if name:
+        exposed = {"name": name, **exposed}
+        if service_ports.is_grpc(entry):
+            exposed["appProtocol"] = H2C
+    return {**exposed, "targetPort": number}

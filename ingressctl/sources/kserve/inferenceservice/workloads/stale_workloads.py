@@ -1,0 +1,97 @@
+"""Find the stale workloads of an InferenceService.
+
+KServe deletes only predictors that are neither the stable one nor a canary. Compatibility switches
+extend this to other workloads. Only objects that the service controls are considered.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources.kserve.common.autoscaling import HPA, SCALED_OBJECT
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status.workload_status import (
+    DEPLOYMENT,
+    KNATIVE_SERVICE,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads.workload import (
+    COMPONENT_LABEL,
+    ISVC_LABEL,
+)
+
+SERVICE = ("", "Service")
+KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, *autoscaling.KINDS)
+
+
+def list_stale(
+    scope: ServiceScope, desired: Collection[Ref], kept: Collection[str]
+) -> tuple[Ref, ...]:
+    """Return the owned workloads that are neither desired nor named in `kept`."""
+    found = [
+        ref_of(obj)
+        for obj in scope.reads.owned(scope.service.owner, but=desired)
+        if _is_workload(obj)
+        and ref_of(obj).name not in kept
+        and _can_prune(obj, scope)
+        and _can_prune_autoscaler(ref_of(obj), desired, scope)
+    ]
+    return tuple(sorted(found))
+
+
+def list_all(scope: ServiceScope) -> tuple[Ref, ...]:
+    """Return all owned workloads, for deletion when the service is stopped."""
+    return tuple(
+        sorted(ref_of(obj) for obj in scope.reads.owned(scope.service.owner) if _is_workload(obj))
+    )
+
+
+def _is_workload(obj: Raw) -> bool:
+    ref = ref_of(obj)
+    if ref[:2] not in KINDS:
+        return False
+    return ref[:2] != SERVICE or not is_alias(obj)
+
+
+def _can_prune(obj: Raw, scope: ServiceScope) -> bool:
+    reads = scope.reads
+    if reads.differs(Switch.KEEP_MULTINODE_WORKERS) and _is_multi_node_object(ref_of(obj), scope):
+        return False
+    if reads.differs(Switch.PRUNE_STALE_WORKLOADS):
+        return True
+    labels = labels_of(obj)
+    return (
+        scope.is_standard
+        and ref_of(obj)[:2] != KNATIVE_SERVICE
+        and labels.get(ISVC_LABEL) == scope.service.name
+        and labels.get(COMPONENT_LABEL) == "predictor"
+    )
+
+
+def _can_prune_autoscaler(ref: Ref, desired: Collection[Ref], scope: ServiceScope) -> bool:
+    """Check the switches for pruning autoscalers. Other kinds always pass.
+
+    KServe leaves a removed canary's autoscaler behind. After a class change it also leaves the old
+    autoscaler, unless that is an HPA that no ScaledObject replaces.
+    """
+    if ref[:2] not in autoscaling.KINDS:
+        return True
+    if all(other.name != ref.name for other in desired):
+        return scope.reads.differs(Switch.PRUNE_CANARY_AUTOSCALERS)
+    replaced = ref._replace(group=SCALED_OBJECT[0], kind=SCALED_OBJECT[1]) in desired
+    return scope.reads.differs(Switch.PRUNE_REPLACED_AUTOSCALERS) or (
+        ref[:2] == HPA and not replaced
+    )
+
+
+def _is_multi_node_object(ref: Ref, scope: ServiceScope) -> bool:
+    """Return whether this is a multi-node predictor's worker Deployment or Service."""
+    service = scope.service
+    if service.spec.predictor.workerSpec is None:
+        return False
+    service_prefixes = (f"{service.name}-head-", f"{service.name}-workers-")
+    return ref.name == f"{service.object_name('predictor')}-worker" or ref.name.startswith(
+        service_prefixes
+    )

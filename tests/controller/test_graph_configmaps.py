@@ -1,0 +1,63 @@
+"""Only labelled router ConfigMaps are watched."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import eventually, running_replica, wait_until_stable
+from tests.apiserver.server import ApiServer
+from tests.controller.steps import GRAPH, annotate, get_failure_reasons, wait_until_ready
+from tests.controller.test_foreign_objects import ROUTER, graph
+
+
+@pytest.fixture(autouse=True)
+def mounted(server: ApiServer) -> None:
+    config = builders.config()
+    config["data"]["router"] = json.dumps({"image": "r:1", "graphSource": "ConfigMap", **ROUTER})
+    server.put(config, graph("pipe"))
+
+
+async def comes(server: ApiServer) -> None:
+    await eventually("the map", lambda: server.get("ConfigMap", "pipe-graph"))
+    await wait_until_ready(server, "pipe", GRAPH)
+
+
+async def test_it_comes_back_however_it_went(server: ApiServer, kubeconfig: Path) -> None:
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await comes(server)
+        server.delete("ConfigMap", "pipe-graph")
+        await comes(server)
+        annotate(server, "serving.kserve.io/stop", "true", "pipe", GRAPH)
+        await eventually("stopped", lambda: not server.get("ConfigMap", "pipe-graph"))
+        annotate(server, "serving.kserve.io/stop", None, "pipe", GRAPH)
+        await comes(server)
+        server.delete(GRAPH, "pipe")
+        server.put(graph("pipe"))
+        await comes(server)
+
+
+async def test_a_restart_does_not_write_it_again(server: ApiServer, kubeconfig: Path) -> None:
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await comes(server)
+    async with running_replica(kubeconfig):
+        await wait_until_stable(lambda: server.work, for_seconds=1.0)
+    assert server.counts["patch", "configmaps"] == 1
+
+
+async def test_somebody_elses_of_that_name_is_left_alone(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    meta = {"name": "pipe-graph", "namespace": "team-a"}
+    server.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"own": "x"}})
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await eventually(
+            "told", lambda: "ObjectNotOwned" in get_failure_reasons(server, "pipe", GRAPH)
+        )
+        await wait_until_stable(lambda: len(server.written))
+        assert server.counts["patch", "configmaps"] == 0
+        server.delete("ConfigMap", "pipe-graph")
+        await comes(server)

@@ -1,0 +1,325 @@
+"""The lifecycle of an InferenceService's objects, without redundant requests."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import itertools
+import time
+from collections import Counter
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ingressctl.api.kserve.inferenceservices import KIND
+from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
+from ingressctl.core.outcome import Outcome
+from ingressctl.core.world import Reads
+from ingressctl.plan.simulate import engine
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.apiserver.server import ApiServer, too_many_requests
+from tests.controller import steps
+
+MANAGER = "ingressctl-inferenceservice"
+
+
+def ready(server: ApiServer, name: str) -> bool:
+    return builders.get_condition_status(server.get("InferenceService", name), "Ready") == "True"
+
+
+async def test_a_service_becomes_ready_by_six_writes(server: ApiServer, kubeconfig: Path) -> None:
+    """Workload, status, routes, status: each once, under our manager; then nothing is sent."""
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(builders.service("iris"))
+        await eventually("ready", lambda: ready(server, "iris"))
+        await wait_until_stable(lambda: len(server.written))
+        by_plural = [asked.plural for asked in server.written]
+        assert by_plural.count("deployments") == by_plural.count("services") == 1
+        assert by_plural.count("httproutes") == 2
+        assert {asked.manager for asked in server.written} == {MANAGER}
+        assert {asked.status for asked in server.written} <= {200, 201}
+        deployment = server.get("Deployment", "iris-predictor")
+        assert deployment is not None
+        owner = deployment["metadata"]["ownerReferences"][0]
+        assert (owner["kind"], owner["name"], owner["controller"]) == (
+            "InferenceService",
+            "iris",
+            True,
+        )
+
+
+async def test_what_somebody_deletes_comes_back(server: ApiServer, kubeconfig: Path) -> None:
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(builders.service("iris"))
+        await eventually("ready", lambda: ready(server, "iris"))
+        before = server.get("HTTPRoute", "iris")
+        assert before is not None
+        server.delete("HTTPRoute", "iris")
+        again = await eventually("route", lambda: server.get("HTTPRoute", "iris"))
+        assert again["spec"] == before["spec"]
+        assert again["metadata"]["uid"] != before["metadata"]["uid"]
+
+
+async def test_a_deleted_service_leaves_nothing(server: ApiServer, kubeconfig: Path) -> None:
+    """The owner references do it; the controller does not write behind them."""
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(builders.service("iris"))
+        await eventually("ready", lambda: ready(server, "iris"))
+        server.delete("InferenceService", "iris")
+        await wait_until_stable(lambda: server.work)
+        for kind in ("Deployment", "Service", "HTTPRoute"):
+            assert server.get(kind, "iris-predictor") is None, kind
+            assert server.get(kind, "iris") is None, kind
+
+
+async def test_a_restart_writes_nothing(server: ApiServer, kubeconfig: Path) -> None:
+    """Another replica on the same cluster finds everything as it would write it."""
+    async with fake_controllers.run(server):
+        async with running_replica(kubeconfig):
+            server.put(builders.service("iris"), builders.service("rose", "team-b"))
+            await eventually("ready", lambda: ready(server, "iris"))
+            await wait_until_stable(lambda: len(server.written))
+        before = len(server.written)
+        async with running_replica(kubeconfig):
+            await eventually("lists", lambda: server.counts["list", "httproutes"] > 1)
+            await wait_until_stable(lambda: server.work)
+        assert server.written[before:] == []
+
+
+async def test_routes_made_anew_at_a_start_all_come_before_what_is_told_of_them(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """By then the gateway has read most, and their statuses are as they were."""
+    names = [f"model-{number}" for number in range(40)]
+    async with fake_controllers.run(server):
+        async with running_replica(kubeconfig):
+            server.put(*map(builders.service, names))
+            for name in names:
+                await eventually("ready", lambda name=name: ready(server, name))
+            await wait_until_stable(lambda: len(server.written))
+        for name in names:
+            server.delete("HTTPRoute", name)
+            server.delete("HTTPRoute", f"{name}-predictor")
+        before = len(server.written)
+        async with running_replica(kubeconfig):
+            await eventually("routes", lambda: server.get("HTTPRoute", names[-1]))
+            await wait_until_stable(lambda: len(server.written))
+        written = [asked.plural for asked in server.written[before:]]
+        assert written[:80] == ["httproutes"] * 80
+        assert all(ready(server, name) for name in names)
+
+
+async def test_a_fight_over_a_status_ends(server: ApiServer, kubeconfig: Path) -> None:
+    """Another controller turns Ready back whenever it is told; the routes stay as they are."""
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(builders.service("iris"))
+        await eventually("ready", lambda: ready(server, "iris"))
+        await wait_until_stable(lambda: len(server.written))
+        before = len(server.written)
+        for _ in range(20):
+            stored = server.get("InferenceService", "iris")
+            assert stored is not None
+            turned = [{**item, "status": "False"} for item in stored["status"]["conditions"]]
+            patch = {"status": {"conditions": turned}}
+            server.patch("InferenceService", "iris", patch, subresource="status")
+            await wait_until_stable(lambda: len(server.written), for_seconds=0.1)
+        after = [asked.plural for asked in server.written[before:]]
+        assert 1 <= len(after) <= 4
+        assert set(after) == {"inferenceservices"}
+        assert server.get("HTTPRoute", "iris") is not None
+
+
+async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """The former routes stay until the settle time of the new ones is over, and then go."""
+    given = build_config("gateway_api", "ingress", options=ControllerOptions(settle=0.2))
+
+    def routes() -> set[str]:
+        return {obj["kind"] for obj in server.objects.everything()} & {"HTTPRoute", "Ingress"}
+
+    async with fake_controllers.run(server), running_replica(kubeconfig, given):
+        server.put(builders.service("iris"))
+        await eventually("ready", lambda: ready(server, "iris"))
+        for former, new in ((True, {"Ingress"}), (False, {"HTTPRoute"})):
+            server.put(builders.config(enableGatewayApi=not former))
+            await eventually("both", lambda: routes() == {"HTTPRoute", "Ingress"})
+            await eventually("the new one alone", lambda new=new: routes() == new)
+        await wait_until_stable(lambda: len(server.written), for_seconds=1.5)
+        told = builders.get_condition_status(
+            server.get("InferenceService", "iris"), "TrafficSettled"
+        )
+        assert told == "True"
+
+
+async def test_without_knative_nothing_is_made_that_nobody_would_see(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """A service that asks for it is told so, once; the next start finds nothing to write."""
+    mode = {"serving.kserve.io/deploymentMode": "Knative"}
+    async with fake_controllers.run(server):
+        async with running_replica(kubeconfig):
+            server.put(builders.service("iris", annotations=mode))
+            await eventually(
+                "told", lambda: (server.get("InferenceService", "iris") or {}).get("status")
+            )
+            await wait_until_stable(lambda: len(server.written))
+        assert {asked.plural for asked in server.written} == {"inferenceservices"}
+        told = [event["reason"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+        assert told == ["ServerlessModeRejected", "ReconcileFailed"]
+        before = len(server.written)
+        async with running_replica(kubeconfig):
+            await eventually("lists", lambda: server.counts["list", "httproutes"] > 1)
+            await wait_until_stable(lambda: server.work)
+        assert server.written[before:] == []
+
+
+async def test_in_bulk_work_a_slow_gateway_is_waited_for_and_a_silent_one_is_told_of(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """Forty routes: the gateway has two seconds, and who waits for it sees no Ready fall."""
+    names = [f"model-{number}" for number in range(40)]
+
+    def routes_again() -> int:
+        for name in names:
+            server.delete("HTTPRoute", f"{name}-predictor")
+        return len(server.written)
+
+    def told() -> list[str]:
+        return [asked.plural for asked in server.written[before:] if asked.plural != "httproutes"]
+
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(*map(builders.service, names))
+        for name in names:
+            await eventually("ready", lambda name=name: ready(server, name))
+        await wait_until_stable(lambda: len(server.written))
+    before = routes_again()
+    async with running_replica(kubeconfig):
+        await eventually("routes", lambda: len(server.written) - before >= 40)
+        await wait_until_stable(lambda: len(server.written), for_seconds=0.5)
+        async with fake_controllers.run(server):
+            await wait_until_stable(lambda: server.work, for_seconds=2.5)
+        assert told() == []
+    before = routes_again()
+    async with running_replica(kubeconfig):
+        await eventually("told", lambda: len(told()) >= 40)
+        assert not any(ready(server, name) for name in names)
+
+
+async def test_in_bulk_work_what_a_gateway_says_of_two_routes_is_one_look(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """It reads them one after the other; one look makes them, another hears of both."""
+    names = [f"model-{number}" for number in range(3)]
+    looks: Counter[str] = Counter()
+
+    def counted(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+        looks[obj["metadata"]["name"]] += 1
+        return engine.SOURCES[KIND](obj, reads=reads, now=now)
+
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        server.put(*map(builders.service, names))
+        for name in names:
+            await eventually("ready", lambda name=name: ready(server, name))
+        await wait_until_stable(lambda: len(server.written))
+    routes = [route for name in names for route in (name, f"{name}-predictor")]
+    for route in routes:
+        server.delete("HTTPRoute", route)
+    async with running_replica(kubeconfig, build_config(sources={KIND: counted})):
+        for route in routes:
+            obj = await eventually("made", lambda route=route: server.get("HTTPRoute", route))
+            fake_controllers.accept(server, obj)
+            await asyncio.sleep(0.06)
+        await wait_until_stable(looks.total, for_seconds=1.0)
+    assert looks == dict.fromkeys(names, 2)
+    assert all(ready(server, name) for name in names)
+
+
+async def test_in_bulk_work_a_refused_write_is_tried_again_when_the_server_asks(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    """A status that waits for a second look brings nothing back before its time."""
+    tried: list[float] = []
+
+    def busy(verb: str, plural: str) -> Any:
+        if (verb, plural) != ("patch", "httproutes"):
+            return None
+        tried.append(time.monotonic())
+        return too_many_requests(1)
+
+    async with fake_controllers.run(server):
+        async with running_replica(kubeconfig):
+            server.put(builders.service("iris"))
+            await eventually("ready", lambda: ready(server, "iris"))
+            await wait_until_stable(lambda: len(server.written))
+        server.delete("HTTPRoute", "iris")
+        server.faults.append(busy)
+        async with running_replica(kubeconfig):
+            await eventually("three tries", lambda: len(tried) >= 3)
+    pauses = [later - sooner for sooner, later in itertools.pairwise(tried)]
+    assert min(pauses) >= 0.95
+
+
+async def test_a_route_that_was_left_to_somebody_comes_back_when_it_is_deleted(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    theirs = ["other.example"]
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await steps.wait_until_ready(server)
+        while server.get("HTTPRoute", "iris")["spec"]["hostnames"] != theirs:
+            server.patch("HTTPRoute", "iris", {"spec": {"hostnames": theirs}})
+            assert await wait_until_stable(lambda: server.counts["patch", "httproutes"]) < 10
+        server.delete("HTTPRoute", "iris")
+        await eventually("back", lambda: server.get("HTTPRoute", "iris"))
+
+
+async def test_a_weight_that_is_steered_while_a_route_is_written_stays(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    def steer(verb: str, plural: str) -> None:
+        if (verb, plural) == ("patch", "httproutes"):
+            server.faults.clear()
+            rules = copy.deepcopy(server.get("HTTPRoute", "iris")["spec"]["rules"])
+            rules[0]["backendRefs"][0]["weight"] = 7
+            server.patch("HTTPRoute", "iris", {"spec": {"rules": rules}}, manager="argo")
+
+    server.put(builders.service("iris", annotations={"ingressctl.dev/weights": "external"}))
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await steps.wait_until_ready(server)
+        server.faults.append(steer)
+        steps.annotate(server, "note", "new")
+        await eventually(
+            "written", lambda: "note" in annotations_of(server.get("HTTPRoute", "iris"))
+        )
+    assert server.get("HTTPRoute", "iris")["spec"]["rules"][0]["backendRefs"][0].get("weight") == 7
+
+
+async def test_each_reconcile_has_an_id_of_its_own_in_the_log(
+    server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level("INFO", "ingressctl")
+    server.put(builders.service("iris"), builders.service("rose"))
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await steps.wait_until_ready(server)
+    ids = [line.keys["reconcileID"] for line in caplog.records if line.message == "writing"]
+    assert len(ids) == len(set(ids)) > 2
+
+
+async def test_ready_again_is_an_event_again(server: ApiServer, kubeconfig: Path) -> None:
+    def told(reason: str) -> int:
+        return sum(event["reason"] == reason for event in steps.list_kind(server, "Event"))
+
+    server.put(builders.service("iris"))
+    async with running_replica(kubeconfig):
+        async with fake_controllers.run(server):
+            await steps.wait_until_ready(server)
+        down = {"availableReplicas": 0, "conditions": [{"type": "Available", "status": "False"}]}
+        server.patch("Deployment", "iris-predictor", {"status": down}, subresource="status")
+        await eventually("not ready", lambda: told("InferenceServiceNotReady"))
+        builders.mark_available(server, "iris-predictor")
+        await eventually("ready again", lambda: told("InferenceServiceReady") == 2)

@@ -1,0 +1,126 @@
+"""Routes survive a failed reconcile, but a private service never stays public."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ingressctl.api.refs import ref_of
+from ingressctl.cluster.controller.manager_config import ManagerConfig
+from ingressctl.providers.template import provider as templates
+from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
+from tests.apiserver import builders, fake_controllers
+from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.apiserver.server import ApiServer
+from tests.controller.steps import (
+    FROZEN,
+    PAUSED,
+    PRIVATE,
+    SERVICE,
+    annotate,
+    get_failure_reasons,
+    list_kind,
+    wait_until_ready,
+)
+from tests.controller.test_initial_xds_sync import envoy
+
+TRAEFIK = Path(__file__).parents[2] / "templates" / "providers" / "traefik"
+UNSERVED = {"containers": None, "model": {"modelFormat": {"name": "unknown"}}}
+HINDRANCES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
+    "no runtime": ({}, UNSERVED),
+    "wrong type": ({}, {"containers": [{"name": "kserve-container", "env": "x"}]}),
+    "not to be updated": ({FROZEN: "true"}, {}),
+}
+"""Annotations of a service and fields of its predictor."""
+
+
+def traefik(fault: str = "") -> ManagerConfig:
+    files = tuple((file.name, fault + file.read_text()) for file in sorted(TRAEFIK.glob("*.j2")))
+    definition = (TRAEFIK / "provider.yaml").read_text()
+    provider = templates.load(
+        templates.TemplateSet(folder=str(TRAEFIK), definition=definition, files=files)
+    )
+    settings = replace(build_config().settings, provider="traefik")
+    return replace(build_config(settings=settings), providers={"traefik": provider})
+
+
+def proxies() -> EnvoyFleet:
+    return EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, settle=0, away=0))
+
+
+def public(served: EnvoyFleet) -> set[str]:
+    routes = served._resources.get_routes(ref_of(builders.service("iris")))
+    return {host.name for route in routes for host in route.hosts() if host.reach == "public"}
+
+
+@pytest.mark.parametrize("hindrance", HINDRANCES)
+@pytest.mark.parametrize("kind", ["HTTPRoute", "IngressRoute", "xDS"])
+async def test_routes_stay_until_the_service_is_private(
+    server: ApiServer, kubeconfig: Path, kind: str, hindrance: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    given = {"HTTPRoute": build_config, "IngressRoute": traefik, "xDS": envoy}[kind]()
+    served = proxies() if kind == "xDS" else None
+    annotations, predictor = HINDRANCES[hindrance]
+
+    def shown() -> object:
+        return public(served) if served else list_kind(server, kind)
+
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig, given, served):
+        await wait_until_ready(server)
+        edit = {"metadata": {"annotations": annotations}, "spec": {"predictor": predictor}}
+        server.patch(SERVICE, "iris", edit)
+        await wait_until_stable(lambda: len(server.written))
+        assert shown()
+        server.patch(SERVICE, "iris", {"metadata": {"labels": PRIVATE}})
+        await eventually("hidden", lambda: not shown())
+    assert "please report this bug" not in caplog.text
+
+
+async def test_a_defect_keeps_nothing_public_either(
+    server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        await wait_until_ready(server)
+    broken = build_config(sources=dict.fromkeys(build_config().sources, lambda *_, **__: 1 / 0))
+    async with running_replica(kubeconfig, broken):
+        await eventually("told", lambda: "please report this bug" in caplog.text)
+        assert list_kind(server, "HTTPRoute")
+        server.patch(SERVICE, "iris", {"metadata": {"labels": PRIVATE}})
+        await eventually("hidden", lambda: not list_kind(server, "HTTPRoute"))
+
+
+async def test_a_template_that_fails_takes_no_route_away(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig, traefik()):
+        await wait_until_ready(server)
+    before = list_kind(server, "IngressRoute")
+    async with running_replica(kubeconfig, traefik("{{ no.such.value }}")):
+        await eventually("told", lambda: "ProviderFailed" in get_failure_reasons(server))
+        await wait_until_stable(lambda: server.work)
+    assert before
+    assert list_kind(server, "IngressRoute") == before
+
+
+@pytest.mark.parametrize("annotation", [FROZEN, PAUSED])
+async def test_envoys_serve_what_is_left_alone_as_it_was_also_after_a_restart(
+    server: ApiServer, kubeconfig: Path, annotation: str
+) -> None:
+    first, second = proxies(), proxies()
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig, envoy(), first):
+        await wait_until_ready(server)
+    annotate(server, annotation, "true")
+    async with running_replica(kubeconfig, envoy(), second):
+        assert await eventually("served", lambda: public(second)) == public(first)
+        annotate(server, "serving.kserve.io/stop", "true")
+        await wait_until_stable(lambda: len(server.written))
+        assert public(second) == public(first)
+        annotate(server, annotation, None)
+        await eventually("stopped", lambda: not public(second))

@@ -1,0 +1,342 @@
+"""Informers recover from every list and watch failure."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+from collections import Counter
+from collections.abc import AsyncIterator
+from typing import Any
+
+import orjson
+import pytest
+from aiohttp import web
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import RestClient
+from ingressctl.core.store import serialization
+from ingressctl.plan.kinds import BY_IDENTITY, Resource
+from tests.apiserver import builders, statuses
+from tests.apiserver import server as servers
+from tests.apiserver.replica import eventually
+from tests.apiserver.server import ApiServer
+
+ROUTE = BY_IDENTITY["gateway.networking.k8s.io", "HTTPRoute"]
+SERVICE = BY_IDENTITY["serving.kserve.io", "InferenceService"]
+PLACE = (SERVICE.group, SERVICE.plural)
+ROUTE_OBJECT = {
+    "apiVersion": "gateway.networking.k8s.io/v1",
+    "kind": "HTTPRoute",
+    "metadata": {"name": "iris", "namespace": "team-a"},
+    "spec": {},
+}
+TIMING = InformerTiming(idle_timeout=1.0, discovery_retry=0.05, first_retry=0.02, max_retry=0.2)
+
+
+class Heard:
+    """A listener that keeps what it is told."""
+
+    def __init__(self) -> None:
+        self.objects: dict[Ref, Raw] = {}
+        self.states: list[InformerState] = []
+        self.told: Counter[Ref] = Counter()
+
+    def put(self, item: serialization.StoreItem, *, whatever_was: bool = False) -> None:
+        obj = serialization.deserialize(item)
+        self.objects[ref_of(obj)] = obj
+        self.told[ref_of(obj)] += 1
+
+    def remove(self, ref: Ref, version: str) -> None:
+        assert int(version)
+        self.objects.pop(ref, None)
+
+    def known(self, resource: Resource, namespace: str, label: str) -> tuple[Ref, ...]:
+        return tuple(ref for ref in self.objects if namespace in ("", ref.namespace))
+
+    def state(self, informer: Informer, state: InformerState, message: str) -> None:
+        self.states.append(state)
+
+    @property
+    def names(self) -> set[str]:
+        return {ref.name for ref in self.objects}
+
+
+@contextlib.asynccontextmanager
+async def following(
+    client: RestClient, resource: Resource = SERVICE, namespace: str = ""
+) -> AsyncIterator[Heard]:
+    heard, ended = Heard(), asyncio.Event()
+    informer = Informer(client, resource, namespace, heard, TIMING)
+    task = asyncio.ensure_future(informer.run(ended))
+    try:
+        yield heard
+        assert not task.done(), "an informer never ends by itself"
+    finally:
+        ended.set()
+        task.cancel()
+        with contextlib.suppress(asyncio.CancelledError):
+            await task
+
+
+def refusing(verb: str, code: int, times: int, *, retry_after: str = "") -> Any:
+    """A fault that answers the first `times` requests of a verb for our kind."""
+    left = [times]
+
+    def fault(asked: str, plural: str) -> web.StreamResponse | None:
+        if asked != verb or plural != SERVICE.plural or not left[0]:
+            return None
+        left[0] -= 1
+        headers = {"Retry-After": retry_after} if retry_after else None
+        return web.json_response(statuses.build_status(code, "no"), status=code, headers=headers)
+
+    return fault
+
+
+async def watched(server: ApiServer) -> None:
+    await eventually("watch", lambda: len(server.watches) == 1)
+
+
+async def test_pages_are_put_together(server: ApiServer, client: RestClient) -> None:
+    server.page = 3
+    server.put(*(builders.service(f"s-{number}") for number in range(10)))
+    async with following(client) as heard:
+        await eventually("live", lambda: heard.states == ["live"])
+        assert heard.names == {f"s-{number}" for number in range(10)}
+        assert server.counts["list", SERVICE.plural] == 4
+        assert all(obj["kind"] == "InferenceService" for obj in heard.objects.values())
+
+
+async def test_changes_come_by_the_watch_and_not_by_lists(
+    server: ApiServer, client: RestClient
+) -> None:
+    async with following(client) as heard:
+        await watched(server)
+        server.put(builders.service("iris"))
+        await eventually("added", lambda: heard.names == {"iris"})
+        server.patch("InferenceService", "iris", {"spec": {"x": 1}})
+        await eventually("changed", lambda: heard.told[next(iter(heard.objects))] == 2)
+        server.delete("InferenceService", "iris")
+        await eventually("gone", lambda: not heard.names)
+        assert server.counts["list", SERVICE.plural] == 1
+
+
+async def test_a_namespace_alone(server: ApiServer, client: RestClient) -> None:
+    server.only_in = "team-a"
+    server.put(builders.service("iris"), builders.service("rose", "team-b"))
+    async with following(client, namespace="team-a") as heard:
+        await eventually("live", lambda: heard.states == ["live"])
+        server.put(builders.service("late", "team-b"), builders.service("lily"))
+        await eventually("another", lambda: heard.names == {"iris", "lily"})
+
+
+async def test_a_cut_stream_is_taken_up_where_it_was(server: ApiServer, client: RestClient) -> None:
+    """No list is needed, and nothing is missed or told twice."""
+    async with following(client) as heard:
+        for number in range(5):
+            await watched(server)
+            server.watches.cut()
+            server.put(builders.service(f"s-{number}"))
+            await eventually("told", lambda number=number: f"s-{number}" in heard.names)
+        assert set(heard.told.values()) == {1}
+        assert server.counts["list", SERVICE.plural] == 1
+
+
+async def test_a_silent_stream_is_begun_anew(server: ApiServer, client: RestClient) -> None:
+    async with following(client) as heard:
+        await watched(server)
+        server.watches.stalled = True
+        server.put(builders.service("iris"))
+        watches = server.counts["watch", SERVICE.plural]
+        await eventually("anew", lambda: server.counts["watch", SERVICE.plural] > watches)
+        assert heard.names == set()
+        server.watches.stalled = False
+        await eventually("told", lambda: heard.names == {"iris"})
+
+
+async def test_an_expired_watch_leads_to_a_list(server: ApiServer, client: RestClient) -> None:
+    """What is gone meanwhile is taken away by the list."""
+    server.put(builders.service("iris"), builders.service("rose"))
+    async with following(client) as heard:
+        await watched(server)
+        server.watches.stalled = True
+        server.delete("InferenceService", "iris")
+        server.put(builders.service("lily"))
+        server.objects.expire()
+        server.watches.cut()
+        server.watches.stalled = False
+        await eventually("listed", lambda: heard.names == {"rose", "lily"})
+
+
+async def test_an_expired_page_begins_the_list_anew(server: ApiServer, client: RestClient) -> None:
+    """Nothing is taken away by half a list."""
+    server.page = 2
+    server.put(*(builders.service(f"s-{number}") for number in range(5)))
+    async with following(client) as heard:
+        await watched(server)
+        lists = server.counts["list", SERVICE.plural]
+        server.faults.append(refusing("watch", 410, 1))
+        seen: list[set[str]] = []
+
+        def expire(verb: str, plural: str) -> web.StreamResponse | None:
+            seen.append(heard.names)
+            if verb == "list" and server.counts["list", plural] == lists + 1:
+                server.objects.expire()
+            return None
+
+        server.faults.append(expire)
+        server.watches.cut()
+        await eventually("anew", lambda: server.counts["list", SERVICE.plural] >= lists + 5)
+        assert all(len(names) == 5 for names in seen)
+
+
+@pytest.mark.parametrize("verb", ["list", "watch"])
+async def test_410_without_end_is_no_hot_loop(
+    server: ApiServer, client: RestClient, verb: str
+) -> None:
+    """The list works or not: there are pauses, and they grow."""
+    server.faults.append(refusing(verb, 410, 10**6))
+    async with following(client):
+        await asyncio.sleep(1.5)
+    assert 3 <= server.counts[verb, SERVICE.plural] <= 20
+
+
+@pytest.mark.parametrize("code", [403, 404, 429, 500])
+async def test_a_watch_that_is_refused_without_end_is_no_hot_loop(
+    server: ApiServer, client: RestClient, code: int
+) -> None:
+    server.faults.append(refusing("watch", code, 10**6))
+    async with following(client):
+        await asyncio.sleep(1.5)
+    assert 3 <= server.counts["watch", SERVICE.plural] <= 35
+
+
+async def test_retry_after_is_kept_to(server: ApiServer, client: RestClient) -> None:
+    """Of a list and of a watch: not one request sooner than the server asked for."""
+    server.faults.append(refusing("list", 429, 1, retry_after="1"))
+    server.faults.append(refusing("watch", 429, 1, retry_after="1"))
+    async with following(client) as heard:
+        await watched(server)
+        assert heard.states == ["failing", "live"]
+    for verb in ("list", "watch"):
+        times = [it.at for it in server.log if it.verb == verb and it.plural == SERVICE.plural]
+        assert times[1] - times[0] >= 1.0, verb
+
+
+async def test_a_crd_that_comes_later(client: RestClient, server: ApiServer) -> None:
+    server.absent = {
+        kind.place for kind in servers.api_resources.ALL_KINDS if kind.group == SERVICE.group
+    }
+    async with following(client) as heard:
+        await eventually("absent", lambda: heard.states == ["absent"])
+        server.bring(PLACE)
+        server.put(builders.service("iris"))
+        await eventually("live", lambda: heard.states == ["absent", "live"])
+        assert heard.names == {"iris"}
+
+
+async def test_a_crd_that_goes_away_and_comes_back(server: ApiServer, client: RestClient) -> None:
+    """What was known stays known while the kind is not served."""
+    server.put(builders.service("iris"))
+    async with following(client) as heard:
+        await watched(server)
+        server.watches.stalled = True
+        server.take(PLACE)
+        await eventually("absent", lambda: heard.states == ["live", "absent"])
+        assert heard.names == {"iris"}
+        server.watches.stalled = False
+        server.bring(PLACE)
+        server.objects.expire()
+        await eventually("live", lambda: heard.states == ["live", "absent", "live"])
+        assert heard.names == set()
+
+
+async def test_a_right_that_comes_later(server: ApiServer, client: RestClient) -> None:
+    server.put(builders.service("iris"))
+    server.forbidden.add(("list", SERVICE.plural))
+    async with following(client) as heard:
+        await eventually("forbidden", lambda: heard.states == ["forbidden"])
+        server.forbidden.clear()
+        await eventually("live", lambda: heard.states == ["forbidden", "live"])
+        assert heard.names == {"iris"}
+
+
+async def test_an_older_server_is_asked_for_its_own_version(
+    server: ApiServer, client: RestClient
+) -> None:
+    server.versions[ROUTE.group] = ("v1beta1",)
+    async with following(client, ROUTE) as heard:
+        await eventually("live", lambda: heard.states == ["live"])
+        server.put(ROUTE_OBJECT)
+        found = await eventually("told", lambda: list(heard.objects.values()))
+        assert found[0]["apiVersion"].endswith("/v1beta1")
+
+
+async def test_versions_that_nobody_knows_are_as_none(
+    server: ApiServer, client: RestClient
+) -> None:
+    server.versions[ROUTE.group] = ("v7",)
+    async with following(client, ROUTE) as heard:
+        await eventually("absent", lambda: heard.states == ["absent"])
+
+
+class Restored:
+    """An API server whose store is put back to an earlier state after the first watch."""
+
+    def __init__(self) -> None:
+        self.lists = [("100", ["kept", "later"]), ("50", ["kept"])]
+
+    async def get(self, path: str) -> Raw:
+        return {"versions": [{"version": SERVICE.versions[0]}]}
+
+    async def list_pages(
+        self, path: str, read: Any, query: Any
+    ) -> AsyncIterator[tuple[list[Raw], str]]:
+        version, names = self.lists.pop(0) if len(self.lists) > 1 else self.lists[0]
+        meta = {"namespace": "team-a", "resourceVersion": str(int(version) - 1)}
+        yield [read(orjson.dumps({"metadata": {**meta, "name": name}})) for name in names], version
+
+    async def watch(self, path: str, query: Any, **_: Any) -> AsyncIterator[bytes]:
+        if len(self.lists) == 1 and query["resourceVersion"] == "50":
+            await asyncio.sleep(60)
+        raise ApiStatusError(410, "too old")
+        yield b""
+
+
+async def test_after_a_restore_the_list_is_believed_whole() -> None:
+    """Lower versions are news, and what is not there any more goes, whatever its version."""
+    told: list[bool] = []
+    removed: list[tuple[str, int]] = []
+
+    class Kept(Heard):
+        def put(self, obj: Raw, *, whatever_was: bool = False) -> None:
+            super().put(obj)
+            told.append(whatever_was)
+
+        def remove(self, ref: Ref, version: str) -> None:
+            super().remove(ref, version)
+            removed.append((ref.name, int(version)))
+
+    heard, ended = Kept(), asyncio.Event()
+    client: Any = Restored()
+    task = asyncio.ensure_future(Informer(client, SERVICE, "", heard, TIMING).run(ended))
+    try:
+        await eventually("the second list", lambda: removed)
+    finally:
+        ended.set()
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+    assert told == [False, False, True]
+    assert removed == [("later", 100)], "as of what was known, for the object is of version 99"
+
+
+async def test_a_watch_that_always_fails_is_told_and_lists_take_its_place(
+    server: ApiServer, client: RestClient
+) -> None:
+    server.faults.append(lambda verb, _: web.Response(status=500) if verb == "watch" else None)
+    async with following(client) as heard:
+        await eventually("listed", lambda: heard.states)
+        server.put(builders.service("iris"))
+        await eventually("seen", lambda: heard.names == {"iris"})
+    assert "failing" in heard.states

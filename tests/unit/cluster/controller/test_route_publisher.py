@@ -1,0 +1,22 @@
+"""The route publisher does nothing without a sink."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+
+from ingressctl.cluster.controller.route_publisher import RoutePublisher
+
+
+async def test_without_a_carrier_a_mended_configuration_has_nobody_looked_at_again() -> None:
+    """Whom it concerns is woken by what he read; a second look at all others is for nothing."""
+    looked: list[str] = []
+    carrying = RoutePublisher(
+        None, can_serve=iter([False, True, True]).__next__, hosts=lambda _: ()
+    )
+    carrying.expect(())
+    with pytest.raises(TimeoutError):
+        async with asyncio.timeout(0.3):
+            await carrying.complete_when_unblocked(lambda: looked.append("all"), lambda: True)
+    assert looked == []

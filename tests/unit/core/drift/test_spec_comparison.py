@@ -1,0 +1,51 @@
+"""Whether a stored pod says what a wanted one says."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ingressctl.core.drift import spec_comparison
+
+
+def pod(limits: Any, **more: Any) -> dict[str, Any]:
+    return {"containers": [{"name": "model", "resources": {"limits": limits}, **more}]}
+
+
+@pytest.mark.parametrize(
+    ("wanted", "stored", "same"),
+    [
+        ({"cpu": 1, "memory": "1024Mi"}, {"cpu": "1", "memory": "1Gi"}, True),
+        ({"cpu": "1000m"}, {"cpu": "1", "memory": "1Gi"}, True),
+        ({"cpu": "1000m"}, {"cpu": "2"}, False),
+        ({"cpu": "1"}, {"memory": "1"}, False),
+        ({"cpu": "1"}, None, False),
+        ({"cpu": "lots"}, {"cpu": "more"}, False),
+        ({"cpu": "0.3333"}, {"cpu": "334m"}, True),
+        ({"memory": "16Ei"}, {"memory": "9223372036854775807"}, True),
+    ],
+)
+def test_quantities_are_compared_by_what_they_say(wanted: Any, stored: Any, same: bool) -> None:
+    assert spec_comparison.is_subset(pod(wanted), pod(stored)) is same
+
+
+def test_a_text_that_looks_like_a_quantity_is_a_text() -> None:
+    assert not spec_comparison.is_subset(pod({}, args=["1000m"]), pod({}, args=["1"]))
+    assert not spec_comparison.is_subset({"env": [{"value": "1000m"}]}, {"env": [{"value": "1"}]})
+
+
+def test_the_size_of_a_volume_is_a_quantity() -> None:
+    volume = {"emptyDir": {"medium": "Memory", "sizeLimit": "1024Mi"}}
+    shortened = {"emptyDir": {"medium": "Memory", "sizeLimit": "1Gi"}}
+    assert spec_comparison.is_subset({"volumes": [volume]}, {"volumes": [shortened]})
+
+
+@pytest.mark.parametrize(
+    ("field", "left_out"),
+    [("tty", True), ("readOnly", True), ("allowPrivilegeEscalation", False)],
+)
+def test_a_false_that_go_leaves_out_is_there_and_another_is_not(field: str, left_out: bool) -> None:
+    """Fields that may be unset say something when they are false."""
+    assert spec_comparison.is_subset({field: False}, {}) is left_out
+    assert not spec_comparison.is_subset({field: False}, {field: True})

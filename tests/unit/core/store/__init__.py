@@ -1,0 +1,1 @@
+"""Unit tests for `ingressctl.core.store`."""

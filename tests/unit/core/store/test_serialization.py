@@ -1,0 +1,99 @@
+"""What is packed from its text is what the closer look at the decoded object would have kept."""
+
+from __future__ import annotations
+
+import copy
+import json
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import orjson
+import pytest
+import yaml
+
+from ingressctl.api.refs import Raw, controller_ref
+from ingressctl.core.settings import Settings
+from ingressctl.core.store import serialization
+from ingressctl.core.store.serialization import ObjectScanner, SerializedObject
+from ingressctl.plan import cache_filter
+
+CLUSTER = Path(__file__).parents[3] / "takeover" / "kserve-standard-gateway-api"
+KINDS = ("inferenceservices", "deployments", "services", "httproutes", "horizontalpodautoscalers")
+ODD = (None, 7, 1.5, "http://[", [], ["x"], {}, {"x": 1})
+
+
+@cache
+def stored(plural: str) -> list[Raw]:
+    """As KServe's own manager left them."""
+    documents = yaml.load_all((CLUSTER / f"{plural}.yaml").read_text(), yaml.CSafeLoader)
+    return [obj for document in documents for obj in document.get("items", [document])]
+
+
+def pack(obj: Raw, text: bytes = b"") -> SerializedObject | None:
+    return ObjectScanner(obj["apiVersion"], obj["kind"]).scan(text or orjson.dumps(obj))
+
+
+def check(packed: SerializedObject | None, obj: Raw) -> None:
+    assert packed is not None
+    assert cache_filter.FilterResult(packed.decode()) == cache_filter.filter_object(
+        obj, None, Settings()
+    )
+    assert serialization.get_identity(packed) == serialization.get_identity(obj)
+    assert packed.controller == controller_ref(obj)
+
+
+@pytest.mark.parametrize("plural", KINDS)
+def test_objects_of_a_real_cluster_need_no_closer_look(plural: str) -> None:
+    assert stored(plural)
+    for obj in stored(plural):
+        check(pack(obj), obj)
+        assert b"fieldsV1" not in pack(obj).text
+
+
+@pytest.mark.parametrize("plural", KINDS)
+def test_whatever_is_odd_in_any_field_is_kept_alike_or_looked_at(plural: str) -> None:
+    obj, verdicts = copy.deepcopy(stored(plural)[-1]), set()
+    for holder, key in list(places(obj)):
+        before = holder[key]
+        for holder[key] in ODD:
+            packed = pack(obj)
+            verdicts.add(packed is None)
+            if packed is not None:
+                check(packed, obj)
+        holder[key] = before
+    assert verdicts == {True, False}
+
+
+def places(value: Any, server_made: tuple[str, ...] = ("apiVersion", "kind")) -> Iterator[Any]:
+    """Each field and entry that a client can write, with what holds it."""
+    for key in value if isinstance(value, dict) else range(len(value)):
+        if key not in server_made:
+            yield value, key
+            if isinstance(value[key], dict | list):
+                yield from places(value[key], ("managedFields",))
+
+
+def test_items_of_a_list_get_the_kind_that_they_lack() -> None:
+    obj = stored("services")[-1]
+    item = {key: value for key, value in obj.items() if key not in ("apiVersion", "kind")}
+    check(pack(obj, orjson.dumps(item)), obj)
+
+
+def test_only_the_managed_fields_of_the_object_itself_are_cut_out() -> None:
+    obj = copy.deepcopy(stored("services")[-1])
+    meta = {key: value for key, value in obj["metadata"].items() if key != "labels"}
+    obj["metadata"] = {"labels": {"managedFields": "mine"}, **meta}
+    check(pack(obj), obj)
+
+
+def test_json_with_blanks_says_the_same() -> None:
+    obj = stored("deployments")[-1]
+    assert pack(obj, json.dumps(obj, indent=1).encode()).decode()["spec"] == obj["spec"]
+
+
+@pytest.mark.parametrize("levels", [300, 3000])
+def test_what_could_not_be_written_again_is_looked_at(levels: int) -> None:
+    text = b'{"metadata":{"name":"a"},"more":' + b"[" * levels + b"]" * levels + b"}"
+    assert ObjectScanner("v1", "Service").scan(text) is None

@@ -1,0 +1,49 @@
+"""Files of graphs: whatever stands in them, or in their place, is refused in one sentence."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from ingressctl.core.differences import BETTER, KSERVE
+from ingressctl.dataplane.router.runtime import graph_loader
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        b"nodes: &a {root: *a}",
+        b"nodes: 2001-99-01",
+        b"{a: " * 20_000,
+        b"- " * 20_000,
+        b"nodes: {root: {routerType: Splitter, steps: [{weight: %b}]}}" % (b"9" * 5000),
+        b"nodes: {root: {routerType: Splitter, steps: [{serviceUrl: 'http://a/', weight: 0x%b}]}}"
+        % (b"f" * 5000),
+    ],
+)
+def test_no_text_is_an_internal_fault(text: bytes) -> None:
+    with pytest.raises(graph_loader.InvalidGraphError):
+        graph_loader.parse(text, BETTER, name="graph.yaml")
+
+
+def test_a_graph_that_no_schema_has_looked_at_is_run_under_kserve() -> None:
+    """Behind KServe's minimal CRD any word is stored, and a router must not be kept from it."""
+    text = b'{"nodes": {"root": {"routerType": "Chain", "steps": [{"serviceUrl": "http://a/"}]}}}'
+    assert graph_loader.parse(text, KSERVE, name="graph").spec.nodes["root"].routerType == "Chain"
+    with pytest.raises(graph_loader.InvalidGraphError, match="Sequence"):
+        graph_loader.parse(text, BETTER, name="graph")
+
+
+def test_only_regular_files_of_some_size_are_read(tmp_path: Path) -> None:
+    file = tmp_path / "graph.json"
+    file.write_bytes(b" " * graph_loader.MAX_GRAPH_BYTES)
+    assert len(graph_loader.GraphFile(file).read()) == graph_loader.MAX_GRAPH_BYTES
+    file.write_bytes(b" " * (graph_loader.MAX_GRAPH_BYTES + 1))
+    with pytest.raises(graph_loader.InvalidGraphError, match="larger than 4 MiB"):
+        graph_loader.GraphFile(file).read()
+    os.mkfifo(tmp_path / "pipe")
+    for path in (tmp_path / "pipe", tmp_path, Path("/dev/zero")):
+        with pytest.raises(graph_loader.InvalidGraphError, match="not a regular file"):
+            graph_loader.GraphFile(path).read()

@@ -1,0 +1,221 @@
+"""Nobody meets a gap while hosts or backends change: new ones first, old ones until then."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.world import World
+from ingressctl.plan import registry
+from ingressctl.plan.apply import planner
+from ingressctl.plan.apply.planner import ApplyContext, WritePlan
+from tests.unit.sources.kserve.inferenceservice import builders
+
+OLD, NEW = "iris-team-a.old.test", "iris-team-a.example.com"
+RUNTIME = builders.runtime("rt", builders.SKLEARN)
+SPEC = {"predictor": {"model": builders.model()}}
+SETTLE = 5.0
+
+
+def status(host: str, component: str = "") -> dict[str, Any]:
+    """That of a service which was Ready under a host."""
+    conditions = [{"type": kind, "status": "True"} for kind in ("IngressReady", "Ready")]
+    return {
+        "url": f"http://{host}",
+        "components": {"predictor": {"url": f"http://{component or host}"}},
+        "conditions": conditions,
+    }
+
+
+def served(**told: Any) -> Raw:
+    """A service whose one Deployment is available."""
+    return {**builders.service(SPEC), "status": told or status(OLD)}
+
+
+def route(name: str, backend: str, *hosts: str) -> Raw:
+    """A stored route of the service."""
+    return {
+        "apiVersion": "gateway.networking.k8s.io/v1",
+        "kind": "HTTPRoute",
+        "metadata": builders.owned("Service", name)["metadata"],
+        "spec": {
+            "hostnames": list(hosts),
+            "rules": [{"backendRefs": [{"name": backend, "port": 80}]}],
+        },
+    }
+
+
+def hostnames(obj: Raw, *others: Raw, compat: str = "better", provider: str = "") -> list[str]:
+    """Of the route under the service's own host."""
+    chosen = builders.settings(compat, provider=provider, assume="ready")
+    outcome = builders.reconcile(obj, RUNTIME, *others, chosen=chosen)
+    (top,) = [one for one in outcome.routes if one.ref.name == "iris"]
+    return [host.name for host in top.hosts()]
+
+
+FORMER = route("iris", "iris-predictor", OLD)
+
+
+@pytest.mark.parametrize("provider", ["gateway_api", "istio", "ingress", "envoy"])
+def test_the_old_host_is_served_while_the_status_tells_it(provider: str) -> None:
+    assert hostnames(served(), FORMER, provider=provider) == [NEW, OLD]
+    assert hostnames(served(**status(NEW)), FORMER, provider=provider) == [NEW]
+
+
+@pytest.mark.parametrize("others", [(), (route("iris", "x", f"x-{OLD}", "team-a.old.test"),)])
+def test_nobody_gets_a_host_by_writing_it_into_the_status(others: tuple[Raw, ...]) -> None:
+    """It was never routed, nor is what only looks like it."""
+    assert hostnames(served(), *others, provider="gateway_api") == [NEW]
+    foreign = {**FORMER, "metadata": {**FORMER["metadata"], "ownerReferences": []}}
+    assert hostnames(served(), *others, foreign, provider="gateway_api") == [NEW]
+
+
+def test_a_component_has_its_own_old_host() -> None:
+    own_host = "iris-predictor-team-a.old.test"
+    outcome = builders.reconcile(
+        served(**status(OLD, own_host)),
+        RUNTIME,
+        route("iris-predictor", "iris-predictor", own_host),
+        chosen=builders.settings(assume="ready"),
+    )
+    (own,) = [one for one in outcome.routes if one.ref.name == "iris-predictor"]
+    assert [host.name for host in own.hosts()] == [
+        "iris-predictor-team-a.example.com",
+        "iris-predictor-team-a.old.test",
+    ]
+
+
+@pytest.mark.parametrize(
+    "told", ["http://example.org/serving/team-a/iris", "http://iris.team-a.svc.cluster.local", ""]
+)
+def test_a_shared_or_private_host_is_never_added(told: str) -> None:
+    assert hostnames(served(**{**status(OLD), "url": told})) == [NEW]
+
+
+def test_kserve_lets_go_of_the_old_host_at_once() -> None:
+    assert hostnames(served(), compat="kserve") == [NEW]
+
+
+def planned(obj: Raw, *others: Raw, settle: float = SETTLE) -> WritePlan:
+    chosen = builders.settings(assume="ready", provider="gateway_api")
+    stored = (builders.config("Standard"), obj, RUNTIME, *others)
+    return planner.build_plan(
+        obj,
+        builders.step(obj, *stored[2:], chosen=chosen),
+        World.of(stored),
+        chosen,
+        kinds=registry.list_routing_kinds(registry.load_providers()),
+        context=ApplyContext(settle=settle),
+        now=builders.NOW,
+    )
+
+
+def urls(plan: WritePlan) -> set[str]:
+    assert plan.status is not None
+    return {plan.status["url"], plan.status["components"]["predictor"]["url"]}
+
+
+def test_the_new_url_is_told_when_gateways_follow() -> None:
+    """At once only where they take no time; the look that tells it is due by itself."""
+    told = {"http://iris-team-a.old.test"}
+    plan = planned(served(), FORMER)
+    assert urls(plan) == told
+    assert plan.again == SETTLE
+    assert told.isdisjoint(urls(planned(served(), FORMER, settle=0.0)))
+
+
+ROLLED = {
+    **builders.AVAILABLE,
+    "observedGeneration": 2,
+    "replicas": 1,
+    "updatedReplicas": 1,
+    "availableReplicas": 1,
+}
+
+
+def deployment(name: str, obj: Raw, **told: Any) -> Raw:
+    """As it is wanted of a service, with this told of its rollout."""
+    wanted = builders.child(builders.reconcile(obj, RUNTIME), "apps/Deployment", name)
+    stored = builders.owned("Deployment", name, {**ROLLED, **told}, spec=wanted["spec"])
+    return {**stored, "metadata": {**stored["metadata"], "generation": 2}}
+
+
+def promoted() -> tuple[Raw, ...]:
+    """A service whose predictor has got another name: the old one's objects are left over."""
+    spec = {"predictor": {**SPEC["predictor"], "name": "next"}}
+    return (
+        {**builders.service(spec), "status": status(NEW)},
+        builders.owned("Deployment", "iris-predictor", builders.AVAILABLE),
+        builders.owned("Service", "iris-predictor"),
+        route("iris", "iris-predictor"),
+        route("iris-predictor", "iris-predictor"),
+    )
+
+
+def test_what_routes_that_stay_lead_to_stays() -> None:
+    """The new predictor is not available, so routes still lead to the old one (Q36)."""
+    unavailable = {"conditions": [{"type": "Available", "status": "False"}]}
+    plan = planned(*promoted(), builders.owned("Deployment", "iris-next-predictor", unavailable))
+    assert not plan.deletes
+    assert {(ref.kind, ref.name) for ref in plan.waiting} == {
+        ("Deployment", "iris-predictor"),
+        ("Service", "iris-predictor"),
+    }
+
+
+def test_it_goes_when_no_route_leads_to_it_any_more() -> None:
+    objects = promoted()
+    rolled = deployment("iris-next-predictor", objects[0])
+    assert planned(*objects, rolled).waiting
+    gone = planned(*objects, rolled, settle=0.0)
+    assert {(item.ref.kind, item.ref.name) for item in gone.deletes} == {
+        ("Deployment", "iris-predictor"),
+        ("Service", "iris-predictor"),
+    }
+
+
+def in_place(**told: Any) -> WritePlan:
+    """A canary is taken out while this is told of the predictor's Deployment."""
+    canary = {"name": "next", "ready": True, "trafficPercent": 100}
+    return planned(
+        served(**status(NEW), canaryStatuses=[canary]),
+        deployment("iris-predictor", builders.service(SPEC), **told),
+        builders.owned("Deployment", "iris-next-predictor", builders.AVAILABLE),
+        builders.owned("Service", "iris-next-predictor"),
+        route("iris", "iris-next-predictor"),
+        route("iris-predictor", "iris-next-predictor"),
+        settle=0.0,
+    )
+
+
+def led_to(plan: WritePlan) -> set[str]:
+    """The backends that have weight in the routes that are written."""
+    specs = [apply.body["spec"] for stage in plan.stages for apply in stage]
+    rules = [rule for spec in specs for rule in spec.get("rules", ())]
+    return {one["name"] for rule in rules for one in rule["backendRefs"] if one.get("weight", 1)}
+
+
+def written(plan: WritePlan) -> set[str]:
+    return {apply.ref.name for stage in plan.stages for apply in stage if "Route" in apply.ref.kind}
+
+
+@pytest.mark.parametrize(
+    "told",
+    [{"observedGeneration": 1}, {"updatedReplicas": 0}, {"replicas": 2}, {"availableReplicas": 0}],
+)
+def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) -> None:
+    """Also where gateways take no time. The next look is due by itself."""
+    plan = in_place(**told)
+    assert not plan.deletes
+    assert led_to(plan) == {"iris-next-predictor"}
+    assert plan.waiting
+    assert plan.again
+
+
+def test_the_predictor_takes_over_when_it_has_rolled() -> None:
+    plan = in_place()
+    assert written(plan) == {"iris", "iris-predictor"}
+    assert led_to(plan) == {"iris-predictor"}
+    assert {item.ref.name for item in plan.deletes} == {"iris-next-predictor"}

@@ -1,0 +1,94 @@
+"""What happens to statuses that do not stay as they were written."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import ref_of
+from ingressctl.core import findings
+from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
+from ingressctl.plan.apply.write_conflicts import BACKOFF_SECONDS, MAX_REWRITES, WINDOW_SECONDS
+from tests.apiserver import builders
+
+
+def owner(**status: Any) -> dict[str, Any]:
+    meta = {**builders.service("iris")["metadata"], "uid": "u"}
+    meta["managedFields"] = [
+        {"manager": "argocd", "time": "2026-01-02T00:00:00Z"},
+        {"manager": "manager", "subresource": "status", "time": "2026-01-01T00:00:00Z"},
+    ]
+    return {**builders.service("iris"), "metadata": meta, "status": status}
+
+
+def ready(status: str, time: str = "2026-01-01T00:00:00Z") -> list[dict[str, str]]:
+    return [{"type": "Ready", "status": status, "lastTransitionTime": time}]
+
+
+OURS = {"conditions": ready("True"), "url": "http://iris"}
+THEIRS = owner(conditions=ready("False"), url="http://iris")
+
+
+def fought(contests: StatusConflictTracker) -> list[bool]:
+    """Somebody else turns it back at once, four times."""
+    written = []
+    for turn in range(MAX_REWRITES + 1):
+        ours = {**OURS, "conditions": ready("True", f"2026-01-01T00:00:0{turn}Z")}
+        written.append(contests.should_write(THEIRS, ours, turn * WINDOW_SECONDS / MAX_REWRITES))
+        contests.record_write(owner(**ours))
+    return written
+
+
+def test_a_status_that_is_turned_back_again_and_again_is_left_alone_and_told() -> None:
+    contests = StatusConflictTracker()
+    assert fought(contests) == [True] * MAX_REWRITES + [False]
+    (found,) = contests.get_findings(ref_of(THEIRS))
+    assert found.code == "IC7102"
+    text = findings.format_message(found)
+    assert text.startswith("manager keeps changing conditions of the status of")
+    assert not contests.should_write(THEIRS, OURS, WINDOW_SECONDS + BACKOFF_SECONDS / 2)
+    assert contests.should_write(THEIRS, OURS, WINDOW_SECONDS + BACKOFF_SECONDS + 1)
+    assert contests.get_findings(ref_of(THEIRS)) == ()
+
+
+def test_news_is_told_all_the_same() -> None:
+    contests = StatusConflictTracker()
+    fought(contests)
+    assert contests.should_write(THEIRS, {**OURS, "url": "http://rose"}, WINDOW_SECONDS)
+    assert contests.get_findings(ref_of(THEIRS)) == ()
+
+
+def test_a_status_that_flaps_by_itself_is_no_fight() -> None:
+    """Pods come and go: each time something else is told."""
+    contests = StatusConflictTracker()
+    for turn in range(MAX_REWRITES * 4):
+        now = {"conditions": ready("True" if turn % 2 else "False")}
+        assert contests.should_write(owner(), now, float(turn))
+        contests.record_write(owner(**now))
+
+
+def test_slow_changes_by_others_are_no_fight() -> None:
+    contests = StatusConflictTracker()
+    for turn in range(MAX_REWRITES * 3):
+        assert contests.should_write(THEIRS, OURS, turn * WINDOW_SECONDS)
+        contests.record_write(owner(**OURS))
+
+
+def test_what_a_server_prunes_is_sent_once() -> None:
+    contests = StatusConflictTracker()
+    wanted = {**OURS, "own": 1}
+    assert contests.should_write(owner(), wanted, 0.0)
+    contests.record_write(owner(**OURS))
+    assert not any(contests.should_write(owner(**OURS), wanted, float(turn)) for turn in range(9))
+    assert contests.get_findings(ref_of(THEIRS)) == ()
+    contests.forget(ref_of(THEIRS))
+    assert contests.should_write(owner(**OURS), wanted, 10.0)
+
+
+def test_one_that_is_made_again_under_the_name_has_a_status_of_its_own() -> None:
+    """Nobody changed anything back: it is another object."""
+    contests = StatusConflictTracker()
+    for turn in range(3 * MAX_REWRITES):
+        one = owner()
+        one["metadata"]["uid"] = f"u{turn}"
+        assert contests.should_write(one, OURS, float(turn))
+        assert contests.get_findings(ref_of(one)) == ()

@@ -1,0 +1,157 @@
+"""What happens to objects that do not stay as they were written."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import findings
+from ingressctl.plan.apply.planner import Apply
+from ingressctl.plan.apply.write_conflicts import (
+    BACKOFF_SECONDS,
+    DELETED_BACKOFF_SECONDS,
+    MAX_REWRITES,
+    WINDOW_SECONDS,
+    ConflictTracker,
+    build_cleanup_patch,
+    list_differing_paths,
+)
+
+OWNER = Ref("serving.kserve.io", "InferenceService", "ns", "x")
+
+
+def stored(version: int, **spec: Any) -> dict[str, Any]:
+    return {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {
+            "name": "x",
+            "namespace": "ns",
+            "uid": "u",
+            "resourceVersion": str(version),
+            "managedFields": [{"manager": "argocd", "time": "2026-01-01T00:00:00Z"}],
+        },
+        "spec": spec,
+    }
+
+
+def apply(now: dict[str, Any], **wanted: Any) -> Apply:
+    body = {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {"name": "x", "namespace": "ns"},
+        "spec": wanted,
+    }
+    return Apply(ref_of(body), body, "u", now, {**now, "spec": wanted})
+
+
+def codes(contests: ConflictTracker, what: Apply) -> list[str]:
+    return [finding.code for finding in contests.get_findings(what.ref)]
+
+
+def test_what_the_server_stores_otherwise_is_trimmed_once_and_then_let_be() -> None:
+    """The same body is not sent to the same version a third time."""
+    contests = ConflictTracker()
+    what = apply(stored(1, port=80, extra=1), port=80)
+    assert contests.decide(what, OWNER, 0.0) == "apply"
+    contests.record_write(what.ref, stored(2, port=80, extra=1), "apply")
+    what = apply(stored(2, port=80, extra=1), port=80)
+    assert contests.decide(what, OWNER, 1.0) == "trim"
+    contests.record_write(what.ref, stored(3, port=80, extra=1), "trim")
+    what = apply(stored(3, port=80, extra=1), port=80)
+    for again in range(5):
+        assert contests.decide(what, OWNER, 2.0 + again) == "leave"
+    found = contests.get_findings(what.ref)
+    assert [finding.code for finding in found] == ["IC7103"]
+    assert "spec.extra" in findings.format_message(found[0])
+
+
+def test_a_fight_is_given_up_after_three_rewrites_within_a_minute() -> None:
+    contests = ConflictTracker()
+    version, steps = 1, []
+    for turn in range(MAX_REWRITES + 1):
+        what = apply(stored(version, port=99), port=80)
+        steps.append(contests.decide(what, OWNER, turn * (WINDOW_SECONDS / MAX_REWRITES)))
+        contests.record_write(what.ref, stored(version + 1, port=80), "apply")
+        version += 2
+    assert steps == ["apply"] * MAX_REWRITES + ["leave"]
+    now = WINDOW_SECONDS
+    assert contests.decide(what, OWNER, now) == "leave"
+    assert "argocd" in findings.format_message(contests.get_findings(what.ref)[0])
+    later = now + BACKOFF_SECONDS + 1
+    assert contests.decide(apply(stored(version, port=99), port=80), OWNER, later) == "apply"
+
+
+def test_a_fight_is_over_when_something_else_is_wanted() -> None:
+    """An edit by a person reaches an object that was left to somebody else."""
+    contests = ConflictTracker()
+    for turn in range(MAX_REWRITES + 1):
+        what = apply(stored(2 * turn + 1, port=99), port=80)
+        last = contests.decide(what, OWNER, float(turn))
+        contests.record_write(what.ref, stored(2 * turn + 2, port=80), "apply")
+    assert last == "leave"
+    assert contests.decide(apply(stored(50, port=99), port=81), OWNER, 10.0) == "apply"
+
+
+def test_slow_changes_by_others_are_no_fight() -> None:
+    contests = ConflictTracker()
+    for turn in range(MAX_REWRITES * 3):
+        what = apply(stored(2 * turn + 1, port=99), port=80)
+        assert contests.decide(what, OWNER, turn * WINDOW_SECONDS) == "apply"
+        contests.record_write(what.ref, stored(2 * turn + 2, port=80), "apply")
+
+
+def test_another_body_begins_anew() -> None:
+    """A person edits the service again and again: that is work, not a fight."""
+    contests = ConflictTracker()
+    for turn in range(MAX_REWRITES * 3):
+        what = apply(stored(turn + 1, port=turn), port=turn + 1)
+        assert contests.decide(what, OWNER, float(turn)) == "apply"
+        contests.record_write(what.ref, stored(turn + 2, port=turn + 1), "apply")
+    contests.forget(what.ref)
+    assert contests.decide(what, OWNER, 100.0) == "apply"
+
+
+def test_what_is_left_over_is_taken_out_and_nothing_else() -> None:
+    now = stored(1, port=80, extra={"a": 1, "b": 2}, rules=[1, 2], kept="x")
+    now["metadata"]["labels"] = {"mine": "1", "old": "1"}
+    whole = stored(1, port=80, extra={"a": 1}, rules=[1], kept="x")
+    whole["metadata"]["labels"] = {"mine": "1"}
+    what = Apply(ref_of(now), whole, "u", now, whole)
+    assert build_cleanup_patch(what) == {
+        "metadata": {"labels": {"old": None}},
+        "spec": {"extra": {"b": None}, "rules": [1]},
+    }
+    assert set(list_differing_paths(what)) == {"metadata.labels", "spec.extra", "spec.rules"}
+    assert build_cleanup_patch(Apply(ref_of(now), now, "u", now, now)) == {}
+
+
+def test_when_an_owner_goes_what_was_his_is_forgotten() -> None:
+    """A cluster in which services come and go for years is remembered as it is now."""
+    contests = ConflictTracker()
+    what = apply(stored(1, port=80), port=81)
+    for turn in range(MAX_REWRITES + 1):
+        contests.decide(what, OWNER, float(turn))
+        contests.record_write(what.ref, stored(10 + turn, port=80), "apply")
+    assert codes(contests, what) == ["IC7102"]
+    contests.forget_all(OWNER)
+    assert codes(contests, what) == []
+    assert contests.decide(what, OWNER, 10.0) == "apply"
+
+
+def test_what_somebody_deletes_again_and_again_comes_back_soon() -> None:
+    """A person tries whether it heals; another controller prunes: neither may cost ten minutes
+    without a route, nor make it be written all the time."""
+    contests = ConflictTracker()
+    gone = Apply(OWNER, {"kind": "x", "spec": {}})
+    steps = []
+    for second in range(60):
+        steps.append(contests.decide(gone, OWNER, float(second)))
+        contests.record_write(OWNER, stored(second + 1), "apply")
+    assert steps[:3] == ["apply"] * 3
+    assert 10 <= steps.count("apply") <= 20
+    longest = max(len(rest) for rest in "".join(step[0] for step in steps).split("a"))
+    assert longest <= DELETED_BACKOFF_SECONDS
+    (found,) = contests.get_findings(OWNER)
+    assert "the existence of" in findings.format_message(found)
+    assert "10 s" in findings.format_message(found)

@@ -1,0 +1,82 @@
+"""A simulated cluster with one InferenceService or InferenceGraph."""
+
+from dataclasses import replace
+
+from ingressctl.api.refs import ref_of
+from ingressctl.cli import plugins
+from ingressctl.core import conditions
+from ingressctl.core.differences import Compat
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.simulate import engine
+from tests.apiserver import builders
+from tests.apiserver.field_ownership import merge_patch
+from tests.unit.sources.kserve.inferencegraph.builders import BOTH, NOW, config
+
+MODEL = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/iris"}}
+MODE = "serving.kserve.io/deploymentMode"
+
+
+def service(mode="Standard", **spec):
+    obj = builders.service("iris", uid="uid-iris", annotations={MODE: mode})
+    return {**obj, "spec": {"predictor": MODEL, **spec}}
+
+
+def canaries(*percents):
+    return [
+        {"trafficPercent": percent, "predictor": {"name": f"c{index}", **MODEL}}
+        for index, percent in enumerate(percents)
+    ]
+
+
+class Simulation:
+    """Workloads without a status count as ready. `xds` holds the routes that Envoy serves."""
+
+    def __init__(self, obj, provider="istio", compat="better", **ingress):
+        self.ref = ref_of(obj)
+        self.settings = Settings(
+            compat=Compat.parse(compat), provider=provider, assume="ready", write=BOTH
+        )
+        self.xds = ()
+        domains = {
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": {"name": "config-domain", "namespace": "knative-serving"},
+            "data": {"example.com": ""},
+        }
+        self.world = World.of([obj, domains])
+        self.configure(**ingress)
+
+    def configure(self, **ingress):
+        self.world = self.world.overlay([config(**builders.INGRESS | ingress)])
+        self.reconcile()
+
+    def patch(self, patch, ref=None):
+        self.world = self.world.overlay([merge_patch(self.world.get(ref or self.ref), patch)])
+        self.reconcile()
+
+    def restart(self, **settings):
+        self.xds, self.settings = (), replace(self.settings, **settings)
+        self.reconcile()
+
+    def reconcile(self):
+        result = engine.run(self.world, self.settings, now=NOW, providers=plugins.load_providers())
+        assert result.passes < engine.MAX_PASSES
+        self.world, (step,) = result.world, result.steps
+        self.xds = step.outcome.keep.among(self.xds, step.emission.routes)
+
+    @property
+    def status(self):
+        return self.world.get(self.ref)["status"]
+
+    @property
+    def ready(self):
+        return conditions.get_condition(self.status, "Ready")
+
+    @property
+    def specs(self):
+        owned = (obj for obj in self.world if obj["metadata"].get("ownerReferences"))
+        return {ref_of(obj): obj["spec"] for obj in owned}
+
+    def mentions(self, host):
+        return host in repr((self.specs, self.xds)).replace("\\", "")

@@ -1,0 +1,121 @@
+"""Tracking acknowledgements by the Envoys of other replicas."""
+
+from __future__ import annotations
+
+import pytest
+
+from ingressctl.core.model import Service
+from ingressctl.providers.envoy import names
+from ingressctl.proxy.xds.drain import MAX_DRAIN_SECONDS
+from ingressctl.proxy.xds.peer_acks import VERSION_SKEW_SECONDS, PeerAckTracker
+from ingressctl.proxy.xds.resource_store import VersionedResource
+
+TABLE = VersionedResource(names.ROUTES, "a", "1")
+CLUSTER = VersionedResource(names.CLUSTER, "ns/a:80", "1")
+GONE = CLUSTER._replace(version="")
+NOTHING: frozenset[VersionedResource] = frozenset()
+
+
+class Watched:
+    """Changes of one process, and a clock that only tests move."""
+
+    def __init__(self, patience: float = 5.0, away: float = 15.0) -> None:
+        self.now = 1000.0
+        self.elsewhere = PeerAckTracker(patience, away, lambda: self.now)
+
+    def ask(self, later: float = 0.0, **answers: frozenset[VersionedResource] | None) -> bool:
+        """One round; whether something ended."""
+        self.now += later
+        return self.elsewhere.handle_responses(self.elsewhere.build_query(), answers)
+
+
+@pytest.fixture
+def watched() -> Watched:
+    made = Watched()
+    made.elsewhere.record([TABLE], 1)
+    return made
+
+
+def test_a_change_is_taken_when_everybody_says_so(watched: Watched) -> None:
+    assert not watched.ask(one=NOTHING, other=frozenset({TABLE}))
+    assert watched.elsewhere.first_unacked == 1
+    assert watched.ask(one=NOTHING, other=NOTHING)
+    assert watched.elsewhere.first_unacked is None
+
+
+def test_an_answer_about_what_has_changed_since_does_not_count(watched: Watched) -> None:
+    """The number stays that of the first change that is not taken."""
+    asked = watched.elsewhere.build_query()
+    watched.elsewhere.record([TABLE._replace(version="2")], 7)
+    assert not watched.elsewhere.handle_responses(asked, {"one": NOTHING})
+    assert watched.elsewhere.first_unacked == 1
+    assert watched.ask(one=NOTHING)
+
+
+def test_whoever_cannot_be_asked_is_given_time(watched: Watched) -> None:
+    """A replica that never answered (an older one, a network policy), or no name at all."""
+    for answers in ({"one": None}, {}):
+        watched.elsewhere.record([TABLE], 1)
+        assert not watched.ask(4.9, **answers)
+        assert watched.ask(0.2, **answers)
+
+
+def test_envoys_of_a_replica_that_fell_silent_may_come_back_elsewhere(watched: Watched) -> None:
+    watched.ask(one=NOTHING, other=NOTHING)
+    watched.elsewhere.record([TABLE], 2)
+    assert not watched.ask(one=NOTHING, other=None)
+    assert not watched.ask(14.0, one=NOTHING)
+    assert watched.ask(1.1, one=NOTHING)
+
+
+def test_a_cluster_is_known_until_its_requests_have_ended_everywhere() -> None:
+    watched = Watched()
+    watched.elsewhere.record([GONE, VersionedResource(names.ENDPOINTS, GONE.name, "")], 3)
+    assert watched.elsewhere.first_unacked is None
+    assert not watched.ask(MAX_DRAIN_SECONDS - 1, one=frozenset({GONE}))
+    assert watched.elsewhere.has_any_cluster([GONE.name])
+    assert watched.ask(one=NOTHING)
+    assert not watched.elsewhere.has_any_cluster([GONE.name])
+
+
+def test_a_cluster_that_is_there_again_is_not_waited_for() -> None:
+    watched = Watched()
+    watched.elsewhere.record([GONE], 3)
+    watched.elsewhere.record([CLUSTER], 4)
+    assert not watched.elsewhere.has_any_cluster([GONE.name])
+    assert watched.elsewhere.first_unacked == 4
+
+
+def test_replicas_that_render_otherwise_do_not_hold_up_for_ever(watched: Watched) -> None:
+    """While the controller itself is rolled out, they never agree."""
+    lacking = frozenset({TABLE})
+    assert not watched.ask(VERSION_SKEW_SECONDS - 1, one=lacking)
+    assert watched.ask(2, one=lacking)
+
+
+def test_what_changes_again_and_again_is_not_waited_for_longer(watched: Watched) -> None:
+    """Endpoints may, and replicas of two versions never agree on them."""
+    for version in ("2", "3", "4"):
+        state = TABLE._replace(version=version)
+        watched.elsewhere.record([state], int(version))
+        ended = watched.ask(VERSION_SKEW_SECONDS / 2.5, one=frozenset({state}))
+        assert ended == (version == "4")
+
+
+def test_an_answer_does_not_count_for_what_was_made_again_since(watched: Watched) -> None:
+    """There, gone and there again within one question."""
+    asked = watched.elsewhere.build_query()
+    watched.now += 0.1
+    watched.elsewhere.record([TABLE._replace(version="")], 2)
+    watched.elsewhere.record([TABLE], 3)
+    assert not watched.elsewhere.handle_responses(asked, {"one": NOTHING})
+    assert watched.ask(one=NOTHING)
+
+
+def test_it_is_known_where_requests_end_elsewhere(watched: Watched) -> None:
+    """Also what went before this process began."""
+    assert watched.elsewhere.set_draining([GONE.name, "a stranger's"])
+    assert watched.elsewhere.draining == {Service("ns", "a")}
+    assert not watched.elsewhere.set_draining([GONE.name])
+    assert watched.elsewhere.set_draining([])
+    assert not watched.elsewhere.draining

@@ -1,0 +1,115 @@
+"""Who scales a component, and what happens to the one that did (spec/kserve-workloads.md 5)."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.drift import managed_fields
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION, HPA, SCALED_OBJECT
+from tests.unit.sources.kserve.inferenceservice import builders
+
+BY_CPU = {"metrics": [{"type": "Resource", "resource": {"name": "cpu"}}]}
+CUSTOM = {"containers": [{"name": "kserve-container", "image": "example/server:1"}]}
+OF_PREDICTOR = {kind[1]: Ref(*kind, "team-a", "iris-predictor") for kind in (HPA, SCALED_OBJECT)}
+
+
+def scaled(chosen: str = "hpa", **predictor: Any) -> Raw:
+    spec = {"predictor": {**CUSTOM, "autoScaling": BY_CPU, **predictor}}
+    return builders.service(spec, annotations={CLASS_ANNOTATION: chosen})
+
+
+def stored(obj: Raw) -> dict[Ref, Any]:
+    """What a first pass over the service makes."""
+    return {ref_of(made): made for made in builders.step(obj).settlement.created}
+
+
+def test_an_autoscaler_that_an_api_server_filled_in_is_left_alone() -> None:
+    """Else it would be written in every pass; what somebody else sets is put back."""
+    obj = scaled(maxReplicas=5)
+    made = stored(obj)
+    scaler = made.pop(OF_PREDICTOR["HorizontalPodAutoscaler"])
+    window = {"scaleUp": {"stabilizationWindowSeconds": 0}}
+    filled = {**scaler, "spec": {**scaler["spec"], "behavior": window}}
+    assert builders.step(obj, filled, *made.values()).settlement.changed == ()
+    other = {**scaler, "spec": {**scaler["spec"], "maxReplicas": 9}}
+    (changed,) = builders.step(obj, other, *made.values()).settlement.changed
+    assert changed["spec"]["maxReplicas"] == 5
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "gone", "of_kserve"),
+    [
+        ("hpa", "none", "HorizontalPodAutoscaler", True),
+        ("hpa", "external", "HorizontalPodAutoscaler", True),
+        ("hpa", "keda", "HorizontalPodAutoscaler", False),
+        ("keda", "hpa", "ScaledObject", False),
+        ("keda", "none", "ScaledObject", False),
+    ],
+)
+def test_the_autoscaler_of_another_class_goes(
+    before: str, after: str, gone: str, of_kserve: bool
+) -> None:
+    """W28: KServe leaves some of them."""
+    made = stored(scaled(before)).values()
+    assert builders.step(scaled(after), *made).settlement.deleted == (OF_PREDICTOR[gone],)
+    kserve = builders.step(scaled(after), *made, chosen=builders.settings("kserve"))
+    assert kserve.settlement.deleted == ((OF_PREDICTOR[gone],) if of_kserve else ())
+
+
+def test_the_autoscaler_of_a_removed_canary_goes() -> None:
+    """W17: KServe leaves it."""
+    runtime = builders.runtime("rt", builders.SKLEARN)
+    predictor = {"model": builders.model()}
+    canary = {"trafficPercent": 10, "predictor": {"name": "b", **predictor}}
+    with_canary = builders.service({"predictor": predictor, "canary": [canary]})
+    made = builders.step(with_canary, runtime).settlement.created
+    without = builders.service({"predictor": predictor})
+    for compat, kinds in (
+        ("better", ["Deployment", "HorizontalPodAutoscaler", "Service"]),
+        ("kserve", ["Deployment", "Service"]),
+    ):
+        step = builders.step(without, runtime, *made, chosen=builders.settings(compat))
+        assert sorted(ref.kind for ref in step.settlement.deleted) == kinds
+
+
+def test_a_stopped_service_has_no_autoscaler() -> None:
+    obj = scaled()
+    stopped = {**obj["metadata"]["annotations"], "serving.kserve.io/stop": "true"}
+    again = {**obj, "metadata": {**obj["metadata"], "annotations": stopped}}
+    gone = builders.step(again, *stored(obj).values()).settlement.deleted
+    assert OF_PREDICTOR["HorizontalPodAutoscaler"] in gone
+
+
+@pytest.mark.parametrize("chosen", ["hpa", "keda"])
+def test_how_fast_it_scales_is_forgotten_with_the_service(chosen: str) -> None:
+    """By who applied the field, as the controller keeps it of an object."""
+    slowly = {"scaleDown": {"stabilizationWindowSeconds": 3600}}
+    made = stored(scaled(chosen, autoScaling={**BY_CPU, "behavior": slowly})).values()
+    before = [managed_fields.compact(applied(obj)) for obj in made]
+    (changed,) = builders.step(scaled(chosen), *before).settlement.changed
+    assert changed["kind"] == OF_CLASS[chosen]
+
+
+OF_CLASS = {"hpa": "HorizontalPodAutoscaler", "keda": "ScaledObject"}
+
+
+def applied(obj: Raw) -> Raw:
+    """With the word of an API server that all of its spec was applied by us."""
+    entry = {
+        "manager": "ingressctl-inferenceservice",
+        "operation": "Apply",
+        "fieldsType": "FieldsV1",
+        "fieldsV1": {"f:spec": fields(obj["spec"])},
+    }
+    return {**obj, "metadata": {**obj["metadata"], "managedFields": [entry]}}
+
+
+def fields(value: Any) -> dict[str, Any]:
+    return (
+        {f"f:{key}": fields(inner) for key, inner in value.items()}
+        if isinstance(value, dict)
+        else {}
+    )

@@ -1,0 +1,114 @@
+"""The Deployment of a component beside its pods (spec/kserve-workloads.md 2)."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.outcome import Outcome
+from tests.unit.sources.kserve.inferenceservice import builders
+
+CUSTOM = {"containers": [{"name": "kserve-container", "image": "example/server:1"}]}
+STANDARD = {"serving.kserve.io/deploymentMode": "Standard"}
+
+
+def rolled(compat: str = "better", *, mode: str = "Standard", **rollout: str) -> Outcome:
+    """A service where the configuration says how Deployments roll."""
+    deploy = {
+        "defaultDeploymentMode": mode,
+        "deploymentRolloutStrategy": {"defaultRollout": rollout},
+    }
+    config = builders.config(mode)
+    data = {**config["data"], "deploy": json.dumps(deploy)}
+    obj = builders.service({"predictor": CUSTOM}, annotations=STANDARD)
+    return builders.reconcile(obj, {**config, "data": data}, chosen=builders.settings(compat))
+
+
+def rolling_update(outcome: Outcome) -> dict[str, Any]:
+    deployment: Raw = builders.child(outcome, "apps/Deployment", "iris-predictor")
+    found: dict[str, Any] = deployment["spec"]["strategy"]["rollingUpdate"]
+    return found
+
+
+def test_the_configuration_says_how_pods_are_replaced() -> None:
+    """Only where Standard is the default mode; what it leaves out stays."""
+    assert rolling_update(rolled(maxSurge="100%")) == {"maxSurge": "100%", "maxUnavailable": "25%"}
+    other = rolled(mode="Knative", maxSurge="100%")
+    assert rolling_update(other) == {"maxSurge": "25%", "maxUnavailable": "25%"}
+
+
+def test_counts_of_the_configuration_are_numbers() -> None:
+    """W2: as text an API server refuses them."""
+    counts = {"maxSurge": "1", "maxUnavailable": "0"}
+    assert rolling_update(rolled(**counts)) == {"maxSurge": 1, "maxUnavailable": 0}
+    refused = rolled("kserve", **counts)
+    assert 'maxUnavailable: Invalid value: "0"' in refused.faults[0].message
+    assert refused.routes == ()
+
+
+HTTP = {"httpGet": {"path": "/ready", "port": 8080}}
+TCP = {"tcpSocket": {"port": 8080}}
+
+
+def test_a_probe_of_the_service_asks_in_its_own_way() -> None:
+    """W5, for the stable predictor as for a canary; KServe sends both ways and is refused."""
+    server = {"name": "kserve-container", "image": "example/server:1", "readinessProbe": HTTP}
+    runtime = builders.runtime("rt", builders.SKLEARN, containers=[server])
+    canary = {"name": "b", "model": builders.model(readinessProbe=HTTP)}
+    spec = {
+        "predictor": {"model": builders.model(readinessProbe=TCP)},
+        "canary": [{"trafficPercent": 10, "predictor": canary}],
+    }
+    outcome = builders.reconcile(builders.service(spec), runtime)
+    for name, probe in (("iris-predictor", TCP), ("iris-b-predictor", HTTP)):
+        pod = builders.child(outcome, "apps/Deployment", name)["spec"]["template"]["spec"]
+        assert pod["containers"][0]["readinessProbe"] == probe
+    alone = builders.service({"predictor": spec["predictor"]})
+    refused = builders.reconcile(alone, runtime, chosen=builders.settings("kserve"))
+    assert refused.faults[0].message.endswith(
+        "spec.template.spec.containers[0].readinessProbe.tcpSocket: "
+        "Forbidden: may not specify more than 1 handler type"
+    )
+
+
+KEDA = {"serving.kserve.io/autoscalerClass": "keda"}
+REQUIRED = "is invalid: spec.triggers: Required value"
+
+
+def replicas(outcome: Outcome, name: str) -> int | None:
+    found: int | None = builders.child(outcome, "apps/Deployment", name)["spec"].get("replicas")
+    return found
+
+
+def test_what_keda_cannot_scale_has_the_replicas_it_asks_for() -> None:
+    """W11: as KServe the pass ends here, with Service and Deployment made and no route."""
+    obj = builders.service({"predictor": {**CUSTOM, "minReplicas": 3}}, annotations=KEDA)
+    assert replicas(builders.reconcile(obj), "iris-predictor") == 3
+    failed = builders.reconcile(obj, chosen=builders.settings("kserve"))
+    assert failed.faults[0].message.endswith(f'"iris-predictor" {REQUIRED}')
+    assert replicas(failed, "iris-predictor") is None
+    assert failed.routes == ()
+
+
+def test_a_canary_beside_keda_has_fixed_replicas() -> None:
+    """W15: it has no metrics of its own, and KServe's pass fails over it."""
+    metrics = {"metrics": [{"type": "Resource", "resource": {"name": "cpu"}}]}
+    predictor = {"model": builders.model(), "minReplicas": 4, "autoScaling": metrics}
+    canary = {"trafficPercent": 50, "predictor": {"name": "b", "model": builders.model()}}
+    obj = builders.service({"predictor": predictor, "canary": [canary]}, annotations=KEDA)
+    runtime = builders.runtime("rt", builders.SKLEARN)
+    outcome = builders.reconcile(obj, runtime)
+    assert replicas(outcome, "iris-b-predictor") == 2
+    assert replicas(outcome, "iris-predictor") is None
+    failed = builders.reconcile(obj, runtime, chosen=builders.settings("kserve"))
+    assert "fails to reconcile canary b: ScaledObject.keda.sh" in failed.faults[0].message
+
+
+@pytest.mark.parametrize("strategy", [{"type": "Recreate"}, {"rollingUpdate": {"maxSurge": 1}}])
+def test_the_component_says_it_before_the_configuration(strategy: dict[str, Any]) -> None:
+    obj = builders.service({"predictor": {**CUSTOM, "deploymentStrategy": strategy}})
+    deployment = builders.child(builders.reconcile(obj), "apps/Deployment", "iris-predictor")
+    assert deployment["spec"]["strategy"] == strategy

@@ -1,0 +1,26 @@
+# demo/standard.yaml with the blue canary raised from 20% to 50%.
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  namespace: demo
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model:
+      modelFormat: {name: sklearn}
+      storageUri: gs://models/iris/1
+  canary:
+    - trafficPercent: 50
+      predictor:
+        name: blue
+        model:
+          modelFormat: {name: sklearn}
+          storageUri: gs://models/iris/2
+    - trafficPercent: 10
+      predictor:
+        name: green
+        model:
+          modelFormat: {name: sklearn}
+          storageUri: gs://models/iris/3

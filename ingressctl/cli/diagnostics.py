@@ -48,12 +48,23 @@ def prepare_findings(
 
     `report_unused` adds a finding for each unused suppression. Raises CommandError.
     """
-    ignores = [*parse_ignores(exit_flags), *finding_report.read_suppressions(context.overlay.world)]
-    kept = finding_report.apply_suppressions(
-        dict.fromkeys(findings), ignores, report_unused=report_unused
-    )
+    kept = drop_ignored(findings, context, exit_flags, report_unused=report_unused)
     origins = {item.ref: item.origin for item in context.overlay.inputs}
     return tuple(_locate_field(item, context) for item in finding_report.add_origins(kept, origins))
+
+
+def drop_ignored(
+    findings: Iterable[Finding],
+    context: CommandContext,
+    exit_flags: options.ExitFlags,
+    *,
+    report_unused: bool = False,
+) -> tuple[Finding, ...]:
+    """Drop duplicates and findings suppressed by --ignore or an annotation."""
+    ignores = [*parse_ignores(exit_flags), *finding_report.read_suppressions(context.overlay.world)]
+    return finding_report.apply_suppressions(
+        dict.fromkeys(findings), ignores, report_unused=report_unused
+    )
 
 
 def parse_ignores(exit_flags: options.ExitFlags) -> list[finding_report.Suppression]:

@@ -23,6 +23,9 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import Capability
 from ingressctl.core.values import Value, replace
 
+REQUEST_HEADERS = "the request headers"
+"""Start of the description of dropped headers in finding IC4001."""
+
 
 class Limits(Value, frozen=True):
     """A provider's capabilities. `backends` is the maximum per rule, or 0 for no limit."""
@@ -120,7 +123,7 @@ def _lower_filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
     kept: tuple[Filter, ...] = rule.filters
     if not limits.can("set-headers") and rule.filter(SetHeaders) is not None:
         kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
-        lost[f"the request headers of rule {rule.name}"] = None
+        lost[f"{REQUEST_HEADERS} of rule {rule.name}"] = None
     timeout = rule.timeout
     if timeout and not limits.can("timeout"):
         lost[f"the timeout {timeout} of rule {rule.name}"] = None

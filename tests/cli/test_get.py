@@ -88,7 +88,7 @@ def test_objects_of_a_folder_without_a_namespace_are_in_the_chosen_one(tmp_path:
 
 
 def test_what_has_no_route_is_told_where_routes_of_files_are_listed() -> None:
-    demo = Path(__file__).parents[1] / "demo"
+    demo = Path(__file__).parents[2] / "examples" / "demo"
     done = run("get", "routes", "-f", demo, "--against", "none")
     assert "iris-demo.example.com" in done.out
     assert "InferenceService demo/income has no route" in " ".join(done.err.split())

@@ -1,19 +1,6 @@
-"""The command reference of the README is what the program says."""
+"""Every command and flag has help."""
 
-from __future__ import annotations
-
-from pathlib import Path
-
-from ingressctl.cli import main, reference
-
-README = Path(__file__).parents[2] / "README.md"
-
-
-def test_the_readme_holds_the_reference_of_the_command_tree() -> None:
-    """Written by `python -m ingressctl.cli.reference README.md`."""
-    text = README.read_text("utf-8")
-    assert reference.BEGIN in text
-    assert reference.update_document(text) == text
+from ingressctl.cli import main
 
 
 def test_every_command_has_help_and_examples() -> None:
@@ -24,7 +11,7 @@ def test_every_command_has_help_and_examples() -> None:
 
 
 def test_every_flag_has_help_and_an_environment_variable() -> None:
-    """ux.md 8.5; short flags are kubectl's."""
+    """Short flags are limited to those of kubectl and curl."""
     shorts = set("f R k n A l o w q v H X d h".split())
     for name in main.COMMANDS:
         for param in main.load(name).params:

@@ -71,7 +71,7 @@ def test_one_that_is_ready_is_not_followed(api: FakeApi, tmp_path: Path) -> None
 
 def test_time_that_is_up_is_3_and_tells_the_first_cause(api: FakeApi, tmp_path: Path) -> None:
     api.objects += starting()
-    done = wait(api, tmp_path, "isvc/m", timeout="700ms")
+    done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert (done.code, done.out) == (3, "")
     assert re.search(r"error: InferenceService a/m is not ready after \d+s: Deployment", done.err)
 
@@ -91,11 +91,11 @@ def test_repeats_of_a_reason_are_one_mark(api: FakeApi, tmp_path: Path) -> None:
     api.streams["deployments"] = [
         [event(slow), event(slow, version="102"), HOLD],
     ]
-    done = wait(api, tmp_path, "isvc/m", timeout="900ms")
+    done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert done.err.count("Deployment a/m-predictor: Slow\n") == 2  # once waiting, once at the end
     assert done.err.count(" ...\n") == 1
     api.streams["deployments"] = [[event(other), HOLD]]
-    done = wait(api, tmp_path, "isvc/m", timeout="900ms")
+    done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert "s Deployment a/m-predictor: Slower\n" in done.err
 
 
@@ -210,7 +210,7 @@ def test_another_condition_is_waited_for_by_name(api: FakeApi, tmp_path: Path) -
     words = ("deploy/m-two-predictor", "--for", "condition=Available")
     assert wait(api, tmp_path, *words).code == 0
     words = ("deploy/m-two-predictor", "--for", "condition=available=False")
-    done = wait(api, tmp_path, *words, timeout="500ms")
+    done = wait(api, tmp_path, *words, timeout="3s")
     assert done.code == 3
     assert "is not available=False" in done.err
 

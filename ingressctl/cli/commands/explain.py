@@ -101,6 +101,10 @@ def command(
         )
         state = _reconcile_relevant(context, request)
         explanation = _trace(request, via, state.world, context, state.extra_tables)
+        explanation = replace(
+            explanation,
+            findings=diagnostics.drop_ignored(explanation.findings, context, exit_flags),
+        )
         graph_runs = (
             _run_graphs(explanation, state.world, context, graph_input) if graph_input else {}
         )

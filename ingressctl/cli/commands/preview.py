@@ -9,6 +9,7 @@ import typer
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.output import console, preview_format
+from ingressctl.core import lowering
 from ingressctl.core.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import builder, redaction
@@ -26,7 +27,10 @@ def command(
     ] = "diff",
     show_all: Annotated[
         bool,
-        typer.Option("--show-all", help="Include status, server metadata and API defaults."),
+        typer.Option(
+            "--show-all",
+            help="Include status, server metadata, API defaults and findings about defaults.",
+        ),
     ] = False,
     reconcile_flags: options.SimulationFlags,
     provider_flags: options.ProviderFlags,
@@ -61,6 +65,13 @@ def command(
         findings = diagnostics.prepare_findings(
             (*context.overlay.duplicates, *result.rejections, *result.findings), context, exit_flags
         )
+        findings = tuple(
+            finding
+            for finding in findings
+            if show_all
+            or not _is_about_defaults(finding, context)
+            or finding_report.has_level((finding,), exit_flags.fail_on)
+        )
         printer.print_findings(findings, threshold=exit_flags.fail_on)
         has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
         failed = (
@@ -76,6 +87,18 @@ def command(
             findings=findings,
             exit_flags=exit_flags,
         )
+
+
+def _is_about_defaults(finding: Finding, context: command_context.CommandContext) -> bool:
+    """Return whether a finding concerns nothing that the user wrote. `check` still reports it."""
+    match finding.code:
+        case "IC1203":  # the assumed runtime's image only appears in workloads
+            return "workloads" not in context.settings.write
+        case "IC4001":  # the headers that KServe adds to every request
+            return str(dict(finding.args).get("what")).startswith(lowering.REQUEST_HEADERS)
+        case "IC5007":  # the default ingress class, with no cluster to look it up in
+            return context.uses_defaults
+    return False
 
 
 def _print(

@@ -48,18 +48,24 @@ def command(
 
 def _differences_to_json() -> list[dict[str, Any]]:
     return [
-        {"ids": list(row.ids), "kserve": row.reference, "better": row.better, "why": row.why}
+        {
+            "ids": list(row.ids),
+            "name": row.name,
+            "kserve": row.reference,
+            "better": row.better,
+            "why": row.why,
+        }
         for row in differences.TABLE
     ]
 
 
 def _format_differences(paint: console.Colorizer) -> Iterator[str]:
     for row in differences.TABLE:
-        yield paint("bold", ", ".join(row.ids))
+        yield paint("bold", row.name)
         for title, text in (
             ("KServe", row.reference),
-            ("better", row.better),
-            ("why", row.why),
+            ("ingressctl", row.better),
+            ("Reason", row.why),
         ):
             yield from textwrap.wrap(
                 f"{title}: {text}", 78, initial_indent="  ", subsequent_indent="    "

@@ -44,7 +44,7 @@ WATCHED_KINDS: frozenset[Kind] = frozenset(
 def command(
     *,
     target: name_completion.ObjectArgument,
-    wished: Annotated[
+    condition_text: Annotated[
         str,
         typer.Option(
             "--for",
@@ -81,7 +81,7 @@ def command(
     """
     with diagnostics.handle_errors(output_flags) as printer:
         targets.split(target)
-        condition = _parse_condition(wished)
+        condition = _parse_condition(condition_text)
         seconds = cluster_reader.parse_duration(timeout, "--timeout") or 0.0
         context = command_context.build(
             input_flags,

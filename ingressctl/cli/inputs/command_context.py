@@ -49,6 +49,8 @@ class CommandContext:
     """Whether the base snapshot was read from a cluster."""
     forbidden: frozenset[Kind] = frozenset()
     """The kinds that the user may not read."""
+    uses_defaults: bool = False
+    """Whether there is neither a base snapshot nor a KServe ConfigMap."""
 
 
 def build(
@@ -91,12 +93,22 @@ def build(
     if baseline.is_directory:
         overlaid = add_base_routes(overlaid, settings, now, providers, whole=whole)
     printer.print_notices((*sources.notices, *overlaid.notices))
-    check_config_map(
-        overlaid, settings, reconcile_flags, printer, is_forbidden=CONFIG_MAPS in baseline.forbidden
+    # Offline, a missing ConfigMap is normal and shares one notice with the assumed readiness.
+    uses_defaults = (
+        baseline.is_empty
+        and not reconcile_flags.config_namespace
+        and _is_config_missing(overlaid, settings)
     )
+    if not uses_defaults:
+        is_forbidden = CONFIG_MAPS in baseline.forbidden
+        check_config_map(overlaid, settings, reconcile_flags, printer, is_forbidden=is_forbidden)
     report_unused_templates(overlaid, settings, provider_flags, printer)
     if not reconcile_flags.assume:
         settings = replace(settings, fresh=overlaid.fresh)
+    if uses_defaults:
+        ready = " and ready workloads" if _list_services(settings.fresh) else ""
+        printer.info(f"notice: no {CONFIG_MAP} in the input; assuming KServe's defaults{ready}")
+    elif settings.fresh:
         report_assumed_ready(overlaid, printer)
     on_cluster = not (baseline.is_directory or baseline.is_empty)
     return CommandContext(
@@ -108,6 +120,7 @@ def build(
         namespace=namespace,
         on_cluster=on_cluster,
         forbidden=baseline.forbidden,
+        uses_defaults=uses_defaults,
     )
 
 
@@ -310,9 +323,9 @@ def check_config_map(
 
     It is an error if --config-namespace was set. Otherwise KServe's defaults apply.
     """
-    ref = Ref("", "ConfigMap", settings.config_namespace, CONFIG_MAP)
-    if overlaid.world.get(ref) is not None or not overlaid.world.list(kinds.INFERENCE_SERVICE):
+    if not _is_config_missing(overlaid, settings):
         return
+    ref = Ref("", "ConfigMap", settings.config_namespace, CONFIG_MAP)
     state = f"no permission to read {ref}" if is_forbidden else f"{ref} not found"
     if reconcile_flags.config_namespace:
         raise CommandError.of(
@@ -327,8 +340,17 @@ def check_config_map(
 
 def report_assumed_ready(overlaid: Overlay, printer: Printer) -> None:
     """Print a notice that services without a status are assumed to be ready."""
-    fresh = [ref for ref in overlaid.fresh if (ref.group, ref.kind) == kinds.INFERENCE_SERVICE]
+    fresh = _list_services(overlaid.fresh)
     if fresh:
         first = min(fresh)
         more = f" and {len(fresh) - 1} more" if len(fresh) > 1 else ""
         printer.info(f"notice: treating {first}{more} as ready; use --assume observed to disable")
+
+
+def _is_config_missing(overlaid: Overlay, settings: Settings) -> bool:
+    ref = Ref("", "ConfigMap", settings.config_namespace, CONFIG_MAP)
+    return overlaid.world.get(ref) is None and bool(overlaid.world.list(kinds.INFERENCE_SERVICE))
+
+
+def _list_services(refs: Iterable[Ref]) -> list[Ref]:
+    return [ref for ref in refs if ref[:2] == kinds.INFERENCE_SERVICE]

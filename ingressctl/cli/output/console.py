@@ -14,6 +14,7 @@ import orjson
 
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags
+from ingressctl.core import differences
 from ingressctl.core import findings as table
 from ingressctl.core.outcome import Finding, Level
 from ingressctl.plan.checks import finding_report
@@ -160,7 +161,7 @@ def finding_to_json(finding: Finding) -> dict[str, Any]:
         "path": finding.path,
         "message": table.format_message(finding),
         "help": table.format_help(finding),
-        "difference": finding.difference,
+        "difference": str(finding.difference),
     }
 
 
@@ -187,7 +188,7 @@ def format_finding(finding: Finding, paint: Colorizer) -> Iterable[str]:
     text = table.format_message(finding)
     if finding.path and finding.path not in text:
         text = f"{finding.path}: {text}"
-    cause = f" [{finding.difference}]" if finding.difference else ""
+    cause = f" [{differences.get_name(finding.difference)}]" if finding.difference else ""
     yield f"{paint(_LEVELS[level], level)} [{finding.code}]{location} {text}{cause}"
     remedy = table.format_help(finding)
     if remedy:

@@ -98,7 +98,7 @@ def _format_sections(preview: Preview, body: BodyFormatter, paint: Colorizer) ->
         yield from _format_section(section, body, paint, "")
     causes = list(format_switches(preview))
     if causes:
-        yield "differences from KServe (switch one off with --compat better,-ID):"
+        yield "differences from KServe (turn one off with --compat better,-NAME):"
         yield from (f"  {line}" for line in causes)
 
 
@@ -121,7 +121,8 @@ def _format_section(
 
 def _format_title(change: Change, paint: Colorizer, origin: str = "") -> str:
     mark = diff.MARKS[change.action]
-    causes = f"  [{', '.join(change.differences)}]" if change.differences else ""
+    switches = ", ".join(map(differences.get_name, change.differences))
+    causes = f"  [{switches}]" if switches else ""
     return paint(COLORS[mark], f"{mark} {change.action} {change.ref}{origin}{causes}")
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from ingressctl.api.switches import Switch
 from ingressctl.core import differences
 from ingressctl.core.differences import BETTER, KSERVE, Compat, UnknownSwitchError
 
@@ -60,8 +61,8 @@ def test_every_switch_is_asked_for_by_some_rule() -> None:
         for path in package.rglob("*.py")
         if path != Path(differences.__file__)
     )
-    asked = set(re.findall(r"differs\(\s*\"([A-Z0-9-]+)\"", code))
-    idle = [row.id for row in differences.TABLE if not asked & set(row.ids)]
+    asked = set(re.findall(r"differs\(\s*(?:switches\.)?Switch\.(\w+)", code))
+    idle = [row.id for row in differences.TABLE if Switch(row.id).name not in asked]
     assert idle == []
 
 
@@ -75,3 +76,18 @@ def test_every_row_says_what_and_why() -> None:
     for row in differences.TABLE:
         for text in (row.reference, row.better, row.why):
             assert text.endswith("."), row.id
+
+
+def test_names_and_ids_select_the_same_switch() -> None:
+    for row in differences.TABLE:
+        assert Compat.parse(f"kserve,+{row.name}").on == {row.id}
+    assert not Compat.parse("better,-Q7").differs(Switch.PRUNE_STALE_ROUTES)
+
+
+def test_every_constant_is_described() -> None:
+    assert [row.id for row in (*differences.TABLE, *differences.ALWAYS)] == list(Switch)
+
+
+def test_a_misspelled_name_gets_a_suggestion() -> None:
+    with pytest.raises(UnknownSwitchError, match="did you mean prune-stale-routes"):
+        Compat.parse("better,-prune-stale-route")

@@ -1,0 +1,27 @@
+"""Commands do not bury their result under findings that the user cannot or need not act on."""
+
+from pathlib import Path
+
+from tests.cli.cli_runner import run
+
+EXAMPLES = Path(__file__).parents[2] / "examples"
+MINIMAL = ("-f", str(EXAMPLES / "model.yaml"), "--against", "none")
+
+
+def test_the_first_preview_prints_one_notice():
+    result = run("preview", *MINIMAL)
+    assert len(result.err.splitlines()) == 1
+    assert result.out.endswith("0 warnings\n")
+
+
+def test_findings_about_defaults_remain_available():
+    assert "IC5007" in run("check", *MINIMAL).out
+    assert "IC5007" in run("preview", *MINIMAL, "--show-all").err
+    assert "IC5007" in run("preview", *MINIMAL, "--fail-on", "warning").err
+
+
+def test_explain_honors_ignore():
+    command = ("explain", "http://income.demo.example.com/", "-f", str(EXAMPLES / "demo"))
+    flags = ("--against", "none", "--assume", "ready")
+    assert "IC5002" in run(*command, *flags).out
+    assert "IC5002" not in run(*command, *flags, "--ignore", "IC5002").out

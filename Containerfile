@@ -1,6 +1,5 @@
-# The controller as an image. Packages are those of requirements.lock, by their hashes, as in
-# CI; of them only what the program itself needs is installed. Envoy is removed: gateway pods
-# run their own image.
+# The controller image. Runtime dependencies are installed at the hashes in requirements.lock.
+# Envoy is left out because gateway pods run their own image.
 FROM python:3.11-slim AS build
 WORKDIR /source
 COPY requirements.lock ./

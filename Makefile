@@ -1,36 +1,42 @@
-# What a person calls; .ci/run calls the same. Everything is set up on the way.
+# Every target sets up the virtual environment first. .ci/run calls the same targets.
 PYTHON ?= python3
 VENV ?= .venv
 BIN := $(VENV)/bin
 STAMP := $(VENV)/.installed
 
-# Without a target nothing long begins.
-help:
-	@echo "make demo   routes of two models on real traffic, on this machine"
-	@echo "make test   all tests that need no cluster, with a real Envoy"
-	@echo "make check  formatting, types, and which way data flows"
-	@echo "make e2e    on a real API server, istiod and pods (needs Go); make e2e-shell to look around"
-	@echo "make bench  the figures that are promised; make soak for long runs"
+# A directory with the cases derived from upstream tests, which are not in this repository.
+ifdef CASES
+export INGRESSCTL_CASES := $(abspath $(CASES))
+endif
 
-.PHONY: help test e2e soak e2e-shell check bench demo readme chart lock clean
+help:
+	@echo "make demo   send real requests to two services through a local Envoy"
+	@echo "make test   run the tests that need no cluster"
+	@echo "make check  check formatting, types and import layers"
+	@echo "make e2e    run the tests on a real API server, istiod and pods (needs Go)"
+	@echo "make soak   run the long fuzz, load and fault tests"
+	@echo "make bench  run the benchmarks"
+	@echo "make docs   regenerate the generated parts of the documentation"
+
+.PHONY: help test e2e soak e2e-shell check bench demo docs readme chart lock clean
 
 test: $(STAMP)
-	$(BIN)/python -m pytest -n 2 tests
+	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
 
-# On a real cluster, built from Go modules once a machine; without Go it says so and skips.
+# The cluster binaries are built once per machine. Without Go, the tests are skipped.
 e2e: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	$(BIN)/python -m e2e.pods.images.kserve_home
-	$(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rs e2e $(ARGS)
+	$(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE e2e $(ARGS)
 
-# As in e2e, but for SOAK_SECONDS, with the seed SOAK_SEED, and a rollout for each write.
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
 soak: $(STAMP)
-	INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest tests/soak
+	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 tests/fuzz tests/unit/api/formats/test_gjson.py
+	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs e2e/test_chaos.py
-	INGRESSCTL_EVERY_WRITE=1 $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rs e2e/test_load.py e2e/test_load_envoy.py
+	INGRESSCTL_EVERY_WRITE=1 $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rs -m '' e2e/test_load*.py
 
 e2e-shell: $(STAMP)
 	@$(BIN)/python -m e2e.bed shell
@@ -47,8 +53,8 @@ bench: $(STAMP)
 demo: $(STAMP)
 	$(BIN)/python -m tests.demo
 
-readme: $(STAMP)
-	$(BIN)/python -m tests.readme.sections
+docs readme: $(STAMP)
+	$(BIN)/python -m tests.docs.generator
 
 $(STAMP): pyproject.toml requirements.lock
 	@command -v $(PYTHON) >/dev/null || { echo "make: $(PYTHON) is missing: install Python 3.11 or newer, or name it with PYTHON=..." >&2; exit 1; }
@@ -56,7 +62,7 @@ $(STAMP): pyproject.toml requirements.lock
 	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	$(BIN)/python -m pip install -q --require-hashes -r requirements.lock
 	$(BIN)/python -m pip install -q --no-deps --no-build-isolation -e .
-	$(BIN)/python -m compileall -q ingressctl
+	$(BIN)/python -m compileall -q ingressctl tests e2e
 	@touch $@
 
 chart: $(STAMP)

@@ -20,7 +20,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A whole ClusterStorageContainer.
+        description: A ClusterStorageContainer defines a container that downloads models.
         properties:
           apiVersion:
             type: string
@@ -29,10 +29,10 @@ spec:
           metadata:
             type: object
           spec:
-            description: The container, and what it is for.
+            description: The download container and the storage URIs that it handles.
             properties:
               container:
-                description: A container. Neither name nor resources need be written.
+                description: A container. The name and resources are optional.
                 properties:
                   name:
                     type: string
@@ -59,8 +59,7 @@ spec:
                     type: array
                   ports:
                     items:
-                      description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                        8).
+                      description: A container port. Its name determines whether it is treated as gRPC.
                       properties:
                         name:
                           type: string
@@ -89,7 +88,8 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               supportedUriFormats:
                 items:
-                  description: Locations that it fetches, by a prefix or a regular expression.
+                  description: A prefix or regular expression for the storage URIs that the container
+                    supports.
                   properties:
                     prefix:
                       type: string

@@ -28,7 +28,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A whole InferenceGraph.
+        description: An InferenceGraph routes each request through a graph of inference services.
         properties:
           apiVersion:
             type: string
@@ -37,12 +37,12 @@ spec:
           metadata:
             type: object
           spec:
-            description: The graph, and the pods of its router.
+            description: The graph's nodes and the settings of its router pods.
             properties:
               nodes:
                 type: object
                 additionalProperties:
-                  description: 'One node: how its steps are run.'
+                  description: A group of steps and the router type that runs them.
                   properties:
                     routerType:
                       enum:
@@ -53,7 +53,7 @@ spec:
                       type: string
                     steps:
                       items:
-                        description: One step of a node. Exactly one target must be in it.
+                        description: A step of a node. It must specify exactly one target.
                         properties:
                           name:
                             type: string
@@ -85,8 +85,7 @@ spec:
                           timeout:
                             type: string
                           retries:
-                            description: How often a step is tried again when it certainly did not run.
-                              Not a field of KServe's.
+                            description: The retry policy for a step. This is an ingressctl extension.
                             properties:
                               attempts:
                                 type: integer
@@ -98,8 +97,8 @@ spec:
                                 type: array
                             type: object
                           fallback:
-                            description: The target that is asked when a step has failed for good. Not
-                              a field of KServe's.
+                            description: The target to call when a step fails after all retries. An ingressctl
+                              extension.
                             properties:
                               nodeName:
                                 type: string
@@ -146,7 +145,7 @@ spec:
               timeout:
                 type: integer
               routerTimeouts:
-                description: Limits of the router's server and client, in seconds.
+                description: Timeouts of the router's HTTP server and client, in seconds.
                 properties:
                   serverRead:
                     type: integer
@@ -197,7 +196,7 @@ spec:
             - nodes
             type: object
           status:
-            description: Of the status admission reads the mode alone.
+            description: The observed state of the InferenceGraph.
             properties:
               deploymentMode:
                 type: string

@@ -40,7 +40,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A whole InferenceService.
+        description: An InferenceService deploys a model and routes traffic to it.
         properties:
           apiVersion:
             type: string
@@ -52,12 +52,11 @@ spec:
             description: The components of a service.
             properties:
               predictor:
-                description: The predictor, or that of a canary. Exactly one implementation must be in
-                  it.
+                description: The model server. It must specify exactly one implementation.
                 properties:
                   containers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -84,8 +83,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -115,7 +114,7 @@ spec:
                     type: array
                   initContainers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -142,8 +141,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -204,7 +203,7 @@ spec:
                     additionalProperties:
                       type: string
                   logger:
-                    description: Where requests and answers are logged.
+                    description: Request and response logging settings.
                     properties:
                       mode:
                         type: string
@@ -218,7 +217,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                   storageUris:
                     items:
-                      description: One of several models, and where it is mounted.
+                      description: A model location and the path at which it is mounted.
                       properties:
                         uri:
                           type: string
@@ -232,7 +231,7 @@ spec:
                   name:
                     type: string
                   sklearn:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -259,8 +258,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -297,7 +296,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   tensorflow:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -324,8 +323,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -362,7 +361,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   xgboost:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -389,8 +388,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -427,7 +426,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   pytorch:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -454,8 +453,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -492,7 +491,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   triton:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -519,8 +518,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -557,7 +556,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   onnx:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -584,8 +583,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -622,7 +621,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   huggingface:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -649,8 +648,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -687,7 +686,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   pmml:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -714,8 +713,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -752,7 +751,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   lightgbm:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -779,8 +778,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -817,7 +816,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   paddle:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -844,8 +843,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -882,7 +881,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   model:
-                    description: '`model`: any format, and optionally the runtime that serves it.'
+                    description: A model of any format, and optionally the runtime that serves it.
                     properties:
                       name:
                         type: string
@@ -909,8 +908,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -965,7 +964,7 @@ spec:
                     properties:
                       containers:
                         items:
-                          description: A container. Neither name nor resources need be written.
+                          description: A container. The name and resources are optional.
                           properties:
                             name:
                               type: string
@@ -992,8 +991,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1023,7 +1022,7 @@ spec:
                         type: array
                       initContainers:
                         items:
-                          description: A container. Neither name nor resources need be written.
+                          description: A container. The name and resources are optional.
                           properties:
                             name:
                               type: string
@@ -1050,8 +1049,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1094,7 +1093,7 @@ spec:
                 properties:
                   containers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -1121,8 +1120,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -1152,7 +1151,7 @@ spec:
                     type: array
                   initContainers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -1179,8 +1178,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -1241,7 +1240,7 @@ spec:
                     additionalProperties:
                       type: string
                   logger:
-                    description: Where requests and answers are logged.
+                    description: Request and response logging settings.
                     properties:
                       mode:
                         type: string
@@ -1255,7 +1254,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                   storageUris:
                     items:
-                      description: One of several models, and where it is mounted.
+                      description: A model location and the path at which it is mounted.
                       properties:
                         uri:
                           type: string
@@ -1269,11 +1268,11 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               explainer:
-                description: 'The explainer: `art`, or containers.'
+                description: The model explainer, given as `art` or as custom containers.
                 properties:
                   containers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -1300,8 +1299,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -1331,7 +1330,7 @@ spec:
                     type: array
                   initContainers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -1358,8 +1357,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -1420,7 +1419,7 @@ spec:
                     additionalProperties:
                       type: string
                   logger:
-                    description: Where requests and answers are logged.
+                    description: Request and response logging settings.
                     properties:
                       mode:
                         type: string
@@ -1434,7 +1433,7 @@ spec:
                     x-kubernetes-preserve-unknown-fields: true
                   storageUris:
                     items:
-                      description: One of several models, and where it is mounted.
+                      description: A model location and the path at which it is mounted.
                       properties:
                         uri:
                           type: string
@@ -1446,7 +1445,7 @@ spec:
                       type: object
                     type: array
                   art:
-                    description: 'A framework key such as `sklearn`: a container with a model in it.'
+                    description: A model and container settings for a specific framework, such as `sklearn`.
                     properties:
                       name:
                         type: string
@@ -1473,8 +1472,8 @@ spec:
                         type: array
                       ports:
                         items:
-                          description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                            8).
+                          description: A container port. Its name determines whether it is treated as
+                            gRPC.
                           properties:
                             name:
                               type: string
@@ -1521,12 +1520,11 @@ spec:
                       minimum: 0
                       type: integer
                     predictor:
-                      description: The predictor, or that of a canary. Exactly one implementation must
-                        be in it.
+                      description: The model server. It must specify exactly one implementation.
                       properties:
                         containers:
                           items:
-                            description: A container. Neither name nor resources need be written.
+                            description: A container. The name and resources are optional.
                             properties:
                               name:
                                 type: string
@@ -1553,8 +1551,8 @@ spec:
                                 type: array
                               ports:
                                 items:
-                                  description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                    8).
+                                  description: A container port. Its name determines whether it is treated
+                                    as gRPC.
                                   properties:
                                     name:
                                       type: string
@@ -1584,7 +1582,7 @@ spec:
                           type: array
                         initContainers:
                           items:
-                            description: A container. Neither name nor resources need be written.
+                            description: A container. The name and resources are optional.
                             properties:
                               name:
                                 type: string
@@ -1611,8 +1609,8 @@ spec:
                                 type: array
                               ports:
                                 items:
-                                  description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                    8).
+                                  description: A container port. Its name determines whether it is treated
+                                    as gRPC.
                                   properties:
                                     name:
                                       type: string
@@ -1673,7 +1671,7 @@ spec:
                           additionalProperties:
                             type: string
                         logger:
-                          description: Where requests and answers are logged.
+                          description: Request and response logging settings.
                           properties:
                             mode:
                               type: string
@@ -1687,7 +1685,7 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         storageUris:
                           items:
-                            description: One of several models, and where it is mounted.
+                            description: A model location and the path at which it is mounted.
                             properties:
                               uri:
                                 type: string
@@ -1701,8 +1699,8 @@ spec:
                         name:
                           type: string
                         sklearn:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -1729,8 +1727,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1767,8 +1765,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tensorflow:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -1795,8 +1793,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1833,8 +1831,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         xgboost:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -1861,8 +1859,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1899,8 +1897,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pytorch:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -1927,8 +1925,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -1965,8 +1963,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         triton:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -1993,8 +1991,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2031,8 +2029,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         onnx:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -2059,8 +2057,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2097,8 +2095,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         huggingface:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -2125,8 +2123,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2163,8 +2161,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pmml:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -2191,8 +2189,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2229,8 +2227,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         lightgbm:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -2257,8 +2255,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2295,8 +2293,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         paddle:
-                          description: 'A framework key such as `sklearn`: a container with a model in
-                            it.'
+                          description: A model and container settings for a specific framework, such as
+                            `sklearn`.
                           properties:
                             name:
                               type: string
@@ -2323,8 +2321,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2361,7 +2359,7 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         model:
-                          description: '`model`: any format, and optionally the runtime that serves it.'
+                          description: A model of any format, and optionally the runtime that serves it.
                           properties:
                             name:
                               type: string
@@ -2388,8 +2386,8 @@ spec:
                               type: array
                             ports:
                               items:
-                                description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                  8).
+                                description: A container port. Its name determines whether it is treated
+                                  as gRPC.
                                 properties:
                                   name:
                                     type: string
@@ -2444,7 +2442,7 @@ spec:
                           properties:
                             containers:
                               items:
-                                description: A container. Neither name nor resources need be written.
+                                description: A container. The name and resources are optional.
                                 properties:
                                   name:
                                     type: string
@@ -2471,8 +2469,8 @@ spec:
                                     type: array
                                   ports:
                                     items:
-                                      description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                        8).
+                                      description: A container port. Its name determines whether it is
+                                        treated as gRPC.
                                       properties:
                                         name:
                                           type: string
@@ -2502,7 +2500,7 @@ spec:
                               type: array
                             initContainers:
                               items:
-                                description: A container. Neither name nor resources need be written.
+                                description: A container. The name and resources are optional.
                                 properties:
                                   name:
                                     type: string
@@ -2529,8 +2527,8 @@ spec:
                                     type: array
                                   ports:
                                     items:
-                                      description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                                        8).
+                                      description: A container port. Its name determines whether it is
+                                        treated as gRPC.
                                       properties:
                                         name:
                                           type: string
@@ -2577,7 +2575,7 @@ spec:
             - predictor
             type: object
           status:
-            description: Of the status admission reads the mode alone.
+            description: The observed state of the InferenceService.
             properties:
               deploymentMode:
                 type: string

@@ -29,7 +29,7 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A whole ServingRuntime or ClusterServingRuntime.
+        description: A template for the pods that serve models of particular formats.
         properties:
           apiVersion:
             type: string
@@ -38,11 +38,11 @@ spec:
           metadata:
             type: object
           spec:
-            description: The runtime.
+            description: The runtime's supported formats and pod template.
             properties:
               containers:
                 items:
-                  description: A container. Neither name nor resources need be written.
+                  description: A container. The name and resources are optional.
                   properties:
                     name:
                       type: string
@@ -69,8 +69,7 @@ spec:
                       type: array
                     ports:
                       items:
-                        description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                          8).
+                        description: A container port. Its name determines whether it is treated as gRPC.
                         properties:
                           name:
                             type: string
@@ -100,7 +99,7 @@ spec:
                 type: array
               initContainers:
                 items:
-                  description: A container. Neither name nor resources need be written.
+                  description: A container. The name and resources are optional.
                   properties:
                     name:
                       type: string
@@ -127,8 +126,7 @@ spec:
                       type: array
                     ports:
                       items:
-                        description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                          8).
+                        description: A container port. Its name determines whether it is treated as gRPC.
                         properties:
                           name:
                             type: string
@@ -160,7 +158,7 @@ spec:
                 type: boolean
               supportedModelFormats:
                 items:
-                  description: A format that the runtime serves (spec/kserve-runtimes.md 5).
+                  description: A model format that the runtime can serve.
                   properties:
                     name:
                       type: string
@@ -188,7 +186,7 @@ spec:
                 properties:
                   containers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -215,8 +213,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string
@@ -246,7 +244,7 @@ spec:
                     type: array
                   initContainers:
                     items:
-                      description: A container. Neither name nor resources need be written.
+                      description: A container. The name and resources are optional.
                       properties:
                         name:
                           type: string
@@ -273,8 +271,8 @@ spec:
                           type: array
                         ports:
                           items:
-                            description: A port of a container; its name decides on gRPC (spec/kserve-runtimes.md
-                              8).
+                            description: A container port. Its name determines whether it is treated as
+                              gRPC.
                             properties:
                               name:
                                 type: string

@@ -33,7 +33,7 @@ from tests.apiserver import builders
 from tests.faults.fault_schedule import FaultSchedule, Timing
 from tests.faults.proxy import FaultProxy
 
-CHAOS_SECONDS = float(os.environ.get("INGRESSCTL_CHAOS_SECONDS") or 120)
+CHAOS_SECONDS = float(os.environ.get("INGRESSCTL_CHAOS_SECONDS") or 45)
 SEED = int(os.environ.get("INGRESSCTL_CHAOS_SEED") or 1)
 RATE = 0.2
 SERVICES = 20

@@ -19,7 +19,7 @@ from e2e.bed.bed import Bed
 from e2e.bed.kubectl import KubectlError
 from ingressctl.api.kserve import config_checks, configmaps
 
-README = Path(__file__).resolve().parents[1] / "README.md"
+DOCS = Path(__file__).resolve().parents[1] / "docs"
 PARTS = ()
 """Nothing here is of a kind that CRDs bring."""
 
@@ -69,14 +69,17 @@ def test_the_api_server_takes_every_object(cluster: Bed, values: Mapping[str, An
 
 
 def installs() -> list[list[str]]:
-    """The flags of each installation that the README tells."""
-    lines = README.read_text("utf-8").replace("\\\n", " ").splitlines()
+    """Return the flags of each documented `helm install`."""
+    pages = (DOCS / "installation.md", DOCS / "migrating-from-kserve.md")
+    lines = "".join(page.read_text("utf-8") for page in pages).replace("\\\n", " ").splitlines()
     told = [shlex.split(line) for line in lines if line.strip().startswith("$ helm install ")]
     return [words[words.index("--create-namespace") + 1 :] for words in told]
 
 
 @pytest.mark.parametrize("flags", installs(), ids=["alone", "beside KServe"])
-def test_the_api_server_takes_what_the_readme_installs(cluster: Bed, flags: list[str]) -> None:
+def test_the_api_server_accepts_the_documented_installations(
+    cluster: Bed, flags: list[str]
+) -> None:
     objects = helm.template({}, *flags, namespace=charts.NAMESPACE)
     assert len(try_out(cluster, objects).split()) == len(objects)
     deployment = charts.find_object(objects, "Deployment", "ingressctl")

@@ -29,6 +29,7 @@ def bed(make_bed: Callable[..., Bed]) -> Bed:
     return bed
 
 
+@pytest.mark.soak
 def test_nobody_notices_a_rollout_before_a_slow_gateway(bed: Bed, pods: PodRuntime) -> None:
     """The objects say what is to be long before Envoy does: nothing that it leads to may go."""
     with BackgroundLoop() as loop:

@@ -74,6 +74,7 @@ def test_nobody_notices_controllers_that_die_of_each_write(
     assert told.kills >= len(undisturbed.writes) // 2
 
 
+@pytest.mark.soak
 def test_nobody_notices_a_controller_that_dies_once(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:

@@ -1,4 +1,4 @@
-# How this cluster is set up: KServe's own ConfigMap, as an administrator writes it.
+# The cluster-wide routing configuration.
 apiVersion: v1
 kind: ConfigMap
 metadata:

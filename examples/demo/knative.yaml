@@ -1,4 +1,4 @@
-# Knative mode with tag routing: the newest revision gets a quarter, the one before the rest.
+# Knative mode with tag routing: the latest revision gets 25% and the previous one 75%.
 apiVersion: serving.kserve.io/v1beta1
 kind: InferenceService
 metadata:

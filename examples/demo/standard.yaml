@@ -1,4 +1,4 @@
-# Standard mode: two canaries beside the predictor, weighed by the gateway.
+# Standard mode: the gateway splits traffic between the predictor and two canaries.
 apiVersion: serving.kserve.io/v1beta1
 kind: InferenceService
 metadata:

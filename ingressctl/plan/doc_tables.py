@@ -42,9 +42,9 @@ def format_fixed_differences() -> str:
 
 def _format_differences(table: Iterable[differences.Difference]) -> str:
     rows = [
-        (f"`{row.id}`", ", ".join(row.ids[1:]), row.reference, row.better, row.why) for row in table
+        (f"`{row.name}`", row.reference, row.better, row.why, ", ".join(row.ids)) for row in table
     ]
-    return format_table(("id", "also", "the reference", "ingressctl", "why"), rows)
+    return format_table(("Switch", "KServe", "ingressctl", "Reason", "IDs"), rows)
 
 
 def format_providers(providers: Mapping[str, Provider]) -> str:
@@ -118,7 +118,8 @@ def format_table(headers: tuple[str, ...], rows: Iterable[Iterable[str]]) -> str
 
 
 def _format_row(cells: Iterable[str]) -> str:
-    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+    escaped = (cell.replace("|", "\\|").replace("<", "&lt;") for cell in cells)
+    return f"| {' | '.join(escaped)} |"
 
 
 def find_undescribed() -> frozenset[str]:

@@ -1,6 +1,5 @@
-# Who may do what: the table of ingressctl/plan/rights.py, written by `make chart`.
-# The roles of templates/rbac are chosen from it: `when` are the features of an
-# installation that a role or a block of rules needs.
+# RBAC rules, generated from ingressctl/plan/rbac.py by `make chart`. Do not edit.
+# templates/rbac renders a role or a block of rules only if the features in `when` are enabled.
 roles:
 - name: base
   place: everywhere

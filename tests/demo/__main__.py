@@ -27,9 +27,8 @@ import yaml
 from rich.console import Console
 from rich.table import Table
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
-FILES = HERE.relative_to(ROOT)
+ROOT = Path(__file__).resolve().parents[2]
+FILES = Path("examples/demo")
 PROGRAM = [sys.executable, "-m", "ingressctl"]
 REQUESTS = 1000
 START_SECONDS = 30
@@ -120,7 +119,7 @@ def compare(port: int) -> bool:
         ("standard.yaml", "iris-demo.example.com"),
         ("knative.yaml", "Income.Demo.example.com:80"),
     ):
-        service = yaml.safe_load((HERE / file).read_text())
+        service = yaml.safe_load((ROOT / FILES / file).read_text())
         count = REQUESTS // 2
         path = f"/v1/models/{service['metadata']['name']}:predict"
         counts = count_responses(port, host, path, count)
@@ -142,7 +141,7 @@ def preview_canary_increase() -> None:
         print("\nSave the resulting cluster state to a folder:", flush=True)
         rendered = preview(str(FILES), "none", "--show-all", "-o", "yaml")
         Path(cluster, "made.yaml").write_text(rendered)
-        service = yaml.safe_load((HERE / "standard.yaml").read_text())
+        service = yaml.safe_load((ROOT / FILES / "standard.yaml").read_text())
         service["spec"]["canary"][0]["trafficPercent"] = 50
         raised = Path(folder, "raised.yaml")
         raised.write_text(yaml.safe_dump(service, sort_keys=False))
@@ -167,7 +166,7 @@ def main() -> None:
         preview_canary_increase()
     if not ok:
         sys.exit("demo: the observed traffic split does not match the manifests")
-    print("Edit the files in tests/demo and run it again, or keep `up` running while you do.")
+    print(f"Edit the files in {FILES} and run it again, or keep `up` running while you do.")
 
 
 if __name__ == "__main__":

@@ -1,10 +1,9 @@
-"""The README's generated parts: each between markers, each from the program itself.
+"""Regenerate the generated blocks in the README and docs/ (``make docs``).
 
     <!-- generated: NAME -->  ...  <!-- end -->
 
-NAME is a section below, ``file PATH``: a manifest of the tree, or ``run ARGS``: the output of
-``ingressctl ARGS`` at 80 columns without colour, and its exit code unless it is 0, as a
-console block. ``make readme`` writes them; a test holds them equal.
+NAME is a key of TABLES, ``file PATH`` for a manifest, or ``run ARGS`` for the output of
+``ingressctl ARGS`` and its exit code.
 """
 
 from __future__ import annotations
@@ -14,60 +13,74 @@ import re
 import shlex
 import subprocess
 import sys
-from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from ingressctl.cli import plugins, reference
+from ingressctl.core import findings
 from ingressctl.plan import doc_tables
 
 ROOT = Path(__file__).resolve().parents[2]
-README = ROOT / "README.md"
-PART = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
+BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
 
-SECTIONS: Mapping[str, Callable[[], str]] = {
+
+def format_findings() -> str:
+    rows = [
+        (f"`{code}`", row.level, row.title, _show_fields(row.template), _show_fields(row.help))
+        for code, row in sorted(findings.TABLE.items())
+    ]
+    return doc_tables.format_table(("Code", "Level", "Problem", "Message", "Fix"), rows)
+
+
+def _show_fields(template: str) -> str:
+    if re.fullmatch(r"\{\w+\}", template):
+        return "(varies)"
+    text = re.sub(r"(?<!\{)\{(\w+)[^{}]*\}", lambda field: field[1].upper(), template)
+    return text.replace("{{", "{").replace("}}", "}")
+
+
+TABLES = {
     "always": doc_tables.format_fixed_differences,
-    "differences": doc_tables.format_switches,
+    "cli": reference.render_markdown,
+    "findings": format_findings,
     "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
-    "reports": doc_tables.format_reports,
-    "rights": lambda: doc_tables.format_roles(plugins.load_providers()),
+    "rbac": lambda: doc_tables.format_roles(plugins.load_providers()),
+    "switches": doc_tables.format_switches,
 }
 
 
 def generate(name: str) -> str:
-    """The text of one part."""
+    """Return the body of one block."""
     if name.startswith("run "):
-        return console(shlex.split(name.removeprefix("run ")))
+        return run_command(shlex.split(name.removeprefix("run ")))
     if name.startswith("file "):
         text = (ROOT / name.removeprefix("file ")).read_text("utf-8")
         return f"```yaml\n{text.rstrip()}\n```\n"
-    return SECTIONS[name]()
+    return TABLES[name]()
 
 
-def console(arguments: list[str]) -> str:
-    """The command and what it prints, both streams as a person sees them."""
-    kept = {key: value for key, value in os.environ.items() if not key.startswith("INGRESSCTL_")}
-    ran = subprocess.run(
-        [sys.executable, "-m", "ingressctl", *arguments],
+def run_command(arguments: list[str]) -> str:
+    """Return a console block with stdout and stderr interleaved as on a terminal."""
+    env = {key: value for key, value in os.environ.items() if not key.startswith("INGRESSCTL_")}
+    result = subprocess.run(
+        [sys.executable, "-u", "-m", "ingressctl", *arguments],
         cwd=ROOT,
-        env={**kept, "NO_COLOR": "1", "COLUMNS": "80", "KUBECONFIG": "/nonexistent"},
+        env={**env, "NO_COLOR": "1", "COLUMNS": "80", "KUBECONFIG": "/nonexistent"},
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         timeout=60,
         check=False,
     )
-    shown = [f"$ ingressctl {shlex.join(arguments)}", ran.stdout.rstrip()]
-    shown += [f"$ echo $?\n{ran.returncode}"] if ran.returncode else []
-    return "```console\n" + "\n".join(shown) + "\n```\n"
+    lines = [f"$ ingressctl {shlex.join(arguments)}", result.stdout.rstrip()]
+    lines += [f"$ echo $?\n{result.returncode}"] if result.returncode else []
+    return "```console\n" + "\n".join(lines) + "\n```\n"
 
 
-def rewritten(text: str) -> str:
-    """The README's text with every generated part made anew."""
-    return PART.sub(
-        lambda part: f"<!-- generated: {part['name']} -->\n{generate(part['name'])}<!-- end -->",
-        text,
-    )
+def _regenerate(block: re.Match[str]) -> str:
+    return f"<!-- generated: {block['name']} -->\n{generate(block['name'])}<!-- end -->"
 
 
 if __name__ == "__main__":
-    README.write_text(reference.update_document(rewritten(README.read_text("utf-8"))), "utf-8")
+    for page in PAGES:
+        page.write_text(BLOCK.sub(_regenerate, page.read_text("utf-8")), "utf-8")

@@ -1,25 +1,40 @@
-"""The README says what the program does today."""
+"""The documentation matches the program."""
 
-from __future__ import annotations
+import re
 
 import pytest
 
 from ingressctl.plan import doc_tables
-from tests.readme import sections
+from tests.docs import generator
 
-PARTS = list(sections.PART.finditer(sections.README.read_text("utf-8")))
-
-
-@pytest.mark.parametrize("part", PARTS, ids=[part["name"] for part in PARTS])
-def test_part_is_what_the_program_prints(part: sections.re.Match[str]) -> None:
-    """`make readme` brings it up to date."""
-    assert part["body"] == sections.generate(part["name"])
+each_page = pytest.mark.parametrize(
+    "page", generator.PAGES, ids=lambda page: str(page.relative_to(generator.ROOT))
+)
 
 
-def test_every_marker_is_closed() -> None:
-    text = sections.README.read_text("utf-8")
-    assert text.count("<!-- generated: ") == text.count("<!-- end -->") == len(PARTS)
+@each_page
+def test_generated_blocks_are_current(page):
+    text = page.read_text("utf-8")
+    blocks = list(generator.BLOCK.finditer(text))
+    assert text.count("<!-- generated: ") == text.count("<!-- end -->") == len(blocks)
+    for block in blocks:
+        assert block["body"] == generator.generate(block["name"]), "run `make docs`"
 
 
-def test_every_capability_is_described() -> None:
+@each_page
+def test_relative_links_resolve(page):
+    for path, anchor in re.findall(r"\]\(([\w./-]*)(?:#([\w-]+))?\)", page.read_text("utf-8")):
+        target = page.parent / path if path else page
+        assert target.exists()
+        if anchor:
+            headings = re.findall(r"^#+ (.*)", target.read_text("utf-8").lower(), re.MULTILINE)
+            assert anchor in {re.sub(r"[^\w -]", "", text).replace(" ", "-") for text in headings}
+
+
+def test_every_table_is_published():
+    text = "".join(page.read_text("utf-8") for page in generator.PAGES)
+    assert set(generator.TABLES) <= {block["name"] for block in generator.BLOCK.finditer(text)}
+
+
+def test_every_capability_is_described():
     assert doc_tables.find_undescribed() == frozenset()

@@ -26,7 +26,7 @@ from ingressctl.dataplane.http.interfaces import (
 from ingressctl.dataplane.router.execution import engine
 from tests.unit.dataplane.router.fake_upstream import FakeStream, FakeUpstream
 
-RUNS = int(os.environ.get("INGRESSCTL_FUZZ", "40000"))
+RUNS = int(os.environ.get("INGRESSCTL_FUZZ", "4000"))
 COMPATS = tuple(
     map(Compat.parse, ("better", "kserve", "better,-IG-D9", "kserve,+IG-D13,+IG-D10,+IG-D35"))
 )

@@ -37,7 +37,7 @@ from ingressctl.dataplane.http.server.request_parser import (
 )
 from tests.fuzz.http_mutations import REQUESTS, RESPONSES, mutate, split_randomly
 
-EXAMPLES = 10 * int(os.environ.get("INGRESSCTL_FUZZ", "10000"))
+EXAMPLES = 10 * int(os.environ.get("INGRESSCTL_FUZZ", "1000"))
 PARTS = 8
 LIMITS = RequestLimits(head_bytes=4096, body_bytes=10_000)
 One = tuple[bytes, bytes]

@@ -14,9 +14,8 @@ ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "templates" / "chart"
 RIGHTS = CHART / "rights.yaml"
 HEAD = """\
-# Who may do what: the table of ingressctl/plan/rbac.py, written by `make chart`.
-# The roles of templates/rbac are chosen from it: `when` are the features of an
-# installation that a role or a block of rules needs.
+# RBAC rules, generated from ingressctl/plan/rbac.py by `make chart`. Do not edit.
+# templates/rbac renders a role or a block of rules only if the features in `when` are enabled.
 """
 
 

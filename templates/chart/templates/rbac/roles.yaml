@@ -1,4 +1,4 @@
-{{- /* What rights.yaml grants to this installation; nothing is granted that is not in it. */}}
+{{- /* Render the roles in rights.yaml whose features are enabled. */}}
 {{- $root := . }}
 {{- $on := splitList " " (include "ingressctl.features" .) }}
 {{- $places := dict

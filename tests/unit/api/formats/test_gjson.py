@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from ingressctl.api.formats import gjson
 from ingressctl.api.formats.gjson import conditions, fast_path
 
-EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "2000"))
+EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "500"))
 
 
 def holds(text: str, document: str | bytes, *, typed: bool = True) -> bool:

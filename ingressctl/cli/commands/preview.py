@@ -94,7 +94,7 @@ def _is_about_defaults(finding: Finding, context: command_context.CommandContext
     match finding.code:
         case "IC1203":  # the assumed runtime's image only appears in workloads
             return "workloads" not in context.settings.write
-        case "IC4001":  # the headers that KServe adds to every request
+        case "IC4001" if not context.settings.provider:  # the headers that KServe always adds
             return str(dict(finding.args).get("what")).startswith(lowering.REQUEST_HEADERS)
         case "IC5007":  # the default ingress class, with no cluster to look it up in
             return context.uses_defaults

@@ -1,0 +1,1 @@
+"""Tests of KServe behaviour that must stay covered when INGRESSCTL_CASES is unset."""

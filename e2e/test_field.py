@@ -18,7 +18,7 @@ from ingressctl.cluster.client.rest import RestClient
 from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 
-RUNS = [*case_loader.load_cluster_runs(case_loader.SUITES_FOLDER)]
+RUNS = [*case_loader.load_cluster_runs()]
 
 
 def test_there_are_such_cases() -> None:
@@ -28,6 +28,7 @@ def test_there_are_such_cases() -> None:
 @pytest.mark.parametrize("case", RUNS, ids=lambda run: run.id)
 def test_a_field_case_holds(case: CaseRun, make_bed: Callable[..., Bed], tmp_path: Path) -> None:
     """Each on a cluster of its own: what is counted is what this case leads to."""
+    case.validate_keys()
     charts.require_helm()
     users = (field.CONTROLLER, preview_runner.READER)
     noted = AuditLog(tmp_path, users)

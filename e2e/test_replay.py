@@ -1,7 +1,6 @@
-"""Cases of kserve-ingress and isvc-status on a real API server: they end as in their files.
+"""Replay the kserve-ingress and isvc-status cases against a real API server.
 
-In CI a fixed third of them is played, else all. replay/left_out.yaml names those that cannot
-be, with the reason.
+CI runs a fixed third of them. replay/left_out.yaml lists the cases that cannot be replayed.
 """
 
 from __future__ import annotations
@@ -24,14 +23,15 @@ from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 
 PARTS = (beds.CRDS,)
-"""Nobody else writes: statuses stay as the cases have them."""
+"""No other controller runs, so the statuses in the cases are preserved."""
 
 SUITES = ("kserve-ingress", "isvc-status")
 PARTS_IN_CI = 3
-LEFT_OUT: Mapping[str, str] = yaml.safe_load(
-    (Path(__file__).parent / "replay" / "left_out.yaml").read_text()
+EXCLUSIONS = yaml.safe_load((Path(__file__).parent / "replay" / "left_out.yaml").read_text())
+LEFT_OUT: Mapping[str, str] = EXCLUSIONS["repository"] | (
+    EXCLUSIONS["upstream"] if case_loader.get_upstream_folder() else {}
 )
-RUNS = [run for run in case_loader.load_runs(case_loader.SUITES_FOLDER) if run.suite in SUITES]
+RUNS = [run for run in case_loader.load_runs() if run.suite in SUITES]
 
 
 def name(run: CaseRun) -> str:
@@ -39,18 +39,18 @@ def name(run: CaseRun) -> str:
 
 
 def title(run: CaseRun) -> str:
-    """Names are unique in a file only."""
+    """Include the file name, because case names are unique only within a file."""
     return f"{run.group}/{run.id}"
 
 
 def is_due(run: CaseRun) -> bool:
-    """In CI a third, always the same one: by the checksum of the title."""
+    """Select a fixed third of the cases in CI, and all of them elsewhere."""
     return os.environ.get("CI") != "true" or zlib.crc32(title(run).encode()) % PARTS_IN_CI == 0
 
 
 @pytest.fixture(scope="module")
 def place(bed: Bed) -> Kubeconfigs:
-    """The controller has the rights of the chart and no others."""
+    """Give the controller only the permissions that the chart grants."""
     charts.require_helm()
     charts.make_namespaces(bed)
     values = {"providers": list(PROVIDERS), "write": ["routes", "workloads"], "beside": ""}
@@ -61,17 +61,18 @@ def place(bed: Bed) -> Kubeconfigs:
     "case", [run for run in RUNS if is_due(run) and name(run) not in LEFT_OUT], ids=title
 )
 def test_a_case_ends_as_in_its_file(case: CaseRun, place: Kubeconfigs) -> None:
-    """And then a second look writes nothing."""
-    faults = case_runner.run_case(case, place)
-    assert not faults, "\n".join(faults)
+    """The result matches the case, and a resync writes nothing."""
+    case.validate_keys()
+    failures = case_runner.run_case(case, place)
+    assert not failures, "\n".join(failures)
 
 
 @pytest.mark.parametrize("left_out", LEFT_OUT)
 def test_what_is_left_out_cannot_be_played(left_out: str, place: Kubeconfigs) -> None:
-    """Because of its stage, or because the API server refuses an object of it."""
+    """An excluded case has an unsupported stage or input that the API server rejects."""
     assert LEFT_OUT[left_out]
     runs = [run for run in RUNS if name(run) == left_out]
-    assert runs, "there is no such case"
+    assert runs, "left_out.yaml names a case that does not exist"
     for run in runs:
         if run.case["stage"] in case_runner.SOURCES:
             with pytest.raises(case_runner.InputRejectedError):

@@ -8,7 +8,7 @@ from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import process_cases
 
-RUNS = [*case_loader.load_long_runs(case_loader.SUITES_FOLDER)]
+RUNS = [*case_loader.load_long_runs()]
 
 
 def test_there_are_such_cases() -> None:
@@ -17,4 +17,5 @@ def test_there_are_such_cases() -> None:
 
 @pytest.mark.parametrize("run", RUNS, ids=lambda run: run.id)
 def test_a_router_lasts(run: CaseRun) -> None:
+    run.validate_keys()
     assert not process_cases.evaluate(run)

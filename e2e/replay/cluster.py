@@ -152,7 +152,7 @@ class CaseCluster:
         deadline = time.monotonic() + CRD_SECONDS
         while await self._is_served(path) is not served:
             if time.monotonic() > deadline:
-                raise TimeoutError(f"{path}: served is not {served} in {CRD_SECONDS} s")
+                raise TimeoutError(f"{path}: did not reach served={served} within {CRD_SECONDS} s")
             await asyncio.sleep(0.05)
 
     async def _is_served(self, path: str) -> bool:

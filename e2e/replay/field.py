@@ -84,7 +84,7 @@ class FieldCaseRunner:
         block = field_stage.parse_assert_block(self._run.expect["assert"])
         unknown = set(block) - BLOCK_KEYS
         if unknown:
-            return [f"not judged on a cluster: {sorted(unknown)}"]
+            return [f"not supported on a cluster: {sorted(unknown)}"]
         self._inputs = {ref_of(obj): obj for obj in field_stage.load_input(self._run, block)}
         objects = [*self._inputs.values()]
         stored = [self._admit(obj) for obj in objects]
@@ -131,7 +131,7 @@ class FieldCaseRunner:
     async def _run_step(self, step: Mapping[str, Any]) -> list[str]:
         unknown = set(step) - STEP_KEYS
         if unknown:
-            return [f"not judged on a cluster: {sorted(unknown)}"]
+            return [f"not supported on a cluster: {sorted(unknown)}"]
         baseline = await self._take_baseline()
         if "preview" in step:  # a preview runs without applying the change
             new = comparison.parse_documents(step.get("apply"))
@@ -248,7 +248,7 @@ class FieldCaseRunner:
             return processes.read_cpu_seconds(controller.pid) - baseline.cpu
         if metric == "memoryMiB":
             return processes.read_peak_rss(controller.pid)
-        raise LookupError(f"measure {metric} is not taken")
+        raise LookupError(f"measure {metric} is not supported")
 
     async def _check_preview(self, expected: Mapping[str, Any]) -> list[str]:
         return self._preview.check(expected, await self._cluster.world()) if expected else []
@@ -317,4 +317,4 @@ def _format_object(request: AuditEntry) -> str:
 
 
 def _reject_unsupported(*_: Any) -> Any:
-    raise LookupError("not judged on a cluster")
+    raise LookupError("not supported on a cluster")

@@ -72,7 +72,7 @@ class PreviewRunner:
         """Return the latest preview's failures; `world` is what the controller created."""
         result = self._result
         if set(expected) - FIELDS or result is None:
-            return [f"not judged on a cluster: {dict(expected)}"]
+            return [f"not supported on a cluster: {dict(expected)}"]
         failures = []
         if result.returncode != expected.get("exit", result.returncode):
             failures.append(f"preview exits with {result.returncode}: {result.stderr}")
@@ -109,7 +109,7 @@ def _compare_with_stored(printed: str, world: World) -> list[str]:
     return (
         []
         if expected and previewed == actual
-        else [f"preview prints {previewed}, stored is {actual}"]
+        else [f"preview prints {previewed}, the cluster has {actual}"]
     )
 
 

@@ -123,6 +123,6 @@ def _keep_name_and_mode(obj: Raw) -> Raw:
 def compare_stored(stored: Raw | None, expected: str) -> list[str]:
     """Compare the labels, annotations and spec of the stored InferenceService."""
     if stored is None:
-        return ["nothing is stored"]
+        return ["admission stored no object"]
     expected_object = yaml.load(expected, yaml.CSafeLoader)
     return [f"stored: {failure}" for failure in comparison.compare_object(stored, expected_object)]

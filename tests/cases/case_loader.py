@@ -3,24 +3,35 @@
 An unmarked case runs under `kserve`. A marked case runs under `kserve` plus the switches it covers,
 and under `better`. A `compat: defect` case records an upstream bug: its expectations apply under
 `kserve` only, and the corrected ones are in tests/cases/better/SUITE/NAME.yaml.
+
+Cases derived from upstream test files are not in the repository. INGRESSCTL_CASES=DIR adds them.
 """
 
 from __future__ import annotations
 
+import functools
+import os
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import yaml
 
+from ingressctl.api.switches import Switch
 from ingressctl.core import differences
 
 SUITES_FOLDER = Path(__file__).parent / "suites"
 BETTER = Path(__file__).parent / "better"
 INTERFERING = Path(__file__).parent / "interfering.yaml"
 NEEDING = Path(__file__).parent / "needing.yaml"
+
+SWITCH_IDS = {switch.label: switch.value for switch in Switch}
+"""Test IDs use switch IDs, which are short and never change."""
+
+UPSTREAM_VARIABLE = "INGRESSCTL_CASES"
+UPSTREAM_TEST_FILE = re.compile(r"_test\.(go|py)\b|\btest_\w+\.py\b|\btest/e2e/|\btestdata/")
 
 SUITES = (
     "kserve-ingress",
@@ -63,9 +74,21 @@ EXPECTATION_KEYS = (
     "retry",
 )
 
-ON_CLUSTER: set[str] = set()
-UNJUDGED: set[str] = set()
-NOT_MET: set[str] = set()
+
+class CaseFolderError(Exception):
+    """A folder of cases is missing or contains no usable case."""
+
+
+class CaseEntry(NamedTuple):
+    """A case with its suite and the name of its file."""
+
+    suite: str
+    group: str
+    case: dict[str, Any]
+
+    @property
+    def name(self) -> str:
+        return f"{self.suite}/{self.case['name']}"
 
 
 @dataclass(frozen=True)
@@ -83,58 +106,110 @@ class CaseRun:
         name = str(self.case["name"]).replace(" ", "-")
         return f"{self.suite}/{name}[{self.compat}]"
 
+    def validate_keys(self) -> None:
+        """Raise ValueError if the case has a key that no runner checks."""
+        if unknown := set(self.case) - KEYS:
+            raise ValueError(f"{self.id}: unknown keys {sorted(unknown)}")
 
-def load_runs(folder: Path) -> Iterator[CaseRun]:
+
+def is_upstream(case: dict[str, Any]) -> bool:
+    """Return whether the `source` of a case names an upstream test file."""
+    return UPSTREAM_TEST_FILE.search(str(case.get("source"))) is not None
+
+
+def get_upstream_folder() -> Path | None:
+    """Return the folder that INGRESSCTL_CASES names, or None if it is unset or empty."""
+    value = os.environ.get(UPSTREAM_VARIABLE)
+    if value and not Path(value).is_dir():
+        raise CaseFolderError(
+            f"{UPSTREAM_VARIABLE}={value}: no such directory. Correct the path or unset it."
+        )
+    return Path(value) if value else None
+
+
+def read_cases(folder: Path | None = None) -> list[CaseEntry]:
+    """Return the cases of `folder`, or by default of the repository and INGRESSCTL_CASES."""
+    if folder is not None:
+        return list(_read_folder(folder))
+    return [*_read_folder(SUITES_FOLDER), *read_upstream_cases()]
+
+
+def read_upstream_cases() -> list[CaseEntry]:
+    """Return the upstream-derived cases of the supported suites in INGRESSCTL_CASES."""
+    folder = get_upstream_folder()
+    if folder is None:
+        return []
+    entries = [
+        entry
+        for suite in SUITES
+        for entry in _read_folder(folder, suite)
+        if is_upstream(entry.case)
+    ]
+    if not entries:
+        raise CaseFolderError(
+            f"{UPSTREAM_VARIABLE}={folder}: no upstream-derived case found in SUITE/*.yaml."
+        )
+    return entries
+
+
+def load_runs(folder: Path | None = None) -> Iterator[CaseRun]:
     """Yield the runs that need neither a cluster nor a long-lived process."""
-    for suite, group, case in _read_cases(folder):
-        needs = set(case.get("needs") or ())
-        if suite in SUITES and _is_long(case):
-            ON_CLUSTER.add(f"{suite}/{case['name']}")
-        elif suite in SUITES and needs <= FIELD_NEEDS:
-            yield from _expand_case(suite, group, case)
-        elif suite in SUITES and _needs_cluster(needs):
-            ON_CLUSTER.add(f"{suite}/{case['name']}")
-        else:
-            NOT_MET.add(f"{suite}/{case['name']}")
+    return _expand_cases(folder, "local")
 
 
-def _is_long(case: dict[str, Any]) -> bool:
-    """Return whether the case tests shutdown or idle state of a router process."""
-    return re.search(r"^  (stop|rest):", case.get("assert") or "", re.MULTILINE) is not None
-
-
-def load_long_runs(folder: Path) -> Iterator[CaseRun]:
+def load_long_runs(folder: Path | None = None) -> Iterator[CaseRun]:
     """Yield the slow field cases that need a router process."""
-    for suite, group, case in _read_cases(folder):
-        if suite == "field" and _is_long(case):
-            yield from _expand_case(suite, group, case)
+    return _expand_cases(folder, "process")
 
 
-def load_cluster_runs(folder: Path) -> Iterator[CaseRun]:
+def load_cluster_runs(folder: Path | None = None) -> Iterator[CaseRun]:
     """Yield the field cases that need the controller and an API server."""
-    for suite, group, case in _read_cases(folder):
-        if suite == "field" and _needs_cluster(set(case.get("needs") or ())):
-            yield from _expand_case(suite, group, case)
+    return _expand_cases(folder, "cluster")
 
 
-def _needs_cluster(needs: set[str]) -> bool:
-    return bool(needs & CLUSTER_NEEDS) and needs <= CLUSTER_MET
+def select_runner(entry: CaseEntry) -> str | None:
+    """Return `local`, `process` or `cluster`, or None if no runner supports the case."""
+    if entry.suite not in SUITES:
+        return None
+    if re.search(r"^  (stop|rest):", entry.case.get("assert") or "", re.MULTILINE):
+        return "process"
+    needs = set(entry.case.get("needs") or ())
+    if needs <= FIELD_NEEDS:
+        return "local"
+    return "cluster" if needs & CLUSTER_NEEDS and needs <= CLUSTER_MET else None
 
 
-def _read_cases(folder: Path) -> Iterator[tuple[str, str, dict[str, Any]]]:
-    for path in sorted(folder.glob("*/*.yaml")):
-        if path.name == "shipped-runtimes.yaml":
-            continue
-        for case in yaml.load(path.read_text(), yaml.CSafeLoader):
-            yield path.parent.name, path.stem, case
+def is_uncorrected(entry: CaseEntry) -> bool:
+    """Return whether the case records an upstream bug but has no corrected expectation."""
+    return (
+        entry.case.get("compat") == "defect"
+        and _load_corrected_expectation(entry.suite, entry.case["name"]) is None
+    )
+
+
+@functools.cache
+def _read_yaml(path: Path) -> Any:
+    """Parse a file once per process. Callers must not modify the result."""
+    return yaml.load(path.read_text(), yaml.CSafeLoader)
+
+
+def _read_folder(folder: Path, suite: str = "*") -> Iterator[CaseEntry]:
+    if not folder.is_dir():
+        raise CaseFolderError(f"{folder}: no such directory")
+    for path in sorted(folder.glob(f"{suite}/*.yaml")):
+        if path.name != "shipped-runtimes.yaml":
+            yield from (CaseEntry(path.parent.name, path.stem, case) for case in _read_yaml(path))
+
+
+def _expand_cases(folder: Path | None, runner: str) -> Iterator[CaseRun]:
+    for entry in read_cases(folder):
+        if select_runner(entry) == runner:
+            yield from _expand_case(*entry)
 
 
 def _expand_case(suite: str, group: str, case: dict[str, Any]) -> Iterator[CaseRun]:
-    unknown = set(case) - KEYS
-    if unknown:
-        raise ValueError(f"{suite}/{case['name']}: unknown keys {sorted(unknown)}")
     if suite in SINGLE_STAGE_SUITES:
-        case["stage"] = suite
+        case = {**case, "stage": suite}
     expectations = {key: case[key] for key in EXPECTATION_KEYS if key in case}
     ids = _list_switches(suite, case)
     if case.get("compat") == "defect":
@@ -142,7 +217,6 @@ def _expand_case(suite: str, group: str, case: dict[str, Any]) -> Iterator[CaseR
             yield CaseRun(suite, group, case, "kserve", expectations)
         own = _load_corrected_expectation(suite, case["name"])
         if own is None:
-            UNJUDGED.add(f"{suite}/{case['name']}")
             return
         yield CaseRun(suite, group, case, _format_compat(ids), own)
         yield from _iter_better_runs(suite, group, case, own)
@@ -163,8 +237,7 @@ def _crashes_upstream_router(case: dict[str, Any]) -> bool:
 def _iter_better_runs(
     suite: str, group: str, case: dict[str, Any], expectations: dict[str, Any]
 ) -> Iterator[CaseRun]:
-    interfering = yaml.safe_load(INTERFERING.read_text()) or {}
-    if f"{suite}/{case['name']}" not in interfering:
+    if f"{suite}/{case['name']}" not in _read_yaml(INTERFERING):
         yield CaseRun(suite, group, case, "better", expectations)
 
 
@@ -181,8 +254,9 @@ def _list_required_switches(suite: str, case: dict[str, Any]) -> list[str]:
 
 
 def _read_required_switches(key: str) -> list[str]:
-    needing = yaml.safe_load(NEEDING.read_text())
-    return [reason.partition(":")[0] for reason in needing.get(key, ())]
+    needing = _read_yaml(NEEDING)
+    names = [reason.partition(":")[0] for reason in needing.get(key, ())]
+    return [SWITCH_IDS.get(name, name) for name in names]
 
 
 def _format_compat(ids: list[str]) -> str:
@@ -193,7 +267,7 @@ def _load_corrected_expectation(suite: str, name: str) -> dict[str, Any] | None:
     path = BETTER / suite / f"{name}.yaml"
     if not path.exists():
         return None
-    own: dict[str, Any] = yaml.safe_load(path.read_text())
+    own: dict[str, Any] = dict(_read_yaml(path))
     if not own.pop("reason", ""):
-        raise ValueError(f"{path}: an expectation needs its reason")
+        raise ValueError(f"{path}: add a `reason` that explains the corrected expectation")
     return own

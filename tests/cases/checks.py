@@ -42,7 +42,7 @@ def evaluate(check: Mapping[str, Any], context: CheckContext) -> list[str]:
     unknown = set(check) - FIELDS
     operator = check.get("op")
     if unknown or operator not in OPERATORS or ("select" in check) == ("measure" in check):
-        return [f"no such check: {dict(check)}"]
+        return [f"invalid check: {dict(check)}"]
     if "value" not in check and operator not in WITHOUT_VALUE:
         return [f"operator {operator} needs a value: {dict(check)}"]
     if check.get("provider", "") and check["provider"] not in context.providers:
@@ -83,7 +83,7 @@ def _check_selection(check: Mapping[str, Any], context: CheckContext) -> list[st
     found = [paths.find(value, path) for value in selected]
     reasons = _check_not_empty(selected, operator)
     if not reasons and operator not in MAY_BE_EMPTY and not _has_enough_values(operator, found):
-        reasons = ["the path finds nothing"]
+        reasons = ["the path matches no value"]
     if reasons or operator == "present":
         return reasons
     if operator in AGGREGATE_OPERATORS:

@@ -63,7 +63,7 @@ def diff_values(actual: Any, expected: Any, path: str) -> list[str]:
         ]
     if actual == expected or _is_empty_env_value(path, actual, expected):
         return []
-    return [f"{path}: is {_show(actual)}, wanted {_show(expected)}"]
+    return [f"{path}: is {_show(actual)}, expected {_show(expected)}"]
 
 
 def _is_empty_env_value(path: str, *values: Any) -> bool:
@@ -82,10 +82,10 @@ def check_subset(actual: Any, expected: Any, path: str) -> list[str]:
     """
     if expected is None:
         empty = actual in (MISSING, None, "", {}, [])
-        return [] if empty else [f"{path}: is {_show(actual)}, wanted absent"]
+        return [] if empty else [f"{path}: is {_show(actual)}, expected absent"]
     if isinstance(expected, Mapping):
         if not isinstance(actual, Mapping):
-            return [f"{path}: is {_show(actual)}, wanted {_show(expected)}"]
+            return [f"{path}: is {_show(actual)}, expected {_show(expected)}"]
         return [
             failure
             for key, value in expected.items()
@@ -95,13 +95,13 @@ def check_subset(actual: Any, expected: Any, path: str) -> list[str]:
         return _check_conditions(actual, expected, path)
     if isinstance(expected, list):
         if not isinstance(actual, list) or len(actual) != len(expected):
-            return [f"{path}: is {_show(actual)}, wanted {_show(expected)}"]
+            return [f"{path}: is {_show(actual)}, expected {_show(expected)}"]
         return [
             failure
             for index, (left, right) in enumerate(zip(actual, expected, strict=True))
             for failure in check_subset(left, right, f"{path}[{index}]")
         ]
-    return [] if actual == expected else [f"{path}: is {_show(actual)}, wanted {_show(expected)}"]
+    return [] if actual == expected else [f"{path}: is {_show(actual)}, expected {_show(expected)}"]
 
 
 def _check_conditions(actual: Any, expected: list[Mapping[str, Any]], path: str) -> list[str]:

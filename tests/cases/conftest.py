@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
-from tests.cases import case_loader
+from tests.cases import case_loader, summary
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -15,33 +13,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="append",
         default=[],
         metavar="DIR",
-        help="run the suites of this folder instead, laid out as tests/cases/suites is (repeat)",
+        help="run only the cases in DIR, which has the layout of tests/cases/suites (repeatable)",
     )
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "run" not in metafunc.fixturenames:
         return
-    runs = _load_runs(metafunc.config)
+    folders = summary.get_folders(metafunc.config)
+    runs = [run for folder in folders for run in case_loader.load_runs(folder)]
     metafunc.parametrize("run", runs, ids=[run.id for run in runs])
-
-
-def _load_runs(config: pytest.Config) -> list[case_loader.CaseRun]:
-    folders = [Path(given) for given in config.getoption("--cases")]
-    return [
-        run
-        for folder in folders or [case_loader.SUITES_FOLDER]
-        for run in case_loader.load_runs(folder)
-    ]
-
-
-def pytest_terminal_summary(terminalreporter: object, config: pytest.Config) -> None:
-    if config.getoption("numprocesses", None):
-        _load_runs(config)  # with pytest-xdist only the workers have read the cases
-    unjudged = sorted(case_loader.UNJUDGED)
-    write = terminalreporter.write_line  # type: ignore[attr-defined]
-    write(f"cases judged in e2e, where the controller runs: {len(case_loader.ON_CLUSTER)}")
-    write(f"cases not judged yet (their needs are not met): {len(case_loader.NOT_MET)}")
-    write(f"unjudged (marked, without an own expectation): {len(unjudged)}")
-    for name in unjudged:
-        write(f"  {name}")

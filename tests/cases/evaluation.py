@@ -41,7 +41,7 @@ def _check_errors(run: CaseRun, result: stages.Result) -> list[str]:
 def _check_contains(expectation: str, texts: list[str], label: str) -> list[str]:
     if any(expectation in text for text in texts):
         return []
-    return [f"no {label} contains {expectation!r}; there are {texts}"]
+    return [f"no {label} contains {expectation!r}; got {texts}"]
 
 
 def _expects_rejection(run: CaseRun) -> bool:

@@ -53,6 +53,8 @@ PROVIDERS = {
 }
 WORKLOADS = re.compile(r"select: '?\"?(KService|Deployment|HorizontalPodAutoscaler|ScaledObject)")
 ROOT = Path(__file__).parents[2]
+QUICK_RENDERS = 4
+"""The most processes that a determinism check starts, unless INGRESSCTL_SOAK=1."""
 
 
 def parse_assert_block(text: str | None) -> dict[str, Any]:
@@ -61,7 +63,7 @@ def parse_assert_block(text: str | None) -> dict[str, Any]:
     block: dict[str, Any] = yaml.load(found["body"], yaml.CSafeLoader) if found else {}
     unknown = (set(block) - KEYS) | (set(block) & UNSUPPORTED_KEYS)
     if unknown:
-        raise ValueError(f"the assert block has keys that are not judged: {sorted(unknown)}")
+        raise ValueError(f"the assert block has unsupported keys: {sorted(unknown)}")
     return block
 
 
@@ -171,14 +173,14 @@ def _check_errors(run: CaseRun, block: Mapping[str, Any], state: State) -> list[
     mentions = list((block.get("error") or {}).get("mentions") or ())
     unknown = set(block.get("error") or {}) - {"mentions"}
     if unknown:
-        return [f"error: no such field {sorted(unknown)}"]
+        return [f"error: unknown keys {sorted(unknown)}"]
     if error is None:
         return [f"unexpected error: {error}" for error in state.faults]
     expectation = (error if isinstance(error, dict) else yaml.safe_load(error))["match"]
     failures: list[str] = []
     for title, texts in input_errors.collect_errors(state).items():
         failures += [
-            f"{title}: no error contains {text!r}; there are {texts}"
+            f"{title}: no error contains {text!r}; got {texts}"
             for text in (expectation, *mentions)
             if not any(text in found for found in texts)
         ]
@@ -215,10 +217,12 @@ def _iter_used_providers(state: State) -> Iterator[str]:
 
 def check_determinism(objects: list[dict[str, Any]], compat: str, count: int) -> list[str]:
     """Require identical output from `count` processes with different hash seeds."""
+    if os.environ.get("INGRESSCTL_SOAK") != "1":
+        count = min(count, QUICK_RENDERS)
     payload = orjson.dumps({"objects": objects, "compat": compat})
     with ThreadPoolExecutor(2) as pool:
         outputs = set(pool.map(lambda seed: _render(payload, seed), range(count)))
-    return [] if len(outputs) == 1 else [f"{len(outputs)} different outputs of {count} runs"]
+    return [] if len(outputs) == 1 else [f"{len(outputs)} different outputs in {count} runs"]
 
 
 def _render(payload: bytes, seed: int) -> bytes:

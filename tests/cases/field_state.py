@@ -30,7 +30,7 @@ ISVC: Kind = ("serving.kserve.io", "InferenceService")
 GRAPH: Kind = ("serving.kserve.io", "InferenceGraph")
 RUNTIMES = Path(__file__).parent / "suites" / "runtime-selection" / "shipped-runtimes.yaml"
 MAX_PASSES = 10
-NOT_CONVERGED = "never comes to rest"
+NOT_CONVERGED = "reconciliation does not converge"
 FIELDS = frozenset(
     "name apply observe delete missingGroups clusterDomain probes reconcile restart within "
     "checks preview traffic".split()
@@ -75,7 +75,7 @@ class State:
     def measure(self, word: str, of: str) -> Any:
         """Return a measurement by name. Raise LookupError if it is unsupported."""
         if of and word != "writes":
-            raise LookupError(f"`of` has no meaning with measure {word}")
+            raise LookupError(f"`of` cannot be used with measure {word}")
         measures: dict[str, Any] = {
             "writes": sum(1 for ref in self.writes if not of or str(ref) == of),
             "errors": len(self.faults),
@@ -83,7 +83,7 @@ class State:
             "seconds": self.seconds,
         }
         if word not in measures:
-            raise LookupError(f"measure {word} is not taken")
+            raise LookupError(f"measure {word} is not supported")
         return measures[word]
 
 
@@ -169,7 +169,7 @@ def apply_changes(world: World, entry: Mapping[str, Any], *, keep_status: bool) 
     """Return the snapshot after `apply`, `observe` and `delete`, in that order."""
     unknown = set(entry) - FIELDS
     if unknown:
-        raise ValueError(f"a state has no field {sorted(unknown)}")
+        raise ValueError(f"a state has unknown keys: {sorted(unknown)}")
     world = _apply_objects(
         world, comparison.parse_documents(entry.get("apply")), keep_status=keep_status
     )

@@ -60,7 +60,7 @@ def render(run: CaseRun) -> Result:
     as_before = after.overlay([objects[-1]])
     engine.run_one_pass(as_before, settings, now=NOW, sources=sources, steps=again)
     rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
-    assert not rewritten, f"a second pass writes again for {rewritten}"
+    assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return Result(
         after,
         [error.message for step in steps.values() for error in step.errors],
@@ -136,14 +136,14 @@ def evaluate(run: CaseRun, result: Result) -> list[str]:
         expected = comparison.parse_documents(run.expect["status"])[0]
         failures += comparison.check_subset(stored, expected, "status")
     absent = (field for field in run.expect.get("statusAbsent") or () if stored.get(field))
-    failures += [f"status.{field} must not be there: {stored[field]!r}" for field in absent]
+    failures += [f"status.{field} must be absent: {stored[field]!r}" for field in absent]
     if "event" in run.expect:
         events = [event for step in result.steps for event in step.outcome.events]
         expected = run.expect["event"]
         found = [event for event in events if event.reason == expected["reason"]]
         if not found or found[0].type != expected["type"]:
-            failures.append(f"no event {expected}; there are {events}")
+            failures.append(f"no event {expected}; got {events}")
     if run.expect.get("retry") and "error" not in run.expect:
         waits = any(step.outcome.again is not None for step in result.steps)
-        failures += [] if waits else ["the reconcile is not tried again"]
+        failures += [] if waits else ["the reconcile is not retried"]
     return failures

@@ -1,19 +1,21 @@
-# Marked cases that are not run under `better`, each with the difference that interferes
-# and why: SUITE/NAME: "ID: reason".
+# Marked cases that do not run under `better` because an unrelated switch changes their result.
+# Format: SUITE/NAME: "SWITCH: reason".
 field/hyphenated Knative domain template in namespace default: &whole >-
-  Q2, F29: the whole VirtualService is compared, and short hosts and retries are added to it
+  short-cluster-hosts, disable-default-retries: both add fields to the compared VirtualService
 field/namespace containing -default keeps the component suffix in the public host: *whole
 field/service name containing -default: *whole
 field/service name that itself contains -predictor: *whole
 field/two Knative domains, one a suffix of the other: *whole
 field/canary next to an explainer: >-
-  F26: the whole HTTPRoute is compared, and the explain expression takes any model name
+  match-grpc-and-explain: the explain pattern of the compared HTTPRoute matches any model name
 runtime-selection/auto-new-runtime-takes-over: >-
-  W27: the labels of the component Service follow the edit of the service
+  sync-service-metadata: editing the InferenceService updates the labels of its Service
 field/ingressDomain changes while services exist: >-
-  F89: the old host is served until the new one is told, so each route is written twice
+  wait-for-gateway: the old host is served until the new one is published, so each route is
+  written twice
 graph-render/raw-class-none-leaves-hpa: >-
-  W27: the annotations of the Service follow those of the graph
-graph-router/sequence-service-client-timeout: "IG-D9: the step is Soft, so its timeout lets the next one go on"
+  sync-service-metadata: editing the graph updates the annotations of its Service
+graph-router/sequence-service-client-timeout: >-
+  router-tolerate-soft-errors: the Sequence continues after the Soft step times out
 field/InferenceGraph in Standard mode: >-
-  IG-R6: Ready waits for the gateway's word about the route, which nobody gives here
+  graph-conditions: Ready waits for a gateway to accept the route, and this case has no gateway

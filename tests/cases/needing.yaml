@@ -1,28 +1,28 @@
-# Differences that a whole suite or one case stands on beside those it is about, each with
-# the reason: SUITE, SUITE/NAME, or SUITE REPORT for the marked cases of a report: list of
-# "ID: reason".
+# Extra compatibility switches that cases need, as lists of "SWITCH: reason".
+# A key is SUITE, SUITE/NAME, or "SUITE REPORT" for the marked cases with that `report`.
 field:
-- "IG-R18: graphs in Knative mode; the cases leave config-autoscaler out, which Knative installs"
-- "Q27: the ConfigMaps of these cases leave the key deploy out and mean the default, Knative"
+- "graph-autoscaler-defaults: the cases omit config-autoscaler, which Knative installs"
+- "optional-deploy-config: the ConfigMaps omit the deploy key and expect Knative mode"
 field/first label of the rendered host over 63 characters:
-- "Q16: the case wants a condition; the reference sets none, by spec/kserve-ingress.md Q16"
+- "validate-published-hosts: the case expects a condition that KServe does not set"
 field/destinations and hosts in generated VirtualServices:
-- "Q1: only the predictor has a URL here; the reference makes no route before the transformer has one"
+- "exact-service-host: only the predictor has a URL, and KServe waits for the transformer's"
 field F7:
-- "Q36: the report is about promotions as well"
+- "graceful-promotion: the report also covers promotions"
 field F89:
-- "Q36: what routes are to lead to is waited for as well"
+- "graceful-promotion: routes must also wait for their new backends"
 field F35:
-- "Q19: the report is about explain requests of models with unusual names as well"
+# Q19 is an alias of match-grpc-and-explain. It is part of the test IDs.
+- "Q19: the report also covers explain requests for models with unusual names"
 field F17:
-- "IG-D17: the case wants Content-Type kept as well"
+- "router-content-headers: the case also expects Content-Type to be preserved"
 field F19:
-- "IG-D10: the limit of a step is answered with 504 as well"
+- "router-accurate-status: a step timeout must also return 504"
 field F21:
-- "IG-D17: the coding and the lengths of binary tensors are handed on as well"
+- "router-content-headers: the encoding and binary tensor length headers must be forwarded"
 field F72:
-- "IG-D13: integers are kept as they are"
+- "router-verbatim-ensemble: integers must keep their precision"
 field F73:
-- "IG-D17: the pattern matches Accept-Encoding and the fields of a body as well"
+- "router-content-headers: the pattern also matches Accept-Encoding and content headers"
 field F74:
-- "IG-D1: the report is about loops as well"
+- "graph-reject-cycles: the report also covers cycles"

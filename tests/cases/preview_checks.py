@@ -27,7 +27,7 @@ def evaluate(preview: Mapping[str, Any], state: State) -> list[str]:
     """Return a message for each unmet assertion."""
     unknown = set(preview) - FIELDS
     if unknown:
-        return [f"preview has no field {sorted(unknown)}"]
+        return [f"preview has unknown keys: {sorted(unknown)}"]
     start = time.perf_counter()
     found = _collect_findings(preview, state)
     printed = "\n".join(sample_requests.format_requests(state.cascade, settings=state.settings))
@@ -47,7 +47,7 @@ def evaluate(preview: Mapping[str, Any], state: State) -> list[str]:
     if preview.get("exit", _compute_exit_code(found, state)) != _compute_exit_code(found, state):
         failures.append(f"preview exits with {_compute_exit_code(found, state)}")
     if preview.get("sameAsApplied"):
-        failures.append("sameAsApplied is not judged yet")
+        failures.append("sameAsApplied needs a cluster")
     return failures
 
 
@@ -60,7 +60,7 @@ def _collect_findings(preview: Mapping[str, Any], state: State) -> tuple[Finding
 def _collect_explain_findings(spec: Mapping[str, Any], state: State) -> tuple[Finding, ...]:
     unknown = set(spec) - {"method", "host", "path"}
     if unknown:
-        raise ValueError(f"explain has no field {sorted(unknown)}")
+        raise ValueError(f"explain has unknown keys: {sorted(unknown)}")
     request = Request(spec.get("method") or "GET", spec["host"], spec.get("path") or "/")
     return tracer.explain(request, state.after, state.settings).findings
 
@@ -78,13 +78,13 @@ def _check_present(expected: Mapping[str, Any], found: Iterable[Finding]) -> lis
     if failures or any(_matches(expected, finding) for finding in found):
         return failures
     shown = "\n  ".join(sorted(_format_finding(finding) for finding in found))
-    return [f"no finding {dict(expected)}; there are:\n  {shown}"]
+    return [f"no finding {dict(expected)}; got:\n  {shown}"]
 
 
 def _check_absent(forbidden: Mapping[str, Any], found: Iterable[Finding]) -> list[str]:
     failures = _validate_assertion(forbidden)
     return failures + [
-        f"unwanted finding {_format_finding(finding)}"
+        f"unexpected finding {_format_finding(finding)}"
         for finding in found
         if _matches(forbidden, finding)
     ]
@@ -92,7 +92,7 @@ def _check_absent(forbidden: Mapping[str, Any], found: Iterable[Finding]) -> lis
 
 def _validate_assertion(expected: Mapping[str, Any]) -> list[str]:
     if set(expected) - FINDING or ("object" in expected) == ("objects" in expected):
-        return [f"no such finding can be asked for: {dict(expected)}"]
+        return [f"invalid finding matcher: {dict(expected)}"]
     return []
 
 

@@ -97,7 +97,7 @@ def run_routes(run: CaseRun) -> Result:
     again: dict[Ref, engine.ReconcileResult] = {}
     engine.run_one_pass(after, settings, now=NOW, sources=sources, steps=again)
     rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
-    assert not rewritten, f"a second pass writes again for {rewritten}"
+    assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return result
 
 
@@ -149,7 +149,7 @@ def _run_pass(run: CaseRun, objects: list[dict[str, Any]], source: engine.Reconc
     as_before = after.overlay(world.list(ISVC))
     engine.run_one_pass(as_before, settings, now=NOW, sources={ISVC: source}, steps=again)
     rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
-    assert not rewritten, f"a second pass writes again for {rewritten}"
+    assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return result
 
 

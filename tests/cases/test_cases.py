@@ -1,4 +1,4 @@
-"""Every case of every suite, under the differences that it is about."""
+"""Run every case in each of its compatibility modes."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from tests.cases.router import stage as router_stage
 
 
 def test_case(run: CaseRun) -> None:
-    """The outcome of the case is what it expects."""
+    run.validate_keys()
     if run.suite == "field":
-        faults = field_stage.evaluate(run)
+        failures = field_stage.evaluate(run)
     elif run.suite == "graph-router":
-        faults = router_stage.evaluate(run)
+        failures = router_stage.evaluate(run)
     else:
-        faults = evaluation.evaluate(run, stages.run_case(run))
-    assert not faults, "\n".join(faults)
+        failures = evaluation.evaluate(run, stages.run_case(run))
+    assert not failures, "\n".join(failures)

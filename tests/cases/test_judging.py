@@ -1,4 +1,4 @@
-"""What judges the cases: whose errors count, what is the same, how long an answer is."""
+"""Tests of the case runner: error attribution, comparison and response framing."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.unit.sources.kserve.inferencegraph.builders import config, graph, ser
 
 
 def test_the_errors_of_a_graph_are_its_own() -> None:
-    """The service that it calls has none, and need not have any."""
+    """The service that the graph calls is not required to report an error."""
     broken = graph({"serviceName": "iris"}, {"nodeName": "nowhere"})
     world = World.of([config(), service("iris"), broken])
     state = field_state.converge(
@@ -33,7 +33,7 @@ def test_the_errors_of_a_graph_are_its_own() -> None:
     [("POST", "204 No Content"), ("POST", "304 Not Modified"), ("HEAD", "200 OK")],
 )
 async def test_an_answer_without_a_body_ends_with_its_head(method: str, status: str) -> None:
-    """Its connection stays open, and what length it tells is that of another answer."""
+    """The client must not wait for a body, despite Content-Length and an open connection."""
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"\r\n\r\n")
@@ -57,12 +57,12 @@ def test_a_case_may_have_a_router_type_that_nobody_knows() -> None:
     }
     assert stage.evaluate(CaseRun("graph-router", "", {"router": plan}, "kserve", {})) == []
     assert stage.evaluate(CaseRun("graph-router", "", {"router": plan}, "better", {})), (
-        "it is refused"
+        "the graph must be rejected"
     )
 
 
 def test_an_empty_variable_is_one_without_a_value() -> None:
-    """An API server does not store the empty text."""
+    """An API server does not store an empty value."""
 
     def pod(**value: str) -> dict[str, Any]:
         return {"containers": [{"env": [{"name": "A", **value}]}]}
@@ -70,4 +70,4 @@ def test_an_empty_variable_is_one_without_a_value() -> None:
     assert comparison.diff_values(pod(), pod(value=""), "spec") == []
     assert comparison.diff_values(pod(value=""), pod(), "spec") == []
     assert comparison.diff_values(pod(value="x"), pod(), "spec")
-    assert comparison.diff_values({"value": ""}, {}, "spec"), "only variables are stored so"
+    assert comparison.diff_values({"value": ""}, {}, "spec"), "applies only to env entries"

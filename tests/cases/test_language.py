@@ -1,4 +1,4 @@
-"""The closed language of the field cases: what holds, what does not, what is refused."""
+"""The operators and paths of field case checks."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ def test_fails(check: dict[str, Any]) -> None:
 
 
 def test_true_is_not_one() -> None:
-    """Booleans are no numbers, numbers are numbers."""
+    """Numbers are compared by value and never equal a boolean."""
     assert not checks._is_equal(True, 1)
     assert checks._is_equal(1, 1.0)
 

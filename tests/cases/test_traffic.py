@@ -1,4 +1,4 @@
-"""The judgement of traffic: every key holds for the right value and fails for a wrong one."""
+"""Traffic assertions: every key passes for the right value and fails for a wrong one."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def test_one_backend_does_not_hold_for_a_split() -> None:
 
 def test_nothing_seen_is_a_fault() -> None:
     assert judge(NOWHERE, {"path": "/other"}) == [
-        "gateway edge/public: GET m.example.com/other: path: no backend gets it, status 404"
+        "gateway edge/public: GET m.example.com/other: path: reaches no backend, status 404"
     ]
 
 
@@ -96,10 +96,10 @@ def test_unknown_words_raise() -> None:
         (SPLIT, {"stauts": 200}, {}),
         (SPLIT, {}, {"repeats": 2}),
     ):
-        with pytest.raises(ValueError, match="has no field"):
+        with pytest.raises(ValueError, match="unknown keys"):
             judge(request_, expect, **more)
     entry = {"via": "door x", "request": SPLIT, "expect": {}}
-    with pytest.raises(ValueError, match="cannot come via"):
+    with pytest.raises(ValueError, match="unknown traffic entry point"):
         traffic.evaluate([entry], WORLD, Settings())
 
 

@@ -24,13 +24,13 @@ from ingressctl.sources.knative import gateways
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
 REQUEST_KEYS = frozenset({"method", "host", "path", "headers", "grpc"})
 UNSUPPORTED_KEYS = {
-    "start": "requests while things change need a running controller",
-    "stub": "what a backend does needs a running proxy",
+    "start": "requests during a change need a running controller",
+    "stub": "backend stubs need a running proxy",
     "backendCalls": "counting calls needs a running proxy",
-    "sticky": "a client with a memory needs a running proxy",
-    "clientShare": "a client with a memory needs a running proxy",
-    "responseHeaders": "headers of answers need a running proxy",
-    "responseHeadersAbsent": "headers of answers need a running proxy",
+    "sticky": "session affinity needs a running proxy",
+    "clientShare": "session affinity needs a running proxy",
+    "responseHeaders": "response headers need a running proxy",
+    "responseHeadersAbsent": "response headers need a running proxy",
 }
 GRPC_OF_HTTP = {200: 0, 400: 13, 401: 16, 403: 7, 404: 12, 429: 14, 502: 14, 503: 14, 504: 14}
 UNKNOWN = 2
@@ -54,7 +54,7 @@ def evaluate(
     for entry in block:
         unknown = set(entry) - ENTRY_KEYS
         if unknown:
-            raise ValueError(f"traffic has no field {sorted(unknown)}")
+            raise ValueError(f"traffic has unknown keys: {sorted(unknown)}")
         request = parse_request(entry["request"])
         via = _resolve_gateway(entry["via"], Reads(world, settings, providers=selected))
         variants = (
@@ -71,7 +71,7 @@ def evaluate(
             f"{where}: {UNSUPPORTED_KEYS[key]}" for key in ("start", "stub") if key in entry
         ]
         if not found.attempts:
-            failures.append(f"{where}: nothing is known of this entry")
+            failures.append(f"{where}: unknown entry point")
             continue
         failures += [
             f"{where}: {failure}" for failure in _check_attempt(entry["expect"], found.attempts[0])
@@ -106,7 +106,7 @@ def _resolve_gateway(text: str, reads: Reads) -> str:
     if text == "external":
         return f"gateway {gateways.find(reads).public[0][0]}"
     if text.partition(" ")[0] not in ("gateway", "ingress"):
-        raise ValueError(f"traffic cannot come via {text!r}")
+        raise ValueError(f"unknown traffic entry point {text!r}")
     return text
 
 
@@ -114,7 +114,7 @@ def parse_request(spec: Mapping[str, Any]) -> Request:
     """Build a request. The key `grpc` denotes a unary call to service/method."""
     unknown = set(spec) - REQUEST_KEYS
     if unknown:
-        raise ValueError(f"a request has no field {sorted(unknown)}")
+        raise ValueError(f"a request has unknown keys: {sorted(unknown)}")
     headers = {str(k).lower(): str(v) for k, v in (spec.get("headers") or {}).items()}
     if "grpc" in spec:
         headers.setdefault("content-type", "application/grpc")
@@ -134,7 +134,7 @@ def _check_attempt(expect: Mapping[str, Any], attempt: Attempt) -> Iterator[str]
         elif key in BACKEND_KEYS:
             yield from _check_backend_request(key, value, attempt)
         else:
-            raise ValueError(f"expect has no field {key!r}")
+            raise ValueError(f"expect has unknown keys: {key!r}")
 
 
 STATUSES = frozenset({"status", "statusIn", "statusNotIn", "grpcStatus"})
@@ -150,7 +150,7 @@ def _check_status(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
             "grpcStatus": lambda got: GRPC_OF_HTTP.get(got, UNKNOWN) == value,
         }[key]
         if not predicate(status):
-            yield f"status is {status}, wanted {key} {value}"
+            yield f"status is {status}, expected {key} {value}"
 
 
 def _list_active_branches(attempt: Attempt) -> list[Branch]:
@@ -165,21 +165,21 @@ def _check_shares(expected: Mapping[str, Any], attempt: Attempt) -> Iterator[str
     for backend, share in expected.items():
         low, high = share if isinstance(share, list) else (share - TOLERANCE, share + TOLERANCE)
         if not low <= found.get(backend, 0.0) <= high:
-            yield f"{backend} gets {found.get(backend, 0.0):.3f}, wanted {share}"
+            yield f"{backend} gets {found.get(backend, 0.0):.3f}, expected {share}"
 
 
 def _check_backend_request(key: str, value: Any, attempt: Attempt) -> Iterator[str]:
     branches = _list_active_branches(attempt)
     if not branches or not isinstance(attempt.answer, Hop):
-        yield f"{key}: no backend gets it, status {attempt.status}"
+        yield f"{key}: reaches no backend, status {attempt.status}"
         return
     for branch in branches:
         if key == "backend" and branch.backend != value:
-            yield f"backend is {branch.backend}, wanted {value}"
+            yield f"backend is {branch.backend}, expected {value}"
         if key == "hostHeader" and branch.host != value:
-            yield f"Host is {branch.host}, wanted {value}"
+            yield f"Host is {branch.host}, expected {value}"
         if key == "path" and attempt.answer.path != value:
-            yield f"path is {attempt.answer.path}, wanted {value}"
+            yield f"path is {attempt.answer.path}, expected {value}"
         if key in ("headers", "headersIn"):
             yield from _check_headers(value, branch.headers)
 
@@ -189,4 +189,4 @@ def _check_headers(expected: Mapping[str, Any], found: Mapping[str, str]) -> Ite
         allowed = value if isinstance(value, list) else [value]
         got = found.get(name.lower())
         if got not in [str(item) for item in allowed]:
-            yield f"header {name} is {got!r}, wanted {value!r}"
+            yield f"header {name} is {got!r}, expected {value!r}"

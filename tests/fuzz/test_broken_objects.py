@@ -51,7 +51,7 @@ def worlds() -> list[list[dict[str, Any]]]:
     """Inputs of the recorded cases: every written form that users have."""
     found = [
         run.case["input"]
-        for run in case_loader.load_runs(case_loader.SUITES_FOLDER)
+        for run in case_loader.load_runs()
         if run.compat == "kserve" and "input" in run.case
     ]
     return [comparison.parse_documents(text) for text in dict.fromkeys(found)]

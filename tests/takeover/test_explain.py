@@ -1,4 +1,4 @@
-"""Explain over a cluster as KServe's own manager left it: foreign objects, all read back."""
+"""Run explain against the objects that KServe created."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ GATEWAY = "kserve/kserve-ingress-gateway"
 
 
 def test_every_published_url_leads_to_its_own_service() -> None:
-    """What KServe says in status is where its HTTPRoutes lead, by every backend that exists."""
+    """Each status URL is routed to backends that exist."""
     texts = [path.read_text() for path in sorted(FOLDER.glob("*.yaml"))]
     world = World.of(obj for text in texts for obj in comparison.parse_documents(text))
     reached = 0

@@ -1,4 +1,4 @@
-"""What KServe made of graphs is what we want under `kserve`: nothing is written again.
+"""Under `kserve`, taking over the objects that KServe created for a graph writes nothing.
 
 The objects are those that its own controller rendered in the recorded cases.
 """
@@ -21,7 +21,7 @@ from tests.cases import case_loader, comparison, graph_stage
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 RUNS = [
     run
-    for run in case_loader.load_runs(case_loader.SUITES_FOLDER)
+    for run in case_loader.load_runs()
     if run.suite == "graph-render" and run.compat == "kserve" and run.expect.get("expected")
 ]
 

@@ -1,4 +1,4 @@
-"""A cluster that runs KServe can be taken over without a surprise (design.md section 5)."""
+"""Taking over a cluster from KServe causes no unexplained change."""
 
 from __future__ import annotations
 
@@ -48,17 +48,17 @@ def test_nothing_changes_under_kserve(folder: Path) -> None:
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
 def test_every_change_under_better_carries_an_id(folder: Path) -> None:
-    """Whoever takes over can read why, and switch each reason off."""
+    """Every change names the switches that cause it."""
     seen = preview_of(folder, "better")
     changes = list(seen.iter_changes())
-    assert changes, "the folder holds services that differences touch"
+    assert changes, "the dump must contain services that the switches affect"
     assert [change.ref for change in changes if not change.differences] == []
     assert sum(seen.count_by_switch().values()) >= len(changes)
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
 def test_switching_the_named_differences_off_leaves_nothing(folder: Path) -> None:
-    """The ids are the causes: without them no change is left."""
+    """Turning off the named switches removes every change."""
     named = preview_of(folder, "better").count_by_switch()
     compat = ",".join(("better", *(f"-{identity}" for identity in named)))
     assert list(preview_of(folder, compat).iter_changes()) == []

@@ -30,18 +30,18 @@ def _check_response(expect: dict[str, Any], response: TimedResponse) -> Iterator
     head = response.head
     if expect.get("noResponse"):
         if head is not None:
-            yield f"there is an answer: {head.line}"
+            yield f"unexpected response: {head.line}"
         return
     if head is None:
-        yield "the connection ended without an answer"
+        yield "the connection closed without a response"
         return
     if "status" in expect and head.status != expect["status"]:
         yield f"status {head.status}, not {expect['status']}: {response.body[:300]!r}"
     yield from check_message("answer", expect, head, response.body)
     if response.seconds < expect.get("minSeconds", 0):
-        yield f"answered after {response.seconds:.2f} s already"
+        yield f"responded too early, after {response.seconds:.2f} s"
     if response.seconds > expect.get("maxSeconds", 1e9):
-        yield f"answered only after {response.seconds:.2f} s"
+        yield f"responded too late, after {response.seconds:.2f} s"
 
 
 def check_message(
@@ -54,7 +54,7 @@ def check_message(
             yield f"{label}: {name} is {head.all(name)}, not {expected}"
     for name in expect.get("headersAbsent") or ():
         if head.all(name):
-            yield f"{label}: has {name}: {head.all(name)}"
+            yield f"{label}: unexpected header {name}: {head.all(name)}"
     if "text" in expect and body != str(expect["text"]).encode():
         yield f"{label}: body {body[:300]!r}, not {expect['text']!r}"
     if "length" in expect and len(body) != expect["length"]:
@@ -108,7 +108,7 @@ def _check_call(call: RecordedCall, expected: dict[str, Any]) -> Iterator[str]:
 def _check_concurrent(calls: list[RecordedCall]) -> Iterator[str]:
     for item, other in pairwise(sorted(calls, key=lambda call: call.began)):
         if item.ended is None or other.began >= item.ended:
-            yield f"{other.service} was called after {item.service} had answered"
+            yield f"{other.service} was called after {item.service} had responded"
 
 
 def check_distribution(expect: dict[str, Any], services: Services) -> list[str]:

@@ -58,7 +58,7 @@ def validate_keys(spec: Mapping[str, Any], keys: frozenset[str], label: str) -> 
     """Raise ValueError for an unknown key."""
     unknown = set(spec) - keys
     if unknown:
-        raise ValueError(f"{label} has no field {sorted(unknown)}")
+        raise ValueError(f"{label} has unknown keys: {sorted(unknown)}")
 
 
 def _choose_clock_speed(stubs: Mapping[str, Any]) -> float:
@@ -154,7 +154,7 @@ async def _read_response(reader: asyncio.StreamReader, method: str) -> RecordedR
     clock = asyncio.get_running_loop().time
     head = await http_reader.read_head(reader)
     if head is None:
-        raise ConnectionError("the connection ended without an answer")
+        raise ConnectionError("the connection closed without a response")
     if http_reader.is_bodiless(head, method):
         return RecordedResponse(head, b"", [])
     if (head.one("Transfer-Encoding") or "") != "chunked":

@@ -36,7 +36,7 @@ def evaluate(
     if "status" in expect and statuses != {expect["status"]}:
         yield f"status {sorted(statuses)}, not {expect['status']}: {responses[0].body[:200]!r}"
     for status in statuses & set(expect.get("noStatus") or ()):
-        yield f"there is an answer {status}"
+        yield f"unexpected response {status}"
     for response in responses:
         yield from _check_message("answer", expect, response.head, response.body)
         if "stream" in expect:
@@ -47,7 +47,7 @@ def evaluate(
 def _validate_keys(spec: Mapping[str, Any], keys: frozenset[str], subject: str) -> None:
     unknown = set(spec) - keys
     if unknown:
-        raise ValueError(f"{subject} has no field {sorted(unknown)}")
+        raise ValueError(f"{subject} has unknown keys: {sorted(unknown)}")
 
 
 def _check_message(
@@ -58,7 +58,7 @@ def _check_message(
             yield f"{subject}: {name} is {head.all(name)}, not {value!r}"
     for name in expect.get("headersAbsent") or ():
         if head.all(name):
-            yield f"{subject}: has {name}"
+            yield f"{subject}: unexpected header {name}"
     if {"body", "bodyBase64"} & set(expect) and body != encode_body(expect):
         yield f"{subject}: body {body[:200]!r}, not {encode_body(expect)!r}"
     if expect.get("bodyContains", "").encode() not in body:
@@ -80,14 +80,14 @@ def _check_stream(
     if events != expected["events"]:
         yield f"{events} events, not {expected['events']}"
     if not response.chunk_times:
-        yield "the answer did not come in pieces"
+        yield "the response was not streamed"
         return
     first = response.chunk_times[0] - steps.sent[0]
     if first > expected.get("firstByteSeconds", first):
         yield f"the first byte came {first:.2f} s after the first event"
     gap = max((after - before for before, after in pairwise(response.chunk_times)), default=0.0)
     if gap > expected.get("maxGapSeconds", gap):
-        yield f"a gap of {gap:.2f} s between pieces"
+        yield f"a gap of {gap:.2f} s between chunks"
 
 
 def _check_calls(expect: Mapping[str, Any], steps: Stubs, requests: int) -> Iterator[str]:

@@ -53,7 +53,7 @@ async def _run_router(plan: dict[str, Any], services: Services, compat: Compat) 
         expected = plan.get("refused")
         if expected and any(expected in message for message in refused):
             return []
-        return [f"the router should refuse with {expected!r}; it says {refused}"]
+        return [f"expected a rejection with {expected!r}; got {refused}"]
     failures = _check_warning(plan, graph, compat)
     steps = plan.get("steps") or [plan]
     if any("signal" in step for step in steps):

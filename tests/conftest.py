@@ -7,6 +7,8 @@ import os
 import pytest
 from hypothesis import HealthCheck, settings
 
+from tests.cases import case_loader, summary
+
 settings.register_profile(
     "shared",
     deadline=None,  # tests never assert absolute times: the machine is shared
@@ -21,3 +23,16 @@ settings.load_profile("shared")
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the command-line options of the test suites."""
     parser.addoption("--truth-worlds", default=200, help="generated clusters to test on Envoy")
+
+
+def pytest_configure() -> None:
+    """Stop before collection if INGRESSCTL_CASES names a missing folder."""
+    try:
+        case_loader.get_upstream_folder()
+    except case_loader.CaseFolderError as error:
+        raise pytest.UsageError(str(error)) from error
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Report the omitted cases. The xdist controller does not load nested conftest files."""
+    summary.report(terminalreporter)

@@ -3,16 +3,52 @@
 from __future__ import annotations
 
 import re
+from decimal import Decimal
 
-_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|us|ns|h|m|s)")
-_SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 1e-3, "us": 1e-6, "ns": 1e-9}
+_NANOSECONDS = {
+    "ns": 1,
+    "us": 1_000,
+    "µs": 1_000,
+    "ms": 1_000_000,
+    "s": 1_000_000_000,
+    "m": 60_000_000_000,
+    "h": 3_600_000_000_000,
+}
+_MAX_PER_UNIT = 99_999
+
+# Each syntax matches one number and its unit.
+_GO_PART = re.compile(r"(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)")
+_MANIFEST_PART = re.compile(r"(\d+(?:\.\d+)?)(ns|us|ms|s|m|h)")
+_FLAG_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h|)")
+
+
+def parse_nanoseconds(text: str) -> int:
+    """Parse a non-negative Go duration. Raises ValueError."""
+    return 0 if text == "0" else int(_parse(text, _GO_PART))
+
+
+def parse_flag_seconds(text: str) -> float:
+    """Parse a flag value, in which a number without a unit means seconds. Raises ValueError."""
+    return float(_parse(text, _FLAG_PART) / _NANOSECONDS["s"])
 
 
 def parse_seconds(duration: str) -> float | None:
-    """Return the duration in seconds, or None if it is zero or not a duration."""
-    parts = _PART.findall(duration)
-    total = sum(float(number) * _SECONDS[unit] for number, unit in parts)
-    return total or None
+    """Return the duration in seconds, ignoring any other text, or None if it is zero or absent."""
+    return float(_parse(duration, _MANIFEST_PART, strict=False) / _NANOSECONDS["s"]) or None
+
+
+def _parse(text: str, syntax: re.Pattern[str], *, strict: bool = True) -> Decimal:
+    """Add up the parts of a duration, in nanoseconds."""
+    parts = syntax.findall(text)
+    if strict and (not parts or "".join(number + unit for number, unit in parts) != text):
+        raise ValueError(f"{text!r} is not a duration such as 30s, 1m30s or 0s")
+    return sum((Decimal(number) * _NANOSECONDS[unit or "s"] for number, unit in parts), Decimal())
+
+
+def format_nanoseconds(nanoseconds: int) -> str:
+    """Format a duration in seconds, as KServe writes timeouts: ``60s``, ``0.5s``."""
+    seconds = Decimal(nanoseconds) / _NANOSECONDS["s"]
+    return f"{seconds.normalize():f}s"
 
 
 def format_seconds(number: int) -> str:
@@ -28,6 +64,3 @@ def format_seconds(number: int) -> str:
     minutes, left = divmod(rest, 60)
     parts = ((hours, "h"), (minutes, "m"), (left, "s"))
     return "".join(f"{count}{unit}" for count, unit in parts if count)
-
-
-_MAX_PER_UNIT = 99_999

@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ingressctl.api.formats import durations
+
 _STEP = re.compile(r"spec\.nodes\..*\.steps\[\d+\]\.(\w+)(?:\.(\w+))?")
 _SECONDS = re.compile(r"spec\.(timeout|routerTimeouts\.\w+)")
-_WITH_UNIT = re.compile(r"(\d+)(ms|s|m|h)")
-_UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
 def suggest_fix(path: str, value: Any) -> str:
@@ -46,5 +46,8 @@ def _guess_seconds(value: Any) -> int:
     """Guess how many seconds the user meant."""
     if _is_number(value):
         return int(value)
-    found = _WITH_UNIT.fullmatch(str(value))
-    return max(1, round(int(found[1]) * _UNITS[found[2]])) if found else 5
+    try:
+        seconds = durations.parse_nanoseconds(str(value)) / 1e9
+    except (ValueError, OverflowError):
+        return 5
+    return max(1, round(seconds))

@@ -15,7 +15,7 @@ from ingressctl.api.formats import re2
 
 MAX_NAME_LENGTH = 128
 """Header names with more bytes than this never match a pattern."""
-MOST_WAYS = 4 * (MAX_NAME_LENGTH + 1) ** 2
+MAX_BACKTRACKING = 4 * (MAX_NAME_LENGTH + 1) ** 2
 """Backtracking budget: two stars and an alternation, or a few milliseconds per name."""
 
 _STARRED = re.compile(r"[A-Za-z0-9_-]*\*[A-Za-z0-9_*-]*")
@@ -27,13 +27,13 @@ def compile_pattern(pattern: str, *, whole: bool = True) -> re.Pattern[str]:
     Raises re2.PatternError.
     """
     expression = _expand_glob(pattern) if whole else pattern
-    read = re2.compile_pattern(expression)
-    if re2.estimate_backtracking(expression, MAX_NAME_LENGTH) > MOST_WAYS:
+    compiled = re2.compile_pattern(expression)
+    if re2.estimate_backtracking(expression, MAX_NAME_LENGTH) > MAX_BACKTRACKING:
         raise re2.PatternError(
-            f"{pattern!r} can match a name in too many ways: repeat fewer parts of it, "
-            "and none with alternatives or repetitions in it"
+            f"{pattern!r} can match a name in too many ways: use fewer repetitions, "
+            "and do not repeat a group that contains | or another repetition"
         )
-    return re.compile(read.pattern, read.flags | re.IGNORECASE) if whole else read
+    return re.compile(compiled.pattern, compiled.flags | re.IGNORECASE) if whole else compiled
 
 
 def find_error(pattern: str, *, whole: bool = True) -> str:

@@ -48,3 +48,8 @@ def test_patterns_that_a_name_could_be_tried_on_for_ever_are_refused(
     assert "too many ways" in header_patterns.find_error(pattern, whole=whole)
     with pytest.raises(re2.PatternError):
         header_patterns.compile_pattern(pattern, whole=whole)
+
+
+@pytest.mark.parametrize("pattern", ["([a-z]+-?)*", r"\pL"])
+def test_patterns_that_need_a_timeout_are_rejected(pattern):
+    assert "not supported" in header_patterns.find_error(pattern)

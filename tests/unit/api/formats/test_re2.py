@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 
 from ingressctl.api.formats import re2
@@ -44,7 +42,7 @@ def test_what_a_pattern_takes(pattern: str, text: str, takes: bool) -> None:
 @pytest.mark.parametrize(
     "pattern",
     ["(?=a)b", "(?!a)b", "(?<=a)b", "(?<!a)b", "(?>a)", r"(a)\1", "a*+", "a**", "(", "[a", ")",
-     "a{2000}", r"\pL", "(?P=x)", "(?#x)", "*"],
+     "a{2000}", r"\p{Nope}", r"\p{Alphabetic}", r"\pL\K", r"(a+)+\1", "(?P=x)", "(?#x)", "*"],
 )  # fmt: skip
 def test_what_re2_refuses_is_refused_with_a_reason(pattern: str) -> None:
     with pytest.raises(re2.PatternError, match=r"\w+ \w+"):
@@ -53,11 +51,45 @@ def test_what_re2_refuses_is_refused_with_a_reason(pattern: str) -> None:
 
 
 @pytest.mark.parametrize("pattern", ["(a+)+b", "(a*)*", "((a|b+))*", "(a?b*)+", "(a+){2,}"])
-def test_a_repeated_repetition_never_hangs(pattern: str) -> None:
-    start = time.process_time()
-    with pytest.raises(re2.PatternError, match="nested repetition"):
-        re2.full_match(pattern, "a" * 60)
-    assert time.process_time() - start < 1
+def test_nested_repetition_is_evaluated(pattern):
+    assert not re2.find_error(pattern)
+    assert re2.full_match(pattern, "a" * 60) is not pattern.endswith("b")
+
+
+@pytest.mark.parametrize(
+    ("pattern", "matching", "other"),
+    [
+        ("([a-z]+/?)*", "models/iris/", "models/" * 8 + "1"),
+        (r"\pL+", "été", "a1"),
+        (r"\PL", "1", "é"),
+        (r"\p{Greek}\p{^Greek}", "λa", "λλ"),
+        (r"[\p{Lu}\d-]+", "É-1", "\u0663"),
+        (r"[^\pN\W]", "a", "é"),
+        (r"a\b\pL", "aé", "ab"),
+        (r"\pL[+--][--/]", "a,.", "a.,"),
+        (r"(?i)\pNss", "1SS", "1ß"),
+    ],
+)
+def test_patterns_that_need_the_regex_package(pattern, matching, other):
+    assert re2.full_match(pattern, matching)
+    assert not re2.full_match(pattern, other)
+
+
+def test_exponential_backtracking_times_out():
+    with pytest.raises(re2.PatternError, match="takes too long"):
+        re2.full_match("(a|aa)+", "a" * 200 + "!")
+
+
+@pytest.mark.parametrize("pattern", [r"((\pL{999}){999}){999}", "(" * 40 + "a" + ")+" * 40])
+def test_patterns_that_unroll_too_far_are_rejected(pattern):
+    assert "too large" in re2.find_error(pattern)
+
+
+def test_search_and_rewrite_with_unicode_classes():
+    assert re2.search(r"\pL", "1é2")
+    assert re2.replace_all(r"/(\pL+)", r"\0-\1", "/é/1") == "/é-é/1"
+    with pytest.raises(re2.PatternError, match="not valid for"):
+        re2.replace_all(r"\pL", r"\2", "a")
 
 
 def test_rewrites_replace_every_match_with_groups() -> None:

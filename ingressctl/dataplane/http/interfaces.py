@@ -175,3 +175,24 @@ class RequestHandler(Protocol):
     async def run(self, request: Request) -> Response:
         """Handle a request. May raise only CancelledError and DropConnectionError."""
         ...
+
+
+class RequestObserver(Protocol):
+    """Receives an event for every request except health probes."""
+
+    def begun(self) -> None:
+        """Record that a complete request arrived."""
+        ...
+
+    def ended(
+        self, request: Request, status: int, size: int, seconds: float, cause: str = ""
+    ) -> None:
+        """Record a finished request. Status 0 means that the client disconnected."""
+        ...
+
+    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
+        """Record a rejected request, for which `begun` was never called.
+
+        Status 0 means that the client disconnected before sending the whole request.
+        """
+        ...

@@ -30,7 +30,8 @@ from ingressctl.dataplane.http.interfaces import (
     Target,
     UpstreamError,
 )
-from ingressctl.dataplane.http.server import builtin_routes, settings
+from ingressctl.dataplane.http.server import builtin_routes
+from ingressctl.dataplane.router import graph_settings
 from ingressctl.dataplane.router.execution import engine
 from ingressctl.dataplane.router.execution.nodes import DecisionListener
 
@@ -132,7 +133,7 @@ async def _simulate_graph(
 
 def _get_builtin_response(request: Request, spec: Spec, compat: Compat) -> Response | None:
     """Return the response that the server gives without running the graph, if any."""
-    server_settings = settings.from_graph(spec, compat, max_request_bytes=None)
+    server_settings = graph_settings.from_graph(spec, compat, max_request_bytes=None)
     limit = server_settings.limits.body_bytes
     response = builtin_routes.respond(request, server_settings.behavior, unready=False)
     if response is None and limit is not None and len(request.body) > limit:

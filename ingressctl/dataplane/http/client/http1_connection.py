@@ -6,19 +6,38 @@ import asyncio
 import socket
 import struct
 from math import inf
-from typing import TYPE_CHECKING, cast
+from typing import Protocol, cast
 
 from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.client.body_stream import BodyStream
-from ingressctl.dataplane.http.client.response_parser import InvalidResponseError, ResponseParser
-from ingressctl.dataplane.http.head_cache import get_content_length
+from ingressctl.dataplane.http.client.response_parser import (
+    InvalidResponseError,
+    ResponseHead,
+    ResponseParser,
+)
+from ingressctl.dataplane.http.deadlines import DeadlineTracker
+from ingressctl.dataplane.http.head_cache import HeadCache, get_content_length
 from ingressctl.dataplane.http.interfaces import Response, UpstreamError
-
-if TYPE_CHECKING:
-    from ingressctl.dataplane.http.client.pool import ConnectionPool
 
 STREAM_IDLE_SECONDS = 300.0
 """Maximum time between two chunks of a streamed response."""
+
+
+class _Pool(Protocol):
+    """The pool that owns a connection."""
+
+    loop: asyncio.AbstractEventLoop
+    deadlines: DeadlineTracker
+    limit: int
+    heads: HeadCache[ResponseHead]
+
+    def release(self, connection: Http1Connection) -> None:
+        """Take back an idle connection."""
+        ...
+
+    def forget(self, connection: Http1Connection) -> None:
+        """Remove a connection that can no longer be used."""
+        ...
 
 
 class Http1Connection(asyncio.Protocol):
@@ -40,7 +59,7 @@ class Http1Connection(asyncio.Protocol):
         "safe_to_retry",
     )
 
-    def __init__(self, pool: ConnectionPool) -> None:
+    def __init__(self, pool: _Pool) -> None:
         self._pool = pool
         self._parser = ResponseParser(pool.limit, pool.heads)
         self._future: asyncio.Future[Response] | None = None

@@ -6,7 +6,7 @@ import asyncio
 import contextlib
 import errno
 from math import inf
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, Protocol, cast
 
 from h2.config import H2Configuration
 from h2.connection import ConnectionInputs, H2Connection, H2ConnectionStateMachine
@@ -25,11 +25,9 @@ from h2.exceptions import ProtocolError
 from h2.settings import SettingCodes
 
 from ingressctl.dataplane.http.client.http2_stream import Http2Stream
+from ingressctl.dataplane.http.deadlines import DeadlineTracker
 from ingressctl.dataplane.http.interfaces import Headers, Target, UpstreamError
 from ingressctl.dataplane.http.wire import HOP_BY_HOP
-
-if TYPE_CHECKING:
-    from ingressctl.dataplane.http.client.http2_pool import Http2Pool
 
 WINDOW_BYTES = 1 << 24
 """The connection's flow-control window. Each stream gets a quarter of it."""
@@ -49,11 +47,29 @@ class _GracefulGoawayStateMachine(H2ConnectionStateMachine):
         return super().process_input(input_)
 
 
+class _Pool(Protocol):
+    """The pool that owns a connection."""
+
+    loop: asyncio.AbstractEventLoop
+    deadlines: DeadlineTracker
+    limit: int
+
+    def remove(self, connection: Http2Connection) -> None:
+        """Remove a closed connection."""
+        ...
+
+    def notify(self, failure: UpstreamError | None) -> None:
+        """Wake the calls that are waiting for capacity."""
+        ...
+
+
 class Http2Connection(asyncio.Protocol):
     """An HTTP/2 connection. New calls may start only while `usable` is true."""
 
-    def __init__(self, pool: Http2Pool) -> None:
+    def __init__(self, pool: _Pool) -> None:
         self.pool = pool
+        self.loop = pool.loop
+        self.limit = pool.limit
         self.usable = True
         self.deadline = inf
         self.ready: asyncio.Future[None] = pool.loop.create_future()

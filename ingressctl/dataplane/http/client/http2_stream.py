@@ -4,15 +4,27 @@ from __future__ import annotations
 
 import asyncio
 from math import inf
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ingressctl.dataplane.http.client.body_stream import BodyStream
 from ingressctl.dataplane.http.client.http1_connection import STREAM_IDLE_SECONDS
 from ingressctl.dataplane.http.interfaces import Response, UpstreamError
 from ingressctl.dataplane.http.wire import HOP_BY_HOP
 
-if TYPE_CHECKING:
-    from ingressctl.dataplane.http.client.http2_connection import Http2Connection
+
+class _Connection(Protocol):
+    """The connection that carries a stream. `limit` is the maximum buffered response size."""
+
+    loop: asyncio.AbstractEventLoop
+    limit: int
+
+    def reset(self, exchange: Http2Stream) -> None:
+        """Cancel the stream."""
+        ...
+
+    def acknowledge(self, exchange: Http2Stream, size: int) -> None:
+        """Return consumed bytes to the flow-control window."""
+        ...
 
 
 class Http2Stream:
@@ -22,7 +34,6 @@ class Http2Stream:
         "_body",
         "_connection",
         "_may_stream",
-        "_paused",
         "_size",
         "_status",
         "_stream",
@@ -35,18 +46,18 @@ class Http2Stream:
     )
 
     def __init__(
-        self, connection: Http2Connection, stream_id: int, body: bytes, *, stream: bool
+        self, connection: _Connection, stream_id: int, body: bytes, *, stream: bool
     ) -> None:
         self._connection = connection
         self.stream_id = stream_id
         self.unsent = memoryview(body)
-        self.future: asyncio.Future[Response] = connection.pool.loop.create_future()
+        self.future: asyncio.Future[Response] = connection.loop.create_future()
         self.headers: list[tuple[bytes, bytes]] = []
         self.deadline = inf
         self._status = 0
         self._body: list[bytes] = []
         self._size = self._unacknowledged = 0
-        self._may_stream, self._paused = stream, False
+        self._may_stream = stream
         self._stream: BodyStream | None = None
 
     def on_headers(self, fields: list[tuple[bytes, bytes]]) -> None:
@@ -67,8 +78,8 @@ class Http2Stream:
             self._size += len(data)
             self._body.append(data)
             self.resume()
-            if self._size > self._connection.pool.limit:
-                limit = self._connection.pool.limit
+            if self._size > self._connection.limit:
+                limit = self._connection.limit
                 self.fail(
                     UpstreamError(
                         "unusable", f"the response is larger than {limit} bytes", sent=True
@@ -78,7 +89,6 @@ class Http2Stream:
             return
         self._stream.push(data)
         if self._stream.full:
-            self._paused = True
             self.deadline = inf
         else:
             self.resume()
@@ -98,7 +108,7 @@ class Http2Stream:
             self.future.set_exception(error)
 
     def _begin_streaming(self) -> None:
-        self._stream = BodyStream(self, self._connection.pool.loop)
+        self._stream = BodyStream(self, self._connection.loop)
         if not self.future.done():
             self.future.set_result(Response(self._status, self.headers, b"", self._stream))
 
@@ -109,9 +119,8 @@ class Http2Stream:
 
     def resume(self) -> None:
         """Reopen the flow-control window for the data consumed so far."""
-        self._paused = False
         if self._stream is not None:
-            self.deadline = self._connection.pool.loop.time() + STREAM_IDLE_SECONDS
+            self.deadline = self._connection.loop.time() + STREAM_IDLE_SECONDS
         self._connection.acknowledge(self, self.release())
 
     def release(self) -> int:

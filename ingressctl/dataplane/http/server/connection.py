@@ -6,13 +6,17 @@ import asyncio
 import logging
 from math import inf
 from time import perf_counter
-from typing import TYPE_CHECKING, cast
+from typing import Protocol, cast
 
 from ingressctl.dataplane.http import wire
+from ingressctl.dataplane.http.deadlines import DeadlineTracker
+from ingressctl.dataplane.http.head_cache import HeadCache
 from ingressctl.dataplane.http.interfaces import (
     DropConnectionError,
     Headers,
     Request,
+    RequestHandler,
+    RequestObserver,
     Response,
     UpstreamError,
 )
@@ -20,18 +24,46 @@ from ingressctl.dataplane.http.server import builtin_routes
 from ingressctl.dataplane.http.server.request_parser import (
     ParsedRequest,
     RejectedRequest,
+    RequestHead,
     RequestParser,
 )
+from ingressctl.dataplane.http.server.request_queue import RequestQueue
 from ingressctl.dataplane.http.server.response_writer import ResponseWriter
-
-if TYPE_CHECKING:
-    from ingressctl.dataplane.http.server.http_server import HttpServer
+from ingressctl.dataplane.http.server.settings import ServerSettings
 
 LOG = logging.getLogger("ingressctl.router")
 
 CONTINUE = b"HTTP/1.1 100 Continue\r\n\r\n"
 LINGER_SECONDS = 2.0
 """Time for a client that is still sending to read the error response."""
+
+
+class _Server(Protocol):
+    """The server state that all connections share."""
+
+    loop: asyncio.AbstractEventLoop
+    deadlines: DeadlineTracker
+    engine: RequestHandler
+    settings: ServerSettings
+    admission: RequestQueue
+    watcher: RequestObserver
+    heads: HeadCache[RequestHead]
+    connections: set[ServerConnection]
+    unready: bool
+    draining: bool
+
+    @property
+    def date(self) -> bytes:
+        """The Date header line."""
+        ...
+
+    def log_interrupted_stream(self, reason: str) -> None:
+        """Report a response that ended early."""
+        ...
+
+    def remove_connection(self, connection: ServerConnection) -> None:
+        """Stop tracking a closed connection."""
+        ...
 
 
 class ServerConnection(asyncio.Protocol):
@@ -57,7 +89,7 @@ class ServerConnection(asyncio.Protocol):
         "size",
     )
 
-    def __init__(self, server: HttpServer) -> None:
+    def __init__(self, server: _Server) -> None:
         self._server = server
         self._loop = server.loop
         self._settings = server.settings

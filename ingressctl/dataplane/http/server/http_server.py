@@ -11,11 +11,10 @@ import logging
 import socket
 from email.utils import formatdate
 from time import time
-from typing import Protocol
 
 from ingressctl.dataplane.http.deadlines import DeadlineTracker
 from ingressctl.dataplane.http.head_cache import HeadCache
-from ingressctl.dataplane.http.interfaces import Request, RequestHandler
+from ingressctl.dataplane.http.interfaces import Request, RequestHandler, RequestObserver
 from ingressctl.dataplane.http.server.connection import ServerConnection
 from ingressctl.dataplane.http.server.request_parser import RequestHead
 from ingressctl.dataplane.http.server.request_queue import RequestQueue
@@ -25,27 +24,6 @@ LOG = logging.getLogger("ingressctl.router")
 
 DRAIN_GRACE_SECONDS = 0.1
 """Time allowed at shutdown for reading requests from paused connections."""
-
-
-class RequestObserver(Protocol):
-    """Receives an event for every request except health probes."""
-
-    def begun(self) -> None:
-        """Record that a complete request arrived."""
-        ...
-
-    def ended(
-        self, request: Request, status: int, size: int, seconds: float, cause: str = ""
-    ) -> None:
-        """Record a finished request. Status 0 means that the client disconnected."""
-        ...
-
-    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
-        """Record a rejected request, for which `begun` was never called.
-
-        Status 0 means that the client disconnected before sending the whole request.
-        """
-        ...
 
 
 class NullObserver:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ingressctl.api import switches
 from ingressctl.api.formats import gjson
 from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.kserve.inferencegraphs import ROOT, Fallback, Node, Spec
 from ingressctl.api.kserve.inferencegraphs import Step as StepSpec
+from ingressctl.api.switches import Switch
 from ingressctl.core.differences import Compat
 from ingressctl.dataplane.http.client import targets
 from ingressctl.dataplane.http.interfaces import CallMetrics, MetricsRegistry, Upstream
@@ -125,7 +125,7 @@ class GraphBuilder:
             return None
         return gjson.parse(
             text,
-            typed=self.options.compat.differs(switches.Switch.ROUTER_TYPED_COMPARISONS),
+            typed=self.options.compat.differs(Switch.ROUTER_TYPED_COMPARISONS),
             lenient=True,
         )
 
@@ -190,7 +190,7 @@ class GraphBuilder:
             series=series,
             accepts_gzip=not self.behavior.forwards_entity_headers,
         )
-        if self.options.compat.differs(switches.Switch.ROUTER_RETURN_REDIRECTS):
+        if self.options.compat.differs(Switch.ROUTER_RETURN_REDIRECTS):
             return self._apply_policies(call, step, series)
         return self._apply_policies(RedirectFollowingCall(call, step.serviceUrl), step, series)
 

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from ingressctl.api.kserve.inferencegraphs import ROOT, Spec
 from ingressctl.api.switches import Switch
 from ingressctl.core.differences import Compat
+from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.interfaces import (
     Headers,
     MetricsRegistry,
@@ -121,4 +122,4 @@ class GraphEngine:
         for name, _ in found:
             if name == b"content-type":
                 return found
-        return [errors.JSON, *found]
+        return [wire.JSON, *found]

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Sequence
 
 from ingressctl.api.formats import gjson
+from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.interfaces import Response
 from ingressctl.dataplane.router.execution.nodes import (
     BaseNode,
@@ -120,7 +121,7 @@ class EnsembleNode(BaseNode):
             for field in response.headers
             if field[0] not in _UNMERGED_HEADERS
         ]
-        return Response(200, [errors.JSON, *forwarded], bodies.build_object(members))
+        return Response(200, [wire.JSON, *forwarded], bodies.build_object(members))
 
 
 def _cancel_tasks(tasks: list[Task]) -> None:

@@ -10,9 +10,8 @@ from typing import Literal
 
 import orjson
 
+from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.interfaces import Response, UpstreamError
-
-JSON = (b"content-type", b"application/json")
 
 ErrorKind = Literal["step", "route", "input", "graph"]
 """A failed call, an unmatched Switch, an unreadable request, or an invalid graph."""
@@ -35,14 +34,9 @@ def from_upstream_error(failure: UpstreamError, label: str) -> NodeError:
     return NodeError("step", status, f"{label}: {failure.text}")
 
 
-def encode_body(cause: str) -> bytes:
-    """Encode the JSON body of an error response."""
-    return orjson.dumps({"error": "Failed to process request", "cause": cause})
-
-
 def build_response(status: int, cause: str) -> Response:
     """Build an error response."""
-    return Response(status, (JSON,), encode_body(cause), cause=cause)
+    return Response(status, (wire.JSON,), wire.encode_error_body(cause), cause=cause)
 
 
 def encode_ensemble_member(failure: NodeError) -> bytes:

@@ -25,6 +25,7 @@ from ingressctl.dataplane.http.server.request_queue import (
     MIN_CONCURRENCY,
     RequestQueue,
 )
+from ingressctl.dataplane.router import graph_settings
 from ingressctl.dataplane.router.runtime import graph_loader, metrics_endpoint
 from ingressctl.dataplane.router.runtime.counters import (
     MetricsSnapshot,
@@ -155,7 +156,9 @@ class WorkerProcess:
 
     def _build_settings(self, spec: Spec) -> settings.ServerSettings:
         config = self._config
-        return settings.from_graph(spec, config.compat, max_request_bytes=config.max_request_bytes)
+        return graph_settings.from_graph(
+            spec, config.compat, max_request_bytes=config.max_request_bytes
+        )
 
     async def _watch_file(self) -> None:
         """Reload the graph whenever its file changes."""

@@ -41,24 +41,24 @@ class Replica:
     def __init__(self, port: int, gateway_port: int, **more: Any) -> None:
         self.picture = ObjectStore(Settings())
         self.woken: list[Ref] = []
-        more = {"settle": 0.0, "away": 0.0, **more}
+        more = {"settle": 0.0, "reconnect_grace": 0.0, **more}
         self.proxies = EnvoyFleet(FleetOptions(f"[::]:{port}", gateway_port, "::", **more))
         self.proxies.start(self.picture, self.woken.append)
         self._task: asyncio.Task[None] | None = None
         self.data: dict[str, bytes] = {}
 
-    def trust(self, data: dict[str, bytes]) -> None:
+    def set_certificates(self, data: dict[str, bytes]) -> None:
         self.data = data
-        self.proxies.trust(data, HOST)
+        self.proxies.set_certificates(data, HOST)
 
     def put(self, *objects: Raw) -> None:
         for obj in objects:
             self.picture.apply_changes([(ref_of(obj), obj)])
-            self.proxies.moved(ref_of(obj))
+            self.proxies.handle_change(ref_of(obj))
 
-    def carry(self, *routes: Route) -> None:
+    def set_routes(self, *routes: Route) -> None:
         for route in routes:
-            self.proxies.carry(route.owner.ref, (route,), Keep(), hosts=())
+            self.proxies.set_routes(route.owner.ref, (route,), Keep(), hosts=())
 
     async def serve(self) -> None:
         """Start the server and wait until it is ready."""

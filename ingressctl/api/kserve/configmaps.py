@@ -271,8 +271,10 @@ def list_type_errors(error: ValidationError, *, key: str) -> tuple[tuple[str, st
         found.append(
             (
                 path,
-                f"unable to parse {key} config json: {path}: "
-                f"{pydantic_errors.get_message(problem)}",
+                (
+                    f"unable to parse {key} config json: {path}: "
+                    f"{pydantic_errors.get_message(problem)}"
+                ),
             )
         )
     return tuple(found)

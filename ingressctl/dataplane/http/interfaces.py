@@ -16,11 +16,11 @@ Headers = Sequence[tuple[bytes, bytes]]
 class Request:
     """A fully received client request.
 
-    `method` and `target` are as sent. `until` is the deadline on the event loop's clock, or None.
+    `method` and `target` are as sent. `deadline` is a time on the event loop's clock, or None.
     `max_bytes` is the body size limit, which also applies after decompression.
     """
 
-    __slots__ = ("body", "headers", "max_bytes", "method", "target", "until")
+    __slots__ = ("body", "deadline", "headers", "max_bytes", "method", "target")
 
     def __init__(
         self,
@@ -28,14 +28,14 @@ class Request:
         target: bytes,
         headers: Headers,
         body: bytes,
-        until: float | None = None,
+        deadline: float | None = None,
         max_bytes: int | None = None,
     ) -> None:
         self.method = method
         self.target = target
         self.headers = headers
         self.body = body
-        self.until = until
+        self.deadline = deadline
         self.max_bytes = max_bytes
 
 
@@ -131,11 +131,11 @@ class CallMetrics(Protocol):
         """Record the end of a call. Every `begin` is matched by one `end`."""
         ...
 
-    def retried(self) -> None:
+    def record_retry(self) -> None:
         """Count a retry."""
         ...
 
-    def fell_back(self) -> None:
+    def record_fallback(self) -> None:
         """Count a call to the fallback."""
         ...
 
@@ -157,7 +157,7 @@ class Upstream(Protocol):
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes = b"POST",
     ) -> Response:
@@ -180,18 +180,18 @@ class RequestHandler(Protocol):
 class RequestObserver(Protocol):
     """Receives an event for every request except health probes."""
 
-    def begun(self) -> None:
+    def record_start(self) -> None:
         """Record that a complete request arrived."""
         ...
 
-    def ended(
+    def record_end(
         self, request: Request, status: int, size: int, seconds: float, cause: str = ""
     ) -> None:
         """Record a finished request. Status 0 means that the client disconnected."""
         ...
 
-    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
-        """Record a rejected request, for which `begun` was never called.
+    def record_rejection(self, status: int, cause: str, request: Request | None = None) -> None:
+        """Record a rejected request, for which `record_start` was never called.
 
         Status 0 means that the client disconnected before sending the whole request.
         """

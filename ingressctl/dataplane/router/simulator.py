@@ -219,11 +219,11 @@ class _Recorder(DecisionListener):
         """Return a tracker that attributes calls to this step."""
         return _StepTracker(self, (node, step))
 
-    def skipped(self, node: str, step: str, reason: str) -> None:
+    def record_skipped(self, node: str, step: str, reason: str) -> None:
         """Record a skipped step."""
         self.events.append(StepEvent("skipped", node, step, reason))
 
-    def taken(self, node: str, step: str, reason: str) -> None:
+    def record_selected(self, node: str, step: str, reason: str) -> None:
         """Record a selected step."""
         self.events.append(StepEvent("taken", node, step, reason))
 
@@ -237,7 +237,7 @@ class _Recorder(DecisionListener):
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes = b"POST",
     ) -> Response:
@@ -301,10 +301,10 @@ class _StepTracker:
     def end(self, outcome: CallOutcome, seconds: float) -> None:
         """Do nothing, because the call records its own result."""
 
-    def retried(self) -> None:
+    def record_retry(self) -> None:
         """Do nothing, because each attempt is recorded as a call."""
 
-    def fell_back(self) -> None:
+    def record_fallback(self) -> None:
         """Attribute the next call to the step's fallback."""
         node, step = self.step_id
         self.recorder.begin((node, f"{step}{FALLBACK_SUFFIX}"))

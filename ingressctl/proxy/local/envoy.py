@@ -37,7 +37,7 @@ class EnvoyError(Exception):
 
 
 def find_binary() -> str:
-    """Return the Envoy of the installed wheel, else the one on the PATH. Raises EnvoyFault."""
+    """Return the Envoy of the installed wheel, else the one on the PATH. Raises EnvoyError."""
     path = next(_find_binaries(), None)
     if path is None:
         raise EnvoyError(

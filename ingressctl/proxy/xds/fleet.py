@@ -50,8 +50,8 @@ class FleetOptions:
         gateway_port: Port on which Envoys accept client traffic.
         gateway_address: Address on which Envoys accept client traffic.
         settle: Assumed drain time for an Envoy that sends no load reports.
-        away: Time a disconnected Envoy has to reconnect.
-        unasked: Assumed propagation time at replicas that cannot be queried.
+        reconnect_grace: Time a disconnected Envoy has to reconnect.
+        peer_delay: Assumed propagation time at replicas that cannot be queried.
         replicas: Addresses at which the controller replicas can be queried.
     """
 
@@ -59,15 +59,15 @@ class FleetOptions:
     gateway_port: int
     gateway_address: str = "::"
     settle: float = 5.0
-    away: float = RECONNECT_GRACE_SECONDS
-    unasked: float = 0.0
+    reconnect_grace: float = RECONNECT_GRACE_SECONDS
+    peer_delay: float = 0.0
     replicas: tuple[PeerAddress, ...] = ()
     options: GatewayOptions = DEFAULTS
 
     @property
     def is_single_replica(self) -> bool:
         """Whether there is no other replica."""
-        return not (self.replicas or self.unasked)
+        return not (self.replicas or self.peer_delay)
 
 
 @dataclass(slots=True)
@@ -85,7 +85,7 @@ class EnvoyFleet:
         self._options = options
         self._drains = DrainMonitor(options.settle)
         self._credentials = TlsCredentials()
-        self._peer_acks = PeerAckTracker(options.unasked, options.away)
+        self._peer_acks = PeerAckTracker(options.peer_delay, options.reconnect_grace)
         self._peers = PeerSync(
             options.replicas,
             self._peer_acks,
@@ -119,7 +119,7 @@ class EnvoyFleet:
         self._requeue = wake
         self._world = world
 
-    def trust(self, data: Mapping[str, bytes], host: str) -> None:
+    def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
         """Switch to the certificates and CAs in `data`; `host` is the TLS server name."""
         self._credentials.renew(data, host)
 
@@ -153,7 +153,7 @@ class EnvoyFleet:
         if self._server is not None:
             await self._server.stop()
 
-    def carry(
+    def set_routes(
         self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
     ) -> None:
         """Replace the owner's routes, retaining the previous ones that `keep` selects.
@@ -177,20 +177,20 @@ class EnvoyFleet:
         if new != old or self._inherited.has_released:
             self._schedule_flush()
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Handle a change to a Service or an EndpointSlice."""
         if self._complete.is_set():
             self._changed_services.update(dict.fromkeys(self._facts.handle_change(ref)))
             self._schedule_flush()
 
-    def unacknowledged(self, owner: Ref) -> bool:
+    def has_unacked_routes(self, owner: Ref) -> bool:
         """Return whether any Envoy has yet to acknowledge the owner's latest routes."""
         pending = self._has_unacked_routes(owner, self._find_first_unacked())
         if pending:
             self._waiting.setdefault(owner, set())
         return pending
 
-    def held(self, owner: Ref, service: tuple[str, str]) -> bool:
+    def is_draining(self, owner: Ref, service: tuple[str, str]) -> bool:
         """Return whether any Envoy may still send requests to one of the owner's Services."""
         target = Service(*service)
         in_use = self._is_in_use_for_owner(owner, target, self._find_first_unacked())
@@ -205,7 +205,7 @@ class EnvoyFleet:
                 _log_nack,
                 on_progress=self._schedule_check,
                 drains=True,
-                reconnect_grace=self._options.away,
+                reconnect_grace=self._options.reconnect_grace,
                 services=(self._drains.handler, self._peers.handler),
                 inherited=self._inherited,
                 on_reconnect=self._adopt_clusters,

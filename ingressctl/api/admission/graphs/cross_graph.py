@@ -30,7 +30,7 @@ def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
         if chain:
             cycle = " -> ".join(f"{ref.namespace}/{ref.name}" for ref in (start, *chain))
             yield Refusal(
-                f"{path} closes a loop of graphs: {cycle}; a request would never end",
+                f"{path} closes a loop of graphs: {cycle}; a request would never finish",
                 path,
                 "target a service, or a graph that does not call this one",
                 Switch.GRAPH_REJECT_CYCLES,

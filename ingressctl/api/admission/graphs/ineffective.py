@@ -89,7 +89,7 @@ def _check_step_timeout(location: StepLocation, limit: int | None) -> Iterator[R
     value = durations.parse_seconds(location.step.timeout)
     if value is not None and limit is not None and 0 < limit < value:
         yield Refusal(
-            f"timeout of {location} is {location.step.timeout}, longer than that of the graph, "
+            f"timeout of {location} is {location.step.timeout}, longer than spec.timeout, "
             f"which ends every request after {limit}s",
             f"{location.path}.timeout",
             "shorten the step timeout, or raise spec.timeout",

@@ -45,7 +45,7 @@ def _validate_resolved(target: Step | Fallback, path: str, subject: str) -> Iter
         name = getattr(target, field)
         if name:
             yield Refusal(
-                f"{subject} names {kind} that only the controller resolves: {name!r}",
+                f"{subject} refers to {kind}, which only the controller can resolve: {name!r}",
                 f"{path}.{field}",
                 "set serviceUrl, such as http://host:8080/path",
                 Switch.GRAPH_VALIDATE_URLS,

@@ -128,7 +128,7 @@ def _reject_cycle(location: StepLocation, path: str, chain: list[str], target: s
     names = [*chain[chain.index(target) :], target]
     cycle = " -> ".join(names if len(names) <= 12 else [*names[:6], "...", *names[-5:]])
     return Refusal(
-        f"{location} closes a loop: {cycle}; a request would never end",
+        f"{location} closes a loop: {cycle}; a request would never finish",
         path,
         "target a service, or a node that does not lead back to this one",
         Switch.GRAPH_REJECT_CYCLES,

@@ -24,18 +24,19 @@ class InvalidConditionError(ValueError):
 
 
 class Condition:
-    """A compiled condition.
+    """A compiled condition."""
 
-    `always` is true if it matches every document that has the arrays it refers to.
-    """
-
-    __slots__ = ("_fast", "_getter", "always", "text")
+    __slots__ = ("_fast", "_getter", "text")
 
     def __init__(self, text: str, getter: Getter, fast: fast_path.DocumentPredicate | None) -> None:
         self.text = text
-        self.always = _is_always_true(text, getter)
         self._getter = getter
         self._fast = fast
+
+    @property
+    def always(self) -> bool:
+        """Whether the condition matches every document that has the arrays it refers to."""
+        return _is_always_true(self.text, self._getter)
 
     @property
     def uses_fast_path(self) -> bool:

@@ -16,7 +16,7 @@ TTL_SECONDS = 5.0
 
 class _CacheEntry(NamedTuple):
     addresses: list[str]
-    until: float
+    expires_at: float
 
 
 class Resolver:
@@ -35,7 +35,7 @@ class Resolver:
         if host == "localhost" or host.endswith(".localhost"):
             return ["127.0.0.1"]  # RFC 6761 6.3; not every system's resolver knows it
         cached = self._cache.get(host)
-        if cached is not None and cached.until > self._loop.time():
+        if cached is not None and cached.expires_at > self._loop.time():
             return cached.addresses
         task = self._pending.get(host)
         if task is None:

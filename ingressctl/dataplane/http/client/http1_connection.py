@@ -68,12 +68,12 @@ class Http1Connection(asyncio.Protocol):
         self.deadline = inf
 
     def send(
-        self, head: bytes, body: bytes, *, until: float | None, stream: bool
+        self, head: bytes, body: bytes, *, deadline: float | None, stream: bool
     ) -> asyncio.Future[Response]:
         """Send a request. The future resolves to the response or raises UpstreamError."""
         self._parser.expect()
         self._may_stream = stream
-        self.deadline = inf if until is None else until
+        self.deadline = inf if deadline is None else deadline
         future = self._future = self._pool.loop.create_future()
         if len(body) < wire.COALESCE_BYTES:
             self._transport.write(head + body)

@@ -89,7 +89,7 @@ class Http2Connection(asyncio.Protocol):
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes,
     ) -> Http2Stream:
@@ -109,7 +109,7 @@ class Http2Connection(asyncio.Protocol):
             text = "the request cannot be encoded as HTTP/2"
             raise UpstreamError("unusable", text, sent=False) from None
         exchange = self._exchanges[stream_id] = Http2Stream(self, stream_id, body, stream=stream)
-        exchange.deadline = inf if until is None else until
+        exchange.deadline = inf if deadline is None else deadline
         self.deadline = inf
         self.pool.deadlines.add(exchange)
         self._send_body(exchange)

@@ -33,15 +33,15 @@ class Http2Pool:
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes,
     ) -> Response:
         """Send a request, retrying once if the server is known not to have processed it."""
         for last in (False, True):
-            connection = await self._acquire(until)
+            connection = await self._acquire(deadline)
             exchange = connection.send(
-                target, headers, body, until=until, stream=stream, method=method
+                target, headers, body, deadline=deadline, stream=stream, method=method
             )
             try:
                 return await exchange.future
@@ -72,11 +72,13 @@ class Http2Pool:
         if waiter is not None:
             waiter.set_result(failure)
 
-    async def _acquire(self, until: float | None) -> Http2Connection:
+    async def _acquire(self, deadline: float | None) -> Http2Connection:
         """Wait for a connection with spare capacity. Raises UpstreamError."""
-        deadline = self.loop.time() + ACQUIRE_TIMEOUT_SECONDS
+        connect_deadline = self.loop.time() + ACQUIRE_TIMEOUT_SECONDS
         try:
-            async with asyncio.timeout_at(deadline if until is None else min(deadline, until)):
+            async with asyncio.timeout_at(
+                connect_deadline if deadline is None else min(connect_deadline, deadline)
+            ):
                 while True:
                     for connection in self._connections:
                         if connection.has_capacity:
@@ -84,7 +86,7 @@ class Http2Pool:
                     await self._wait_for_capacity()
         except TimeoutError:
             if (
-                until is not None and until <= deadline
+                deadline is not None and deadline <= connect_deadline
             ):  # timers can fire early, so ignore the clock
                 text = "the step timed out"
                 raise UpstreamError("late", text, sent=False) from None

@@ -45,7 +45,7 @@ class HttpClient:
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes = b"POST",
     ) -> Response:
@@ -55,7 +55,7 @@ class HttpClient:
         pool = self._pools.get((target.host, target.port, target.tls)) or self._create_pool(target)
         if target.h2c:
             return await self._get_http2_pool(pool, target).call(
-                target, headers, body, until=until, stream=stream, method=method
+                target, headers, body, deadline=deadline, stream=stream, method=method
             )
         fields = wire.encode_headers(headers)
         if fields.count(b"\n") != len(headers):
@@ -67,9 +67,9 @@ class HttpClient:
             fields,
             len(body),
         )
-        connection = pool.idle.pop() if pool.idle else await pool.connect(until)
+        connection = pool.idle.pop() if pool.idle else await pool.connect(deadline)
         while True:
-            response = connection.send(head, body, until=until, stream=stream)
+            response = connection.send(head, body, deadline=deadline, stream=stream)
             try:
                 return await response
             except asyncio.CancelledError:
@@ -82,7 +82,7 @@ class HttpClient:
                     raise
             finally:
                 del response  # avoid a reference cycle between the exception and this frame
-            connection = await pool.connect(until)
+            connection = await pool.connect(deadline)
 
     def close(self) -> None:
         """Close the pools and cancel background tasks."""

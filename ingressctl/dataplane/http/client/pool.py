@@ -54,7 +54,7 @@ class ConnectionPool:
         self._resolver = resolver
         self._rotation = 0
 
-    async def connect(self, until: float | None) -> Http1Connection:
+    async def connect(self, deadline: float | None) -> Http1Connection:
         """Open a new connection. Raises UpstreamError."""
         origin = self._origin
 
@@ -73,21 +73,21 @@ class ConnectionPool:
                 raise
             return connection
 
-        return await self.dial(attempt, until)
+        return await self.dial(attempt, deadline)
 
-    async def dial(self, attempt: Callable[[str, int], Awaitable[T]], until: float | None) -> T:
+    async def dial(self, attempt: Callable[[str, int], Awaitable[T]], deadline: float | None) -> T:
         """Run `attempt` on each address until one succeeds. Raises UpstreamError."""
         now = self.loop.time()
-        deadline = now + CONNECT_TIMEOUT_SECONDS
-        if until is not None and until <= now:
+        connect_deadline = now + CONNECT_TIMEOUT_SECONDS
+        if deadline is not None and deadline <= now:
             raise UpstreamError("late", "timed out before the step was called", sent=False)
         try:
             async with asyncio.timeout_at(
-                deadline if until is None else min(deadline, until)
+                connect_deadline if deadline is None else min(connect_deadline, deadline)
             ) as limit:
                 return await self._try_addresses(attempt)
         except TimeoutError:
-            if until is not None and until <= deadline and limit.expired():
+            if deadline is not None and deadline <= connect_deadline and limit.expired():
                 raise UpstreamError("late", "the step timed out", sent=False) from None
             raise UpstreamError("unreachable", "connection timed out", sent=False) from None
         except ssl.SSLError as error:

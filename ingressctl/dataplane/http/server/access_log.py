@@ -13,8 +13,7 @@ from typing import BinaryIO
 
 import orjson
 
-from ingressctl.dataplane.http.interfaces import Request
-from ingressctl.dataplane.http.server.http_server import RequestObserver
+from ingressctl.dataplane.http.interfaces import Request, RequestObserver
 
 FLUSH_SECONDS = 0.2
 FLUSH_BYTES = 65_536
@@ -32,15 +31,15 @@ class AccessLog:
         self._size = 0
         self._timer: asyncio.TimerHandle | None = None
 
-    def begun(self) -> None:
+    def record_start(self) -> None:
         """Forward the start of a request."""
-        self._delegate.begun()
+        self._delegate.record_start()
 
-    def ended(
+    def record_end(
         self, request: Request, status: int, size: int, seconds: float, cause: str = ""
     ) -> None:
         """Log a finished request. Status 0 means that the client disconnected."""
-        self._delegate.ended(request, status, size, seconds, cause)
+        self._delegate.record_end(request, status, size, seconds, cause)
         sizes = {"bytes_in": len(request.body), "bytes_out": size, "seconds": round(seconds, 6)}
         cause_field = {"cause": cause} if cause else {}
         request_fields, header_fields = _get_request_fields(request), _get_header_fields(request)
@@ -55,9 +54,9 @@ class AccessLog:
             }
         )
 
-    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
+    def record_rejection(self, status: int, cause: str, request: Request | None = None) -> None:
         """Log a request that was rejected before it reached the handler."""
-        self._delegate.refused(status, cause, request)
+        self._delegate.record_rejection(status, cause, request)
         request_fields, header_fields = (
             (_get_request_fields(request), _get_header_fields(request)) if request else ({}, {})
         )

@@ -20,10 +20,10 @@ MAX_QUEUED_BYTES = 2_000_000
 class PausableReader(Protocol):
     """A connection. `size` is its last body size, which is the estimate for the next one."""
 
-    gone: bool
+    disconnected: bool
     size: int
 
-    def read_on(self) -> None:
+    def resume_reading(self) -> None:
         """Resume reading."""
         ...
 
@@ -56,7 +56,7 @@ class Backlog:
         self._reserved = max(0, self._reserved - size)
 
     def postpone(self, reader: PausableReader) -> bool:
-        """Return whether the reader must pause. If so, its `read_on` is called later."""
+        """Return whether the reader must pause. If so, its `resume_reading` is called later."""
         if not self._paused and self.queued_bytes + self._reserved < MAX_QUEUED_BYTES:
             return False
         self._paused.append(reader)
@@ -66,9 +66,9 @@ class Backlog:
         """Resume as many paused readers as the budget allows."""
         while self._paused and self.queued_bytes + self._reserved < MAX_QUEUED_BYTES:
             reader = self._paused.popleft()
-            if not reader.gone:
+            if not reader.disconnected:
                 self._reserved += reader.size
-                reader.read_on()
+                reader.resume_reading()
 
     def expire_reservations(self) -> None:
         """Drop unused reservations and resume other readers."""
@@ -79,5 +79,5 @@ class Backlog:
         """Resume every reader, so that no unread request is lost at shutdown."""
         paused, self._paused = self._paused, deque()
         for reader in paused:
-            if not reader.gone:
-                reader.read_on()
+            if not reader.disconnected:
+                reader.resume_reading()

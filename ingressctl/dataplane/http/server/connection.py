@@ -46,7 +46,7 @@ class _Server(Protocol):
     engine: RequestHandler
     settings: ServerSettings
     admission: RequestQueue
-    watcher: RequestObserver
+    observer: RequestObserver
     heads: HeadCache[RequestHead]
     connections: set[ServerConnection]
     unready: bool
@@ -85,7 +85,7 @@ class ServerConnection(asyncio.Protocol):
         "_used_handler",
         "_writer",
         "deadline",
-        "gone",
+        "disconnected",
         "size",
     )
 
@@ -99,7 +99,7 @@ class ServerConnection(asyncio.Protocol):
         )
         self._request: Request | None = None
         self._task: asyncio.Task[None] | None = None
-        self._queued = self._starting = self._closing = self.gone = False
+        self._queued = self._starting = self._closing = self.disconnected = False
         self._idle = True
         self._used_handler = False  # whether the last request went to the handler
         self._started_at = 0.0
@@ -141,11 +141,11 @@ class ServerConnection(asyncio.Protocol):
 
     def connection_lost(self, exc: Exception | None) -> None:
         """Unregister the connection and cancel its queued or running request."""
-        self.gone = self._writer.disconnected = True
+        self.disconnected = self._writer.disconnected = True
         self._server.deadlines.discard(self)
         self._server.remove_connection(self)
         if self._parser.phase == "body" and not self._parser.stopped:
-            self._server.watcher.refused(
+            self._server.observer.record_rejection(
                 0, "client disconnected", self._parser.get_partial_request()
             )
         self._parser.close()
@@ -168,7 +168,7 @@ class ServerConnection(asyncio.Protocol):
         """Clear the write timeout and continue."""
         self._writer.resume()
         self.deadline = inf
-        if self._request is None and not self.gone:
+        if self._request is None and not self.disconnected:
             self._advance()
 
     # Timeouts.
@@ -228,9 +228,9 @@ class ServerConnection(asyncio.Protocol):
             self.deadline = inf
             self._transport.pause_reading()
         else:
-            self.read_on()
+            self.resume_reading()
 
-    def read_on(self) -> None:
+    def resume_reading(self) -> None:
         """Resume reading and restart the timeout."""
         if self._transport.is_closing():
             return
@@ -249,7 +249,7 @@ class ServerConnection(asyncio.Protocol):
             self._transport.write(CONTINUE)
 
     def _process_next(self) -> None:
-        if self.gone or self._request is not None or not self._parser.arrived:
+        if self.disconnected or self._request is not None or not self._parser.arrived:
             return
         arrived = self._parser.arrived.popleft()
         if isinstance(arrived, RejectedRequest):
@@ -267,22 +267,22 @@ class ServerConnection(asyncio.Protocol):
         self._used_handler = response is None
         if response is not None:
             if response.status == 405:  # probes are not logged or counted
-                server.watcher.refused(response.status, builtin_routes.ONLY_POST, request)
+                server.observer.record_rejection(response.status, builtin_routes.ONLY_POST, request)
             self._reply(response.status, response.headers, response.body)
             return
         self._started_at = perf_counter()
         timeouts = self._settings.timeouts
         request.max_bytes = self._settings.limits.body_bytes
         if timeouts.response is not None and self._settings.behavior.responds_on_timeout:
-            request.until = self._loop.time() + timeouts.response
-        server.watcher.begun()
+            request.deadline = self._loop.time() + timeouts.response
+        server.observer.record_start()
         self.size = len(request.body)
         self._queued = True
         if not server.admission.submit(self):
             self._queued = False
             self._send_error(503, "the request queue is full", ((b"retry-after", b"1"),))
 
-    def admitted(self) -> None:
+    def on_admitted(self) -> None:
         """Start the handler now that the request has a slot."""
         self._queued = False
         self._starting = True
@@ -317,7 +317,7 @@ class ServerConnection(asyncio.Protocol):
             and not self._settings.behavior.responds_on_timeout
             and perf_counter() > self._started_at + timeouts.response
         )
-        if late or self.gone:
+        if late or self.disconnected:
             self._drop()
             return
         self._record_result(response.status, len(response.body), response.cause)
@@ -336,7 +336,7 @@ class ServerConnection(asyncio.Protocol):
             _log_internal_error(defect)
             self._drop()
         else:
-            self._record_result(0 if self.gone else response.status, sent)
+            self._record_result(0 if self.disconnected else response.status, sent)
             self._finish_request()
         finally:
             await wire.close_stream(response.stream)
@@ -358,7 +358,7 @@ class ServerConnection(asyncio.Protocol):
         self._closing = True
         self._parser.stopped = True
         self._writer.keep_alive = False
-        self._server.watcher.refused(rejection.status, rejection.cause, rejection.request)
+        self._server.observer.record_rejection(rejection.status, rejection.cause, rejection.request)
         body = wire.encode_error_body(rejection.cause)
         headers = (wire.JSON, builtin_routes.ALLOW) if rejection.status == 405 else (wire.JSON,)
         self._writer.write_buffered(rejection.status, headers, body, date=self._server.date)
@@ -380,7 +380,7 @@ class ServerConnection(asyncio.Protocol):
     def _record_result(self, status: int, size: int, cause: str = "") -> None:
         if self._request is not None:
             seconds = perf_counter() - self._started_at
-            self._server.watcher.ended(self._request, status, size, seconds, cause)
+            self._server.observer.record_end(self._request, status, size, seconds, cause)
 
     # Shutdown.
 

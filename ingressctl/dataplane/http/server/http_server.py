@@ -29,15 +29,15 @@ DRAIN_GRACE_SECONDS = 0.1
 class NullObserver:
     """A RequestObserver that records nothing."""
 
-    def begun(self) -> None:
+    def record_start(self) -> None:
         """Do nothing."""
 
-    def ended(
+    def record_end(
         self, request: Request, status: int, size: int, seconds: float, cause: str = ""
     ) -> None:
         """Do nothing."""
 
-    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
+    def record_rejection(self, status: int, cause: str, request: Request | None = None) -> None:
         """Do nothing."""
 
 
@@ -50,13 +50,13 @@ class HttpServer:
         settings: ServerSettings,
         *,
         admission: RequestQueue | None = None,
-        watcher: RequestObserver | None = None,
+        observer: RequestObserver | None = None,
     ) -> None:
         self.loop = asyncio.get_running_loop()
         self.engine = engine
         self.settings = settings
         self.admission = admission or RequestQueue(limit=16, queue=1024)
-        self.watcher: RequestObserver = watcher or NullObserver()
+        self.observer: RequestObserver = observer or NullObserver()
         self.deadlines = DeadlineTracker(self.loop, self.admission.adjust_limit)
         self.heads = HeadCache[RequestHead]()
         self.connections: set[ServerConnection] = set()

@@ -31,12 +31,12 @@ BUDGET_TICKS = 10
 
 
 class QueuedRequest(Protocol):
-    """A request that needs a slot. `size` is its body size; `gone` means it was abandoned."""
+    """A request that needs a slot. `size` is its body size."""
 
-    gone: bool
+    disconnected: bool
     size: int
 
-    def admitted(self) -> None:
+    def on_admitted(self) -> None:
         """Start the request. It must call `RequestQueue.release` when it finishes."""
         ...
 
@@ -76,11 +76,11 @@ class RequestQueue:
         return True
 
     def abandon(self, request: QueuedRequest) -> None:
-        """Record that a queued request is `gone`. Its entry is removed lazily."""
+        """Record that a queued request's client disconnected. Its entry is removed lazily."""
         self.backlog.remove(request.size)
         self._abandoned += 1
         if self._abandoned > 64 and self._abandoned > len(self._pending) // 2:
-            self._pending = deque(request for request in self._pending if not request.gone)
+            self._pending = deque(request for request in self._pending if not request.disconnected)
             self._abandoned = 0
 
     def release(self, request: QueuedRequest) -> None:
@@ -119,7 +119,7 @@ class RequestQueue:
         if request.size > LARGE_BODY_BYTES:
             self._large_bodies[request] = (request.size, self._ticks)
             self._bytes += request.size
-        request.admitted()
+        request.on_admitted()
 
     def _release_budget(self, request: QueuedRequest) -> None:
         size, _ = self._large_bodies.pop(request, (0, 0))
@@ -128,11 +128,11 @@ class RequestQueue:
     def _admit(self) -> None:
         while self._pending:
             request = self._pending[0]
-            if request.gone:
+            if request.disconnected:
                 self._abandoned -= 1
             elif not self._has_capacity(request):
                 break
             self._pending.popleft()
-            if not request.gone:
+            if not request.disconnected:
                 self.backlog.remove(request.size)
                 self._begin(request)

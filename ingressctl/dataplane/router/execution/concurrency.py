@@ -20,7 +20,7 @@ class ConcurrencyLimiter:
         """The number of calls waiting for a slot."""
         return len(self._waiters)
 
-    async def acquire(self, until: float | None) -> bool:
+    async def acquire(self, deadline: float | None) -> bool:
         """Wait for a slot, which must be released later. Return False on timeout."""
         if self.free > 0 and not self._waiters:
             self.free -= 1
@@ -29,7 +29,7 @@ class ConcurrencyLimiter:
         waiter: asyncio.Future[None] = loop.create_future()
         self._waiters.append(waiter)
         try:
-            async with asyncio.timeout_at(until):
+            async with asyncio.timeout_at(deadline):
                 await waiter
         except TimeoutError:
             return self._stop_waiting(waiter)

@@ -89,10 +89,10 @@ class StepEntry:
 class DecisionListener:
     """Receives the routing decisions of nodes. Only `explain` uses one."""
 
-    def skipped(self, node: str, step: str, reason: str) -> None:
+    def record_skipped(self, node: str, step: str, reason: str) -> None:
         """Record that a step was skipped."""
 
-    def taken(self, node: str, step: str, reason: str) -> None:
+    def record_selected(self, node: str, step: str, reason: str) -> None:
         """Record that a step was selected or ended its node."""
 
 
@@ -115,7 +115,7 @@ class BaseNode:
 
     def _report_taken(self, entry: StepEntry, reason: str) -> None:
         if self.listener is not None:
-            self.listener.taken(self.name, entry.name, reason)
+            self.listener.record_selected(self.name, entry.name, reason)
 
 
 class SequenceNode(BaseNode):
@@ -154,7 +154,7 @@ class SequenceNode(BaseNode):
     def _report_rest_skipped(self, index: int, reason: str) -> None:
         if self.listener is not None:
             for entry in self.entries[index + 1 :]:
-                self.listener.skipped(self.name, entry.name, reason)
+                self.listener.record_skipped(self.name, entry.name, reason)
 
     async def _run_step(
         self, entry: StepEntry, run: RequestContext, payload: Payload, *, stream: bool
@@ -175,7 +175,7 @@ class SequenceNode(BaseNode):
         except (gjson.InvalidJsonError, compression.DecompressionError) as error:
             raise self._make_unreadable_error(entry, error) from None
         if self.listener is not None:
-            report = self.listener.taken if matched else self.listener.skipped
+            report = self.listener.record_selected if matched else self.listener.record_skipped
             report(self.name, entry.name, f"condition {entry.condition.text}")
         return matched
 
@@ -243,7 +243,7 @@ class SwitchNode(BaseNode):
                     self._report_taken(entry, f"condition {entry.condition.text}")
                     return entry
                 if self.listener is not None:
-                    self.listener.skipped(
+                    self.listener.record_skipped(
                         self.name, entry.name, f"condition {entry.condition.text}"
                     )
         except (gjson.InvalidJsonError, compression.DecompressionError) as error:
@@ -289,7 +289,9 @@ class SplitterNode(BaseNode):
             raise NodeError("graph", 500, "no route was selected by the splitter")
         entry = self.entries[index]
         if self.listener is not None:
-            self.listener.taken(self.name, entry.name, f"weight {entry.weight} of {self.total:g}")
+            self.listener.record_selected(
+                self.name, entry.name, f"weight {entry.weight} of {self.total:g}"
+            )
         return await entry.step.run(run, payload, stream=stream)
 
 

@@ -54,11 +54,11 @@ class RetryingCall:
             await asyncio.sleep(delay)
             delay *= 2
             if self.series is not None:
-                self.series.retried()
+                self.series.record_retry()
         return await self.call.run(run, payload, stream=stream)
 
     def _has_time(self, run: RequestContext, delay: float) -> bool:
-        return run.until is None or asyncio.get_running_loop().time() + delay < run.until
+        return run.deadline is None or asyncio.get_running_loop().time() + delay < run.deadline
 
 
 class LimitedCall(BaseCall):
@@ -73,7 +73,7 @@ class LimitedCall(BaseCall):
 
     async def attempt(self, run: RequestContext, payload: Payload, *, stream: bool) -> Response:
         """Acquire a slot, make the call, and release the slot when the response is complete."""
-        if not await self.limiter.acquire(run.until):
+        if not await self.limiter.acquire(run.deadline):
             raise UpstreamError("late", "timed out waiting for a concurrency slot", sent=False)
         try:
             response = await self.call.attempt(run, payload, stream=stream)
@@ -112,7 +112,7 @@ class FallbackStep:
                 return response
             await discard_response(response)
         if self.series is not None:
-            self.series.fell_back()
+            self.series.record_fallback()
         return await self.fallback.run(run, payload, stream=stream)
 
 
@@ -127,8 +127,8 @@ class TimeoutStep:
 
     async def run(self, run: RequestContext, payload: Payload, *, stream: bool) -> Response:
         """Run the step with the earlier of its own deadline and the request's."""
-        until = asyncio.get_running_loop().time() + self.seconds
-        return await self.step.run(run.with_deadline(until), payload, stream=stream)
+        deadline = asyncio.get_running_loop().time() + self.seconds
+        return await self.step.run(run.with_deadline(deadline), payload, stream=stream)
 
 
 async def discard_response(response: Response) -> None:

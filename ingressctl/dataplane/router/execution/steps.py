@@ -28,32 +28,32 @@ from ingressctl.dataplane.router.messages.propagation import Header, HeaderFilte
 class RequestContext:
     """The state of one request as it passes through a graph.
 
-    `until` is the deadline and `parent` is the trace context. `picked` caches the forwarded headers
+    `parent` is the trace context. `picked` caches the forwarded headers
     for each filter. `entered` counts cycle iterations.
     """
 
-    __slots__ = ("entered", "parent", "picked", "request", "until")
+    __slots__ = ("deadline", "entered", "parent", "picked", "request")
 
     def __init__(self, request: Request, parent: trace_context.TraceParent | None) -> None:
         self.request = request
-        self.until = request.until
+        self.deadline = request.deadline
         self.parent = parent
         self.picked: dict[HeaderFilter, list[Header]] = {}
         self.entered = [0]
 
-    def with_deadline(self, until: float) -> RequestContext:
-        """Return a context whose deadline is no later than `until`."""
-        if self.until is not None and self.until <= until:
+    def with_deadline(self, deadline: float) -> RequestContext:
+        """Return a context whose deadline is no later than `deadline`."""
+        if self.deadline is not None and self.deadline <= deadline:
             return self
         other = RequestContext(self.request, self.parent)
-        other.until = until
+        other.deadline = deadline
         other.picked = self.picked
         other.entered = self.entered
         return other
 
     def is_expired(self) -> bool:
         """Return whether the deadline has passed."""
-        return self.until is not None and asyncio.get_running_loop().time() >= self.until
+        return self.deadline is not None and asyncio.get_running_loop().time() >= self.deadline
 
 
 class Payload:
@@ -149,15 +149,20 @@ class ServiceCall(BaseCall):
 
     async def send(self, run: RequestContext, payload: Payload, *, stream: bool) -> Response:
         """Call the service without filtering the response headers. Raises UpstreamError."""
-        until = self._compute_deadline(run)
+        deadline = self._compute_deadline(run)
         headers = self._build_headers(run, payload)
         if self.series is not None:
             response = await self._send_with_metrics(
-                self.series, headers, payload.body, until, stream=stream
+                self.series, headers, payload.body, deadline, stream=stream
             )
         else:
             response = await self.upstream.call(
-                self.target, headers, payload.body, until=until, stream=stream, method=self.method
+                self.target,
+                headers,
+                payload.body,
+                deadline=deadline,
+                stream=stream,
+                method=self.method,
             )
         return (
             _decompress(response) if self.accepts_gzip and self._is_gzip_implicit(run) else response
@@ -168,7 +173,7 @@ class ServiceCall(BaseCall):
         series: CallMetrics,
         headers: Headers,
         body: bytes,
-        until: float | None,
+        deadline: float | None,
         *,
         stream: bool,
     ) -> Response:
@@ -176,7 +181,7 @@ class ServiceCall(BaseCall):
         series.begin()
         try:
             response = await self.upstream.call(
-                self.target, headers, body, until=until, stream=stream, method=self.method
+                self.target, headers, body, deadline=deadline, stream=stream, method=self.method
             )
         except UpstreamError as error:
             series.end(error.failure, perf_counter() - started)
@@ -194,9 +199,9 @@ class ServiceCall(BaseCall):
 
     def _compute_deadline(self, run: RequestContext) -> float | None:
         if self.seconds is None:
-            return run.until
+            return run.deadline
         step_deadline = asyncio.get_running_loop().time() + self.seconds
-        return step_deadline if run.until is None else min(step_deadline, run.until)
+        return step_deadline if run.deadline is None else min(step_deadline, run.deadline)
 
     def _build_headers(self, run: RequestContext, payload: Payload) -> Headers:
         picked = run.picked.get(self.request_filter)

@@ -55,15 +55,15 @@ class CallCounters:
         self.buckets[bisect_left(BUCKET_SECONDS, seconds)] += 1
         self.total += seconds
 
-    def refused(self, status: CallOutcome) -> None:
+    def record_rejection(self, status: CallOutcome) -> None:
         """Count a rejected request without recording a duration."""
         self._codes[status] = self._codes.get(status, 0) + 1
 
-    def retried(self) -> None:
+    def record_retry(self) -> None:
         """Count a retry."""
         self.retries += 1
 
-    def fell_back(self) -> None:
+    def record_fallback(self) -> None:
         """Count a call to the fallback."""
         self.fallbacks += 1
 
@@ -138,19 +138,19 @@ class RouterMetrics:
         """Return a step's counters, which persist across graph reloads."""
         return self._steps.setdefault((node, step), CallCounters())
 
-    def begun(self) -> None:
+    def record_start(self) -> None:
         """Record the start of a request."""
         self._graph.begin()
 
-    def ended(
+    def record_end(
         self, request: Request, status: int, size: int, seconds: float, cause: str = ""
     ) -> None:
         """Record a completed or cancelled request."""
         self._graph.end(status or "cancelled", seconds)
 
-    def refused(self, status: int, cause: str, request: Request | None = None) -> None:
+    def record_rejection(self, status: int, cause: str, request: Request | None = None) -> None:
         """Record a request that was rejected before it reached the graph."""
-        self._graph.refused(status or "cancelled")
+        self._graph.record_rejection(status or "cancelled")
 
     def snapshot(self) -> MetricsSnapshot:
         """Return a copy of the current values."""

@@ -16,10 +16,15 @@ from typing import Protocol
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.core.differences import Compat
 from ingressctl.dataplane.http.client.http_client import HttpClient
-from ingressctl.dataplane.http.interfaces import MetricsRegistry, RequestHandler, Upstream
+from ingressctl.dataplane.http.interfaces import (
+    MetricsRegistry,
+    RequestHandler,
+    RequestObserver,
+    Upstream,
+)
 from ingressctl.dataplane.http.server import settings
 from ingressctl.dataplane.http.server.access_log import AccessLog
-from ingressctl.dataplane.http.server.http_server import HttpServer, RequestObserver
+from ingressctl.dataplane.http.server.http_server import HttpServer
 from ingressctl.dataplane.http.server.request_queue import (
     MAX_CONCURRENCY,
     MIN_CONCURRENCY,
@@ -142,16 +147,16 @@ class WorkerProcess:
 
     def _make_server(self) -> HttpServer:
         config = self._config
-        watcher: RequestObserver = self._metrics
+        observer: RequestObserver = self._metrics
         if config.access_log:
-            watcher = AccessLog(watcher)
-        self._watcher = watcher
+            observer = AccessLog(observer)
+        self._observer = observer
         engine = config.build(config.spec, upstream=self._client, observe=self._metrics)
         return HttpServer(
             engine,
             self._build_settings(config.spec),
             admission=_build_request_queue(config),
-            watcher=watcher,
+            observer=observer,
         )
 
     def _build_settings(self, spec: Spec) -> settings.ServerSettings:
@@ -243,8 +248,8 @@ class WorkerProcess:
             self._shared.write(self._number, self._metrics.snapshot())
 
     def _flush_access_log(self) -> None:
-        if isinstance(self._watcher, AccessLog):
-            self._watcher.flush()
+        if isinstance(self._observer, AccessLog):
+            self._observer.flush()
 
     # Shutdown.
 

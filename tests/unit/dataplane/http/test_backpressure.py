@@ -21,10 +21,10 @@ PART = MAX_QUEUED_BYTES // 4
 class Reader:
     def __init__(self, size: int = PART) -> None:
         self.size = size
-        self.gone = False
+        self.disconnected = False
         self.reads = False
 
-    def read_on(self) -> None:
+    def resume_reading(self) -> None:
         self.reads = True
 
 
@@ -79,7 +79,7 @@ def test_who_is_gone_is_passed_over() -> None:
     backlog = Backlog()
     backlog.add(MAX_QUEUED_BYTES)
     readers = postponed(backlog, 3)
-    readers[0].gone = True
+    readers[0].disconnected = True
     backlog.remove(PART)
     backlog.resume_readers()
     assert [reader.reads for reader in readers] == [False, True, False]

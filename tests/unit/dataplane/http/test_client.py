@@ -31,9 +31,9 @@ async def client(**more: int) -> AsyncIterator[HttpClient]:
 async def call(
     caller: HttpClient, to: Target, body: bytes = b"x", seconds: float | None = 10, **more: bool
 ) -> Response:
-    until = None if seconds is None else asyncio.get_running_loop().time() + seconds
+    deadline = None if seconds is None else asyncio.get_running_loop().time() + seconds
     fields = ((b"content-type", b"application/json"),)
-    return await caller.call(to, fields, body, until=until, stream=more.get("stream", False))
+    return await caller.call(to, fields, body, deadline=deadline, stream=more.get("stream", False))
 
 
 async def failure(
@@ -432,5 +432,5 @@ async def test_a_stream_that_nobody_reads_stops_its_step() -> None:
 async def test_a_header_with_two_lines_is_not_sent() -> None:
     async with client() as caller:
         with pytest.raises(UpstreamError) as caught:
-            await caller.call(target(1), ((b"a", b"b\r\nc: d"),), b"", until=None, stream=False)
+            await caller.call(target(1), ((b"a", b"b\r\nc: d"),), b"", deadline=None, stream=False)
         assert (caught.value.failure, caught.value.sent) == ("unusable", False)

@@ -207,7 +207,7 @@ async def test_a_name_is_asked_for_once_in_a_while(monkeypatch: pytest.MonkeyPat
     assert await resolver.resolve("10.0.0.9") == ["10.0.0.9"]
     assert asked == ["a"]
     failing = True
-    resolver._cache["a"] = resolver._cache["a"]._replace(until=loop.time() - 1)
+    resolver._cache["a"] = resolver._cache["a"]._replace(expires_at=loop.time() - 1)
     assert await resolver.resolve("a") == ["10.0.0.1"], "what it said last is still good"
     with pytest.raises(OSError, match="try again"):
         await resolver.resolve("b")

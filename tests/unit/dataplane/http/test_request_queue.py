@@ -12,10 +12,10 @@ from ingressctl.dataplane.http.server.request_queue import (
 class Comer:
     def __init__(self, size: int = 0) -> None:
         self.size = size
-        self.gone = False
+        self.disconnected = False
         self.runs = False
 
-    def admitted(self) -> None:
+    def on_admitted(self) -> None:
         self.runs = True
 
 
@@ -49,7 +49,7 @@ def test_those_who_gave_up_take_no_place_and_no_memory() -> None:
     (first,) = come(admission, 1)
     for _ in range(1000):
         (comer,) = come(admission, 1)
-        comer.gone = True
+        comer.disconnected = True
         admission.abandon(comer)
     assert admission.waiting == 0
     assert len(admission._pending) < 200
@@ -107,7 +107,7 @@ def test_whoever_waits_counts_until_the_turn_or_the_leave() -> None:
     admission = RequestQueue(limit=1, queue=10)
     (first,), (waiting,), (leaving,) = (come(admission, 1, size) for size in (5, 7, 11))
     assert admission.backlog.queued_bytes == 18
-    leaving.gone = True
+    leaving.disconnected = True
     admission.abandon(leaving)
     assert admission.backlog.queued_bytes == 7
     admission.release(first)

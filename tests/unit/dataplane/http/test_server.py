@@ -205,7 +205,7 @@ async def test_the_routers_own_answers() -> None:
 async def test_what_the_server_refuses_is_counted_and_probes_are_not() -> None:
     counts = RouterMetrics()
     settings = ServerSettings(limits=RequestLimits(body_bytes=8), timeouts=Timeouts(read=0.2))
-    async with run_server(EchoEngine(), settings, watcher=counts) as (_, port):
+    async with run_server(EchoEngine(), settings, observer=counts) as (_, port):
         await send_and_read(port, post(b"123456789"))
         await send_and_read(port, b"POST / HTTP/1.1\r\n")
         await send_and_read(port, post(b"", b"a: " + b"b" * 2_000_000))
@@ -224,7 +224,7 @@ async def test_what_the_server_refuses_is_counted_and_probes_are_not() -> None:
 
 async def test_who_leaves_in_a_request_is_counted_and_who_sent_nothing_is_not() -> None:
     counts, sent = RouterMetrics(), post(b"123456789")
-    async with run_server(EchoEngine(), watcher=counts) as (server, port):
+    async with run_server(EchoEngine(), observer=counts) as (server, port):
         for size in (0, 10, len(sent) - 1):
             async with await RawClient.to(port) as client:
                 client.send(sent[:size])
@@ -277,16 +277,16 @@ async def test_a_client_that_leaves_before_its_run_has_begun_leaves_nothing() ->
     told = []
 
     class Watcher:
-        def begun(self) -> None:
+        def record_start(self) -> None:
             told.append("begun")
 
-        def ended(
+        def record_end(
             self, request: Request, status: int, size: int, seconds: float, cause: str = ""
         ) -> None:
             told.append(str(status))
 
     engine = EchoEngine()
-    async with run_server(engine, watcher=Watcher()) as (server, _):
+    async with run_server(engine, observer=Watcher()) as (server, _):
         connection = ServerConnection(server)
         connection.connection_made(Mock(asyncio.Transport))
         connection.data_received(post(b"x"))
@@ -502,7 +502,7 @@ async def test_under_kserve_a_late_answer_is_none() -> None:
     untils = []
 
     async def run(request: Request) -> Response:
-        untils.append(request.until)
+        untils.append(request.deadline)
         await asyncio.sleep(0.2)
         return Response(200, (), b"")
 

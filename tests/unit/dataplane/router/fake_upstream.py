@@ -21,7 +21,7 @@ class RecordedCall(NamedTuple):
     path: bytes
     headers: dict[bytes, bytes]
     body: bytes
-    until: float | None
+    deadline: float | None
     stream: bool
     method: bytes
 
@@ -66,11 +66,13 @@ class FakeUpstream:
         headers: Headers,
         body: bytes,
         *,
-        until: float | None,
+        deadline: float | None,
         stream: bool,
         method: bytes = b"POST",
     ) -> Response:
-        called = RecordedCall(target.host, target.path, dict(headers), body, until, stream, method)
+        called = RecordedCall(
+            target.host, target.path, dict(headers), body, deadline, stream, method
+        )
         self.calls.append(called)
         script = self.hosts[target.host]
         if isinstance(script, list):
@@ -84,7 +86,7 @@ class FakeUpstream:
     async def _play(self, script: Script, called: RecordedCall) -> Response:
         if isinstance(script, tuple):
             delay, script = script
-            await self._wait(delay, called.until)
+            await self._wait(delay, called.deadline)
         if isinstance(script, UpstreamError):
             raise script
         if isinstance(script, Callable):
@@ -95,10 +97,10 @@ class FakeUpstream:
             return Response(200, [(b"content-type", b"text/plain")], script)
         return Response(200, [JSON], orjson.dumps(script))
 
-    async def _wait(self, delay: float, until: float | None) -> None:
+    async def _wait(self, delay: float, deadline: float | None) -> None:
         loop = asyncio.get_running_loop()
-        if until is not None and loop.time() + delay > until:
-            await asyncio.sleep(max(0.0, until - loop.time()))
+        if deadline is not None and loop.time() + delay > deadline:
+            await asyncio.sleep(max(0.0, deadline - loop.time()))
             raise UpstreamError("late", "the step timed out", sent=True)
         await asyncio.sleep(delay)
 
@@ -140,13 +142,15 @@ def build_engine(
     )
 
 
-def request(body: Any = None, *headers: tuple[bytes, bytes], until: float | None = None) -> Request:
+def request(
+    body: Any = None, *headers: tuple[bytes, bytes], deadline: float | None = None
+) -> Request:
     raw = (
         body
         if isinstance(body, bytes)
         else orjson.dumps({"instances": [1]} if body is None else body)
     )
-    return Request(b"POST", b"/", [(b"host", b"g"), JSON, *headers], raw, until)
+    return Request(b"POST", b"/", [(b"host", b"g"), JSON, *headers], raw, deadline)
 
 
 async def run_graph(
@@ -155,11 +159,11 @@ async def run_graph(
     body: Any = None,
     *headers: tuple[bytes, bytes],
     compat: str = "better",
-    until: float | None = None,
+    deadline: float | None = None,
     **options: Any,
 ) -> Response:
     """Send one request through a graph."""
-    incoming = request(body, *headers, until=until)
+    incoming = request(body, *headers, deadline=deadline)
     return await build_engine(spec, upstream, compat, **options).run(incoming)
 
 

@@ -619,7 +619,7 @@ async def test_an_answer_without_a_type_gets_one_by_its_bytes() -> None:
 async def test_a_request_that_never_ends_is_answered_in_its_time() -> None:
     loop = asyncio.get_running_loop()
     spec = graph("Sequence", step("a"), step("b"))
-    answer = await run_graph(spec, FakeUpstream(a=(30.0, 1), b=1), until=loop.time() + 0.02)
+    answer = await run_graph(spec, FakeUpstream(a=(30.0, 1), b=1), deadline=loop.time() + 0.02)
     assert answer.status == 504
 
 
@@ -629,9 +629,9 @@ async def test_a_step_has_its_own_time_and_the_graph_a_default() -> None:
     spec = graph("Sequence", *steps, spec={"routerTimeouts": {"serviceClient": 5}})
     loop = asyncio.get_running_loop()
     before = loop.time()
-    await run_graph(spec, upstream, until=before + 10)
+    await run_graph(spec, upstream, deadline=before + 10)
     after = loop.time() - before
-    limits = [called.until - before for called in upstream.calls if called.until]
+    limits = [called.deadline - before for called in upstream.calls if called.deadline]
     for limit, wanted in zip(limits, (1.5, 5.0, 10.0), strict=True):
         assert wanted <= limit <= wanted + after
 

@@ -42,10 +42,10 @@ class Counted:
         assert seconds >= 0
         self.seen.append(outcome)
 
-    def retried(self) -> None:
+    def record_retry(self) -> None:
         self.seen.append("retried")
 
-    def fell_back(self) -> None:
+    def record_fallback(self) -> None:
         self.seen.append("fell back")
 
 
@@ -84,7 +84,7 @@ async def test_no_repeat_begins_after_the_time_of_the_request() -> None:
     upstream = FakeUpstream(a=unreachable())
     spec = graph("Sequence", step("a", retries=retries))
     async with asyncio.timeout(5):
-        answer = await run_graph(spec, upstream, until=loop.time() + 60)
+        answer = await run_graph(spec, upstream, deadline=loop.time() + 60)
     assert (answer.status, len(upstream.calls)) == (502, 1)
 
 
@@ -202,7 +202,7 @@ async def test_who_waits_too_long_for_a_place_gets_504_and_no_place_is_lost() ->
     engine = build_engine(graph("Sequence", step("a", concurrency=1)), FakeUpstream(a=(0.05, 1)))
     first = loop.create_task(engine.run(request()))
     await asyncio.sleep(0)
-    late = await engine.run(request(until=loop.time() + 0.005))
+    late = await engine.run(request(deadline=loop.time() + 0.005))
     leaving = loop.create_task(engine.run(request()))
     await asyncio.sleep(0)
     leaving.cancel()

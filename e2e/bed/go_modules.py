@@ -34,6 +34,6 @@ def download(module: str) -> Path:
     if result.returncode:
         output = result.stderr.strip() or result.stdout.strip()
         raise UnavailableError(
-            f"{module} cannot be fetched: {output}", "check the network or set GOPROXY"
+            f"cannot download {module}: {output}", "check the network or set GOPROXY"
         )
     return Path(json.loads(result.stdout)["Dir"])

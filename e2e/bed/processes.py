@@ -113,7 +113,7 @@ class Process:
         if self._process is not None and self._process.poll() is not None:
             code = self._process.returncode
             raise ProcessExitedError(
-                f"{self.name} ended with {code}; its log ends with:\n{self.tail_log()}"
+                f"{self.name} exited with code {code}; last log lines:\n{self.tail_log()}"
             )
 
     def stop(self, *, seconds: float = STOP_TIMEOUT_SECONDS) -> None:

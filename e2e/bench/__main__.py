@@ -122,7 +122,7 @@ async def measure_restart(bed: Bed, size: int, figures: dict[str, float]) -> Non
     figures["start_cpu"], figures["start_wall"] = cpu, wall
     figures["start_mb"] = processes.read_peak_rss(controller.pid)
     if controller.value("controller_runtime_reconcile_total") < size:
-        raise RuntimeError("the controller fell idle before the end of its first pass")
+        raise RuntimeError("the controller became idle before finishing its first pass")
     figures["read_cpu"] = (await asyncio.to_thread(measure_baseline, bed))["cpu"]
     figures["start_cpu_to_reads"] = figures["start_cpu"] / figures["read_cpu"]
     figures["start_writes"] = controller.value("ingressctl_writes_total")

@@ -173,7 +173,9 @@ class Rollout:
         try:
             poll.until(what, is_settled, seconds=SECONDS, watch=self._supervisor.restart_if_killed)
         except poll.WaitTimeoutError:
-            raise poll.WaitTimeoutError(f"{what} is not reached: {self._take_snapshot()}") from None
+            raise poll.WaitTimeoutError(
+                f"timed out waiting for {what}: {self._take_snapshot()}"
+            ) from None
         replacements = {self._name: "NAME", self._old: "OLD", self._new: "NEW"}
         self.report.objects[what] = self._take_snapshot().normalize(replacements)
 

@@ -84,7 +84,9 @@ class PodRuntime:
         """Raise ProcessExitedError if the runtime has exited."""
         if self._process is not None and self._process.poll() is not None:
             code = self._process.returncode
-            raise processes.ProcessExitedError(f"pods ended with {code}:\n{self.tail_log()}")
+            raise processes.ProcessExitedError(
+                f"the pod runtime exited with code {code}:\n{self.tail_log()}"
+            )
 
     def stop(self) -> None:
         """Stop all pods and delete their network namespaces."""

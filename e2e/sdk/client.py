@@ -89,7 +89,7 @@ class Sdk:
         assert self._process.stdout is not None
         line = self._process.stdout.readline()
         if not line:
-            raise SdkError(f"the SDK ended: {self._log.read_text()[-2000:]}")
+            raise SdkError(f"the SDK process exited: {self._log.read_text()[-2000:]}")
         response = json.loads(line)
         if "error" in response:
             raise SdkError(response["error"])

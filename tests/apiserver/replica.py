@@ -80,7 +80,9 @@ async def eventually(
     end = time.monotonic() + seconds
     while not (found := poll()):
         if time.monotonic() > end:
-            raise AssertionError(f"{description}: not within {seconds:g} s; last result: {found!r}")
+            raise AssertionError(
+                f"{description}: timed out after {seconds:g} s; last result: {found!r}"
+            )
         await asyncio.sleep(0.01)
     return found
 

@@ -65,5 +65,5 @@ class RequestInfo:
     async def body(self) -> dict[str, Any]:
         parsed = await self.request.json(loads=json.loads)
         if not isinstance(parsed, dict):
-            raise StatusError(400, "the body is no object")
+            raise StatusError(400, "the body is not an object")
         return parsed

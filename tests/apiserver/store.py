@@ -113,7 +113,7 @@ class Storage:
         meta = obj.get("metadata") or {}
         if entry is None:
             if meta.get("uid"):
-                raise StatusError(409, f"{kind.plural} {key[2]!r}: there is none with that uid")
+                raise StatusError(409, f"{kind.plural} {key[2]!r}: UID precondition failed")
             entry = _Entry({})
             result = entry.owners.apply({}, obj, manager, force=force, when=_now())
             result = {**result, "apiVersion": obj["apiVersion"], "kind": kind.kind}

@@ -31,7 +31,7 @@ def folder(module: str) -> Path:
     )
     if process.returncode:
         _skip_or_fail(
-            f"{module} cannot be fetched: {process.stderr.strip() or process.stdout.strip()}"
+            f"cannot download {module}: {process.stderr.strip() or process.stdout.strip()}"
         )
     return Path(json.loads(process.stdout)["Dir"])
 

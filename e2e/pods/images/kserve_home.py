@@ -51,7 +51,7 @@ def _create_venv(home: Path) -> None:
         ) from None
     if result.returncode:
         reason = f"kserve cannot be installed: {result.stderr.strip()[-300:]}"
-        raise UnavailableError(reason, "let pip reach an index that has it")
+        raise UnavailableError(reason, "configure a pip index that has kserve")
 
 
 def main() -> int:

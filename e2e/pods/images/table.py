@@ -74,7 +74,7 @@ class ImageTable:
                     return await asyncio.to_thread(make)
                 except prerequisites.UnavailableError as error:
                     raise ImagePullError(str(error)) from None
-        raise ImagePullError(f"no program stands for the image {image}")
+        raise ImagePullError(f"no program is registered for the image {image}")
 
 
 def read(path: Path) -> dict[str, list[str]]:

@@ -99,7 +99,7 @@ def _mount(source: Path, target: Path, layer: Path) -> Iterator[str]:
     if not target.exists():
         base = next(parent for parent in target.parents if parent.exists()).resolve()
         if base == Path("/"):
-            raise MountError(f"mount path {target}: only paths below an existing folder work")
+            raise MountError(f"mount path {target} must be under an existing directory")
         for part in ("upper", "work"):
             (layer / part).mkdir(parents=True, exist_ok=True)
         options = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"

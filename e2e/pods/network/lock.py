@@ -24,7 +24,7 @@ def acquire() -> Iterator[None]:
         started = time.monotonic()
         while not _try_lock(file.fileno()):
             if time.monotonic() - started > TIMEOUT_SECONDS:
-                sys.exit(f"skipped: another run holds {LOCK_FILE} for {TIMEOUT_SECONDS} s")
+                sys.exit(f"skipped: another run has held {LOCK_FILE} for {TIMEOUT_SECONDS} s")
             time.sleep(POLL_SECONDS)
         yield
 

@@ -136,7 +136,7 @@ def test_what_is_missing_is_named_with_its_remedy(monkeypatch: pytest.MonkeyPatc
 def test_a_part_that_ends_says_so_with_its_last_words(tmp_path: Path) -> None:
     log = tmp_path / "log"
     part = Process("part", ("sh", "-c", "echo out of ideas; exit 3"), log=log)
-    with pytest.raises(ProcessExitedError, match=r"part ended with 3(.|\n)*out of ideas"):
+    with pytest.raises(ProcessExitedError, match=r"part exited with code 3(.|\n)*out of ideas"):
         part.start(lambda: False)
 
 

@@ -176,7 +176,7 @@ def test_an_unknown_image_is_told(bed: Bed) -> None:
         statuses = _get(bed, "pod/unknown")["status"].get("containerStatuses", [{}])
         return str(statuses[0].get("state", {}).get("waiting", {}).get("message", ""))
 
-    poll.until("the reason", lambda: "no program stands for" in reason(), seconds=SECONDS)
+    poll.until("the reason", lambda: "no program is registered for" in reason(), seconds=SECONDS)
 
 
 def test_nothing_is_left_of_a_deleted_pod(bed: Bed, pods: PodRuntime) -> None:

@@ -291,7 +291,12 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "api.header_patterns": (
         "api.formats.header_patterns",
-        {"LONGEST_NAME": "MAX_NAME_LENGTH", "compiled": "compile_pattern", "fault": "find_error"},
+        {
+            "LONGEST_NAME": "MAX_NAME_LENGTH",
+            "compiled": "compile_pattern",
+            "fault": "find_error",
+            "MOST_WAYS": "MAX_BACKTRACKING",
+        },
     ),
     "api.inferencegraphs": (
         "api.kserve.inferencegraphs",
@@ -851,6 +856,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Carrying.unacknowledged(step)": "result",
             "Carrying.held": "find_draining",
             "Carrying.held(step)": "result",
+            "Carrier.carry": "set_routes",
+            "Carrier.unacknowledged": "has_unacked_routes",
+            "Carrier.held": "is_draining",
         },
     ),
     "cluster.certificates": (
@@ -966,6 +974,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Hearing": "CacheReporter",
             "Hearing(carrier)": "route_server",
             "Hearing.tell_refusals": "record_config_events",
+            "Hearing.moved": "handle_change",
         },
     ),
     "cluster.informers": (
@@ -1005,6 +1014,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "as_followed(plan)": "config",
             "watched": "list_watches",
             "watched(plan)": "config",
+            "Follower.trust": "set_certificates",
+            "Follower.moved": "handle_change",
         },
     ),
     "cluster.leases": (
@@ -1055,6 +1066,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Mirror.wake_all": "enqueue_all",
             "Mirror.version": "select_version",
             "Mirror.learn": "record_response",
+            "Heard.moved": "handle_change",
         },
     ),
     "cluster.patience": (
@@ -1436,7 +1448,14 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "dataplane.router.accesslog": (
         "dataplane.http.server.access_log",
-        {"EVERY": "FLUSH_SECONDS", "AT_ONCE": "FLUSH_BYTES", "AccessLog(then)": "delegate"},
+        {
+            "EVERY": "FLUSH_SECONDS",
+            "AT_ONCE": "FLUSH_BYTES",
+            "AccessLog(then)": "delegate",
+            "AccessLog.begun": "record_start",
+            "AccessLog.ended": "record_end",
+            "AccessLog.refused": "record_rejection",
+        },
     ),
     "dataplane.router.addresses": (
         "dataplane.http.client.targets",
@@ -1467,6 +1486,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Admission.leave(comer)": "request",
             "Admission.paced": "adjust_limit",
             "Admission.paced(late)": "lag",
+            "Comer.admitted": "on_admitted",
         },
     ),
     "dataplane.router.backlog": (
@@ -1479,6 +1499,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Backlog.ease": "resume_readers",
             "Backlog.lapse": "expire_reservations",
             "Backlog.end": "resume_all",
+            "Reader.read_on": "resume_reading",
         },
     ),
     "dataplane.router.bodies": (
@@ -1518,10 +1539,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Caller.ask": "send",
             "Caller.leave": "cancel",
             "Caller.unwanted": "abandon",
+            "Caller.ask(until)": "deadline",
         },
     ),
     "dataplane.router.coding": (
-        "dataplane.router.messages.content_encoding",
+        "dataplane.router.messages.finalizer",
         {
             "accepts(packed)": "encoding",
             "unpacked": "decompress_response",
@@ -1537,6 +1559,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Connection": "ServerConnection",
             "Connection.follow": "reload_settings",
             "Connection.end_if_idle": "close_if_idle",
+            "Connection.admitted": "on_admitted",
+            "Connection.gone": "disconnected",
+            "Connection.read_on": "resume_reading",
         },
     ),
     "dataplane.router.counting": (
@@ -1549,6 +1574,12 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Snapshot": "MetricsSnapshot",
             "Counts": "RouterMetrics",
             "total": "sum_snapshots",
+            "Tally.fell_back": "record_fallback",
+            "Tally.refused": "record_rejection",
+            "Tally.retried": "record_retry",
+            "Counts.begun": "record_start",
+            "Counts.ended": "record_end",
+            "Counts.refused": "record_rejection",
         },
     ),
     "dataplane.router.deadlines": (
@@ -1610,10 +1641,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Failed": "NodeError",
             "of_call": "from_upstream_error",
             "of_call(failed)": "failure",
-            "body": "encode_body",
+            "body": "dataplane.http.wire:encode_error_body",
             "answer": "build_response",
             "member": "encode_ensemble_member",
             "member(failed)": "failure",
+            "JSON": "dataplane.http.wire:JSON",
         },
     ),
     "dataplane.router.graphs": (
@@ -1650,6 +1682,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Group.leave": "remove",
             "Group.tell": "notify",
             "Group.tell(failed)": "failure",
+            "Group.call(until)": "deadline",
         },
     ),
     "dataplane.router.heads": (
@@ -1688,6 +1721,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Gate.leave": "release",
             "Released": "SlotReleasingStream",
             "Released(gate)": "limiter",
+            "Gate.enter(until)": "deadline",
         },
     ),
     "dataplane.router.looking": (
@@ -1724,6 +1758,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Multiplexed.taken": "acknowledge",
             "Multiplexed.unwanted": "abandon",
             "Multiplexed.rest": "mark_idle",
+            "Multiplexed.ask(until)": "deadline",
         },
     ),
     "dataplane.router.nodes": (
@@ -1775,6 +1810,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "WithoutWeight(manner)": "behavior",
             "WithoutWeight(telling)": "listener",
             "Inner": "NodeReference",
+            "Telling.skipped": "record_skipped",
+            "Telling.taken": "record_selected",
         },
     ),
     "dataplane.router.own": (
@@ -1810,6 +1847,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Pool.give_back": "release",
             "Pool.give_back(caller)": "connection",
             "Pool.forget(caller)": "connection",
+            "Pool.connect(until)": "deadline",
+            "Pool.reach(until)": "deadline",
         },
     ),
     "dataplane.router.ports": (
@@ -1826,6 +1865,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Series": "CallMetrics",
             "Observer": "MetricsRegistry",
             "Engine": "RequestHandler",
+            "Request(until)": "deadline",
+            "Request.until": "deadline",
+            "Series.fell_back": "record_fallback",
+            "Series.retried": "record_retry",
+            "Upstream.call(until)": "deadline",
         },
     ),
     "dataplane.router.propagation": (
@@ -1848,7 +1892,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "dataplane.router.reading": (
-        "dataplane.router.runtime.graph_decoder",
+        "dataplane.router.runtime.graph_loader",
         {"Unreadable": "GraphSyntaxError", "value": "decode"},
     ),
     "dataplane.router.redirects": (
@@ -1920,13 +1964,21 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "dataplane.http.server.http_server",
         {
             "MOMENT": "DRAIN_GRACE_SECONDS",
-            "Watcher": "RequestObserver",
+            "Watcher": "dataplane.http.interfaces:RequestObserver",
             "Blind": "NullObserver",
             "Server": "HttpServer",
             "Server.stop_soon": "begin_shutdown",
             "Server.broke_off": "log_interrupted_stream",
             "Server.broke_off(why)": "reason",
             "Server.lost": "remove_connection",
+            "Watcher.begun": "record_start",
+            "Watcher.ended": "record_end",
+            "Watcher.refused": "record_rejection",
+            "Blind.begun": "record_start",
+            "Blind.ended": "record_end",
+            "Blind.refused": "record_rejection",
+            "Server(watcher)": "observer",
+            "Server.watcher": "observer",
         },
     ),
     "dataplane.router.serving": (
@@ -1960,7 +2012,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Settings(times)": "timeouts",
             "Settings.times": "timeouts",
             "Settings.manner": "behavior",
-            "of_graph": "from_graph",
+            "of_graph": "dataplane.router.graph_settings:from_graph",
+            "DEFAULT_BODY_BYTES": "dataplane.router.graph_settings:DEFAULT_BODY_BYTES",
         },
     ),
     "dataplane.router.sharing": (
@@ -1994,6 +2047,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "UNPACKED": "MAX_DECOMPRESSED_BYTES",
             "Broken": "InvalidStep",
             "Broken.failed": "make_error",
+            "Run.sooner(until)": "deadline",
+            "Run.until": "deadline",
         },
     ),
     "dataplane.router.streaming": (
@@ -2017,7 +2072,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "dataplane.router.upstream": (
         "dataplane.http.client.http_client",
-        {"ANSWER_BYTES": "MAX_RESPONSE_BYTES", "Client": "HttpClient"},
+        {
+            "ANSWER_BYTES": "MAX_RESPONSE_BYTES",
+            "Client": "HttpClient",
+            "Client.call(until)": "deadline",
+        },
     ),
     "dataplane.router.walking": (
         "dataplane.router.simulator",
@@ -2955,6 +3014,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "tables(found)": "dumped",
         },
     ),
+    "providers.envoy.durations": (
+        "api.formats.durations",
+        {"nanoseconds": "parse_nanoseconds", "text": "format_nanoseconds"},
+    ),
     "providers.envoy.facts": (
         "providers.envoy.service_discovery",
         {
@@ -3161,6 +3224,15 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Listening.alone": "is_single_replica",
             "Proxies": "EnvoyFleet",
             "Proxies(listening)": "options",
+            "Listening.away": "reconnect_grace",
+            "Listening(away)": "reconnect_grace",
+            "Listening.unasked": "peer_delay",
+            "Listening(unasked)": "peer_delay",
+            "Proxies.trust": "set_certificates",
+            "Proxies.carry": "set_routes",
+            "Proxies.moved": "handle_change",
+            "Proxies.unacknowledged": "has_unacked_routes",
+            "Proxies.held": "is_draining",
         },
     ),
     "proxy.credentials": (

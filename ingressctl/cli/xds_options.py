@@ -196,7 +196,7 @@ def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
         gateway_port=flags.gateway_port,
         gateway_address=flags.gateway_address,
         settle=plan.options.settle,
-        unasked=plan.options.settle if plan.elect else 0.0,
+        peer_delay=plan.options.settle if plan.elect else 0.0,
         replicas=replicas if plan.elect else (),
         options=build_options(flags),
     )
@@ -204,7 +204,7 @@ def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
 
 
 def build_options(flags: XdsFlags) -> GatewayOptions:
-    """Validate the listener and connection pool flags. Raises CommandFault."""
+    """Validate the listener and connection pool flags. Raises CommandError."""
     if flags.gateway_internal_port == flags.gateway_port:
         raise CommandError.of(
             f"--gateway-internal-port and --gateway-port are both {flags.gateway_port}",

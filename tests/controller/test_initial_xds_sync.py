@@ -37,7 +37,7 @@ class Listener:
     def start(self, world: World, wake: Callable[[Ref], None]) -> None:
         """Nothing is looked at."""
 
-    def trust(self, data: Mapping[str, bytes], host: str) -> None:
+    def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
         """Nobody is served."""
 
     async def serve(self) -> None:
@@ -46,10 +46,10 @@ class Listener:
     async def stop(self) -> None:
         """Nothing was begun."""
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Nothing has endpoints."""
 
-    def carry(
+    def set_routes(
         self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
     ) -> None:
         self.hosts[owner] = set(hosts)
@@ -62,10 +62,10 @@ class Listener:
     def complete(self) -> None:
         self.at_first = dict(self.routes)
 
-    def unacknowledged(self, owner: Ref) -> bool:
+    def has_unacked_routes(self, owner: Ref) -> bool:
         return False
 
-    def held(self, owner: Ref, service: tuple[str, str]) -> bool:
+    def is_draining(self, owner: Ref, service: tuple[str, str]) -> bool:
         return False
 
 

@@ -48,7 +48,7 @@ async def test_until_a_gateway_accepts_them(server: ApiServer, kubeconfig: Path)
 
 async def test_until_envoys_had_time(server: ApiServer, kubeconfig: Path) -> None:
     await before(server, kubeconfig, "gateway_api")
-    served = EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, away=5.0))
+    served = EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, reconnect_grace=5.0))
     async with running_replica(kubeconfig, by("envoy", "gateway_api"), served):
         await eventually("carried", lambda: public(served))
         await nothing_goes(server)

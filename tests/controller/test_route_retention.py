@@ -48,7 +48,7 @@ def traefik(fault: str = "") -> ManagerConfig:
 
 
 def proxies() -> EnvoyFleet:
-    return EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, settle=0, away=0))
+    return EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, settle=0, reconnect_grace=0))
 
 
 def public(served: EnvoyFleet) -> set[str]:

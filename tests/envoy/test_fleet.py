@@ -42,7 +42,7 @@ def placed(replica: Replica, stubs: EchoServers) -> Replica:
 
 def filled(replica: Replica, stubs: EchoServers) -> Replica:
     """The same with a route of each."""
-    placed(replica, stubs).carry(route("one"), route("other"))
+    placed(replica, stubs).set_routes(route("one"), route("other"))
     return replica
 
 
@@ -51,7 +51,7 @@ async def succeeding(first: Replica, second: Replica, ports: list[int]) -> Async
     """An Envoy that the first of two complete replicas serves; the second ends with the block."""
     data = issue_certificates()
     for replica in (first, second):
-        replica.trust(data)
+        replica.set_certificates(data)
         replica.proxies.complete()
     await first.serve()
     async with run_envoy(ports, data):
@@ -135,12 +135,12 @@ async def test_before_it_is_served_no_route_counts_as_taken(
     stubs: EchoServers, gateway_port: int, ports: list[int]
 ) -> None:
     """Envoys that the process before has served may be out there, with none of them."""
-    replica = filled(Replica(ports[0], gateway_port, away=15.0), stubs)
+    replica = filled(Replica(ports[0], gateway_port, reconnect_grace=15.0), stubs)
     owner = route_builders.owner("one").ref
     replica.proxies.complete()
-    assert replica.proxies.unacknowledged(owner)
+    assert replica.proxies.has_unacked_routes(owner)
     await asyncio.sleep(0)
-    assert replica.proxies.unacknowledged(owner)
+    assert replica.proxies.has_unacked_routes(owner)
 
 
 async def test_nothing_is_answered_before_the_first_picture_is_complete(
@@ -148,7 +148,7 @@ async def test_nothing_is_answered_before_the_first_picture_is_complete(
 ) -> None:
     data = issue_certificates()
     replica = filled(Replica(ports[0], gateway_port), stubs)
-    replica.trust(data)
+    replica.set_certificates(data)
     replica.begin()
     async with run_envoy(ports[:1], data):
         await asyncio.sleep(1)
@@ -166,7 +166,7 @@ async def test_who_has_no_certificate_gets_nothing(
     """Neither without any, nor with one of another authority."""
     data, stranger = issue_certificates(), issue_certificates()
     replica = filled(Replica(ports[0], gateway_port), stubs)
-    replica.trust(data)
+    replica.set_certificates(data)
     replica.proxies.complete()
     await replica.serve()
     target = f"localhost:{ports[0]}"
@@ -209,7 +209,7 @@ async def test_certificates_are_renewed_without_a_restart(
     now = datetime.now(UTC)
     data = issue_certificates(now - timedelta(days=6, hours=12))
     replica = filled(Replica(ports[0], gateway_port), stubs)
-    replica.trust(data)
+    replica.set_certificates(data)
     replica.proxies.complete()
     await replica.serve()
     fresh = issue_certificates(now, old=data)
@@ -218,10 +218,10 @@ async def test_certificates_are_renewed_without_a_restart(
     async with run_envoy(ports[:1], data):
         await client.answers("other")
         async with client.steadily("other"):
-            replica.trust(fresh)
-            replica.carry(route("one", "other"))
+            replica.set_certificates(fresh)
+            replica.set_routes(route("one", "other"))
             await wait_until(
-                lambda: not replica.proxies.unacknowledged(route_builders.owner("one").ref)
+                lambda: not replica.proxies.has_unacked_routes(route_builders.owner("one").ref)
             )
             assert await _shown(ports[0], fresh) == fresh["server.crt"]
     await replica.end()
@@ -242,9 +242,9 @@ async def test_another_replica_takes_over_without_a_dropped_request(
 ) -> None:
     """And what changed while there was no stream is told, what went is taken away."""
     first = filled(Replica(ports[0], gateway_port), stubs)
-    first.carry(route("gone", "one"))
+    first.set_routes(route("gone", "one"))
     second = filled(Replica(ports[1], gateway_port), stubs)
-    second.carry(route("new", "one"))
+    second.set_routes(route("new", "one"))
     async with succeeding(first, second, ports):
         await client.answers("gone")
         async with client.steadily("one"):
@@ -271,14 +271,14 @@ async def inherited(
     knows only that of `other`."""
     first = filled(Replica(ports[0], gateway_port), stubs)
     second = placed(Replica(ports[1], gateway_port), stubs)
-    second.carry(route("other"), *([also] if also else []))
-    second.proxies.carry(route_builders.owner("one").ref, (), UNKNOWN, hosts=ONE_HOST)
+    second.set_routes(route("other"), *([also] if also else []))
+    second.proxies.set_routes(route_builders.owner("one").ref, (), UNKNOWN, hosts=ONE_HOST)
     async with succeeding(first, second, ports):
         await client.answers("one")
         async with client.steadily("one"):
             await first.end()
             await second.serve()
-            second.carry(route("there", "other"))
+            second.set_routes(route("there", "other"))
             await client.answers("there")
         yield second
 
@@ -290,18 +290,18 @@ async def test_what_a_successor_cannot_know_stays_as_it_is(
     known at last takes its place."""
     one, target = route_builders.owner("one").ref, ("ns", "one")
     async with inherited(stubs, client, gateway_port, ports) as replica:
-        assert replica.proxies.held(one, target)
+        assert replica.proxies.is_draining(one, target)
         elsewhere = stubs.get_address(OTHER)
         assert elsewhere is not None
         replica.put(*service("one", elsewhere))
-        replica.carry(route("later", "one"))
+        replica.set_routes(route("later", "one"))
         await client.answers("later")
         assert await client.service("one") == await client.service("other")
         async with client.steadily("one"):
-            replica.proxies.carry(one, (route("one", "other"),), Keep(), hosts=())
-            replica.proxies.carry(route_builders.owner("later").ref, (), Keep(), hosts=())
+            replica.proxies.set_routes(one, (route("one", "other"),), Keep(), hosts=())
+            replica.proxies.set_routes(route_builders.owner("later").ref, (), Keep(), hosts=())
             await client.answers("later", 404)
-            await wait_until(lambda: not replica.proxies.held(one, target))
+            await wait_until(lambda: not replica.proxies.is_draining(one, target))
         assert await client.get("one") == 200
 
 
@@ -315,8 +315,8 @@ async def test_what_others_lead_to_as_well_stays_when_they_go(
         async with client.steadily("one"):
             replica.proxies.forget(more)
             await client.answers("more", 404)
-            await wait_until(lambda: not replica.proxies.held(more, ("ns", "one")))
-        assert replica.proxies.held(one, ("ns", "one"))
+            await wait_until(lambda: not replica.proxies.is_draining(more, ("ns", "one")))
+        assert replica.proxies.is_draining(one, ("ns", "one"))
 
 
 async def test_of_whoever_is_gone_nothing_is_inherited(
@@ -326,7 +326,7 @@ async def test_of_whoever_is_gone_nothing_is_inherited(
         replica.proxies.forget(route_builders.owner("one").ref)
         await client.answers("one", 404)
         await wait_until(
-            lambda: not replica.proxies.held(route_builders.owner("one").ref, ("ns", "one"))
+            lambda: not replica.proxies.is_draining(route_builders.owner("one").ref, ("ns", "one"))
         )
         assert await client.get("other") == 200
 
@@ -336,7 +336,7 @@ async def test_whoever_asks_to_be_hidden_inherits_nothing_public(
 ) -> None:
     hidden = Keep(everything=True, hidden=True)
     async with inherited(stubs, client, gateway_port, ports) as replica:
-        replica.proxies.carry(route_builders.owner("one").ref, (), hidden, hosts=ONE_HOST)
+        replica.proxies.set_routes(route_builders.owner("one").ref, (), hidden, hosts=ONE_HOST)
         await client.answers("one", 404)
 
 
@@ -345,8 +345,8 @@ async def test_routes_that_were_known_once_are_not_left_for_their_hosts(
 ) -> None:
     async with inherited(stubs, client, gateway_port, ports) as replica:
         one = route_builders.owner("one").ref
-        replica.proxies.carry(one, (), Keep(), hosts=())
-        replica.proxies.carry(one, (), UNKNOWN, hosts=ONE_HOST)
+        replica.proxies.set_routes(one, (), Keep(), hosts=())
+        replica.proxies.set_routes(one, (), UNKNOWN, hosts=ONE_HOST)
         await client.answers("one", 404)
 
 
@@ -356,29 +356,29 @@ async def test_a_target_is_held_until_its_requests_have_ended(
     """By Envoy's own word, and its owner is woken then."""
     data = issue_certificates()
     replica = filled(Replica(ports[0], gateway_port, settle=600.0), stubs)
-    replica.trust(data)
+    replica.set_certificates(data)
     replica.proxies.complete()
     await replica.serve()
     owner = route_builders.owner("one").ref
     async with run_envoy(ports[:1], data):
         await client.answers("one")
-        assert replica.proxies.held(owner, ("ns", "one"))
+        assert replica.proxies.is_draining(owner, ("ns", "one"))
         slow = asyncio.create_task(client.get("one", "/slow?seconds=4"))
         await asyncio.sleep(0.3)
-        replica.proxies.carry(owner, (route("one", "other"),), Keep(), hosts=())
-        assert replica.proxies.unacknowledged(owner)
+        replica.proxies.set_routes(owner, (route("one", "other"),), Keep(), hosts=())
+        assert replica.proxies.has_unacked_routes(owner)
         await wait_until(
-            lambda: owner in replica.woken or not replica.proxies.unacknowledged(owner)
+            lambda: owner in replica.woken or not replica.proxies.has_unacked_routes(owner)
         )
         replica.woken.clear()
-        assert replica.proxies.held(owner, ("ns", "one"))
+        assert replica.proxies.is_draining(owner, ("ns", "one"))
         await asyncio.sleep(2.5)
         assert not slow.done()
-        assert replica.proxies.held(owner, ("ns", "one"))
+        assert replica.proxies.is_draining(owner, ("ns", "one"))
         assert not replica.woken
         assert await slow == 200
         await wait_until(lambda: owner in replica.woken)
-        assert not replica.proxies.held(owner, ("ns", "one"))
+        assert not replica.proxies.is_draining(owner, ("ns", "one"))
     await replica.end()
 
 
@@ -389,17 +389,19 @@ async def beside(
     gateway_port: int,
     ports: list[int],
     *,
-    unasked: float = 600.0,
+    peer_delay: float = 600.0,
 ) -> AsyncIterator[tuple[Replica, Replica]]:
     """Two replicas with the same routes; the Envoy is one of the second."""
     data = issue_certificates()
     places = tuple(("127.0.0.1", port) for port in ports)
     both = [
-        filled(Replica(port, gateway_port, settle=600.0, unasked=unasked, replicas=places), stubs)
+        filled(
+            Replica(port, gateway_port, settle=600.0, peer_delay=peer_delay, replicas=places), stubs
+        )
         for port in ports
     ]
     for replica in both:
-        replica.trust(data)
+        replica.set_certificates(data)
         replica.proxies.complete()
         await replica.serve()
     async with run_envoy(ports[1:], data):
@@ -414,14 +416,14 @@ async def test_routes_are_taken_when_envoys_of_other_replicas_have_them(
 ) -> None:
     owner = route_builders.owner("new").ref
     async with beside(stubs, client, gateway_port, ports) as (leader, other):
-        leader.carry(route("new", "one"))
-        assert leader.proxies.unacknowledged(owner)
+        leader.set_routes(route("new", "one"))
+        assert leader.proxies.has_unacked_routes(owner)
         await asyncio.sleep(1)
-        assert leader.proxies.unacknowledged(owner)
+        assert leader.proxies.has_unacked_routes(owner)
         assert not leader.woken
-        other.carry(route("new", "one"))
+        other.set_routes(route("new", "one"))
         await wait_until(lambda: owner in leader.woken)
-        assert not leader.proxies.unacknowledged(owner)
+        assert not leader.proxies.has_unacked_routes(owner)
         assert await client.get("new") == 200
 
 
@@ -433,27 +435,27 @@ async def test_a_target_is_held_for_requests_at_envoys_of_other_replicas(
         slow = asyncio.create_task(client.get("one", "/slow?seconds=4"))
         await asyncio.sleep(0.3)
         for replica in (leader, other):
-            replica.proxies.carry(owner, (route("one", "other"),), Keep(), hosts=())
-        await wait_until(lambda: not leader.proxies.unacknowledged(owner))
+            replica.proxies.set_routes(owner, (route("one", "other"),), Keep(), hosts=())
+        await wait_until(lambda: not leader.proxies.has_unacked_routes(owner))
         leader.woken.clear()
-        assert leader.proxies.held(owner, target)
+        assert leader.proxies.is_draining(owner, target)
         await asyncio.sleep(2.5)
         assert not slow.done()
-        assert leader.proxies.held(owner, target)
+        assert leader.proxies.is_draining(owner, target)
         assert not leader.woken
         assert await slow == 200
         await wait_until(lambda: owner in leader.woken)
-        assert not leader.proxies.held(owner, target)
+        assert not leader.proxies.is_draining(owner, target)
 
 
 async def test_a_replica_that_is_gone_is_waited_for_no_longer_than_its_envoys_need(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     owner = route_builders.owner("new").ref
-    async with beside(stubs, client, gateway_port, ports, unasked=1.0) as (leader, other):
+    async with beside(stubs, client, gateway_port, ports, peer_delay=1.0) as (leader, other):
         await other.end()
-        leader.carry(route("new", "one"))
-        assert leader.proxies.unacknowledged(owner)
+        leader.set_routes(route("new", "one"))
+        assert leader.proxies.has_unacked_routes(owner)
         await wait_until(lambda: owner in leader.woken)
 
 
@@ -464,21 +466,21 @@ async def test_after_a_restart_a_target_is_held_for_requests_from_before(
     owner, target = route_builders.owner("one").ref, ("ns", "one")
     moved = (route("one", "other"), route("other"))
     first = filled(Replica(ports[0], gateway_port, settle=600.0), stubs)
-    second = placed(Replica(ports[1], gateway_port, settle=600.0, away=1.0), stubs)
-    second.carry(*moved)
+    second = placed(Replica(ports[1], gateway_port, settle=600.0, reconnect_grace=1.0), stubs)
+    second.set_routes(*moved)
     async with succeeding(first, second, ports):
         await client.answers("one")
         slow = asyncio.create_task(client.get("one", "/slow?seconds=6"))
         await asyncio.sleep(0.3)
-        first.carry(*moved)
-        await wait_until(lambda: not first.proxies.unacknowledged(owner))
+        first.set_routes(*moved)
+        await wait_until(lambda: not first.proxies.has_unacked_routes(owner))
         await first.end()
         await second.serve()
         await asyncio.sleep(2.5)
         assert not slow.done()
-        assert second.proxies.held(owner, target)
+        assert second.proxies.is_draining(owner, target)
         assert await slow == 200
-        await wait_until(lambda: not second.proxies.held(owner, target))
+        await wait_until(lambda: not second.proxies.is_draining(owner, target))
 
 
 async def test_a_new_leader_holds_a_target_for_requests_at_others(
@@ -488,20 +490,20 @@ async def test_a_new_leader_holds_a_target_for_requests_at_others(
     async with beside(stubs, client, gateway_port, ports) as (_, other):
         slow = asyncio.create_task(client.get("one", "/slow?seconds=5"))
         await asyncio.sleep(0.3)
-        other.carry(route("one", "other"))
-        await wait_until(lambda: not other.proxies.unacknowledged(owner))
+        other.set_routes(route("one", "other"))
+        await wait_until(lambda: not other.proxies.has_unacked_routes(owner))
         port = claim_port(0)
         places = tuple(("127.0.0.1", one) for one in (port, ports[1]))
-        leader = placed(Replica(port, gateway_port, unasked=600.0, replicas=places), stubs)
-        leader.carry(route("one", "other"), route("other"))
-        leader.trust(other.data)
+        leader = placed(Replica(port, gateway_port, peer_delay=600.0, replicas=places), stubs)
+        leader.set_routes(route("one", "other"), route("other"))
+        leader.set_certificates(other.data)
         leader.proxies.complete()
         await leader.serve()
-        await wait_until(lambda: not leader.proxies.unacknowledged(owner))
+        await wait_until(lambda: not leader.proxies.has_unacked_routes(owner))
         assert not slow.done()
-        assert leader.proxies.held(owner, target)
+        assert leader.proxies.is_draining(owner, target)
         assert await slow == 200
-        await wait_until(lambda: not leader.proxies.held(owner, target))
+        await wait_until(lambda: not leader.proxies.is_draining(owner, target))
         await leader.end()
 
 
@@ -511,7 +513,7 @@ async def test_endpoints_follow(
     """A changed EndpointSlice is one change on the wire, and needs no reconcile."""
     data = issue_certificates()
     replica = filled(Replica(ports[0], gateway_port), stubs)
-    replica.trust(data)
+    replica.set_certificates(data)
     replica.proxies.complete()
     await replica.serve()
     async with run_envoy(ports[:1], data):

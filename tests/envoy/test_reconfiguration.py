@@ -33,7 +33,7 @@ async def test_a_controller_with_new_settings_takes_over_a_running_envoy(caplog)
     async with session, serve(handle) as address:
         for replica in (old, new):
             replica.put(*service("m", address))
-            replica.carry(*routes)
+            replica.set_routes(*routes)
         client = Client(public, session)
         async with succeeding(old, new, xds):
             await client.answers("m.ns")

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import repeat
 from typing import TYPE_CHECKING
 
+from ingressctl.api.formats import durations
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options
@@ -26,9 +26,6 @@ if TYPE_CHECKING:
 HPA = "HorizontalPodAutoscaler"
 SKIPPED_KINDS = frozenset({"EndpointSlice", HPA})
 """Kinds that do not affect routes and are not listed by default."""
-
-_UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0, "": 1.0}
-_DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h|)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,10 +136,12 @@ def skip_malformed(objects: Iterable[tuple[Raw, Origin]], printer: Printer) -> I
 
 def parse_duration(text: str, flag: str = "--request-timeout") -> float | None:
     """Parse ``1m30s`` or ``500ms`` into seconds, or None for 0. Raises CommandError."""
-    parts = _DURATION.findall(text)
-    if not text or "".join(number + unit for number, unit in parts) != text:
-        raise CommandError.of(f"invalid {flag} value {text!r}", "use a duration such as 10s or 1m")
-    return sum(float(number) * _UNITS[unit] for number, unit in parts) or None
+    try:
+        return durations.parse_flag_seconds(text) or None
+    except ValueError:
+        raise CommandError.of(
+            f"invalid {flag} value {text!r}", "use a duration such as 10s or 1m"
+        ) from None
 
 
 def _build_queries(settings: Settings) -> Iterator[ListRequest]:

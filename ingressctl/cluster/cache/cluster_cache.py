@@ -51,7 +51,7 @@ class CacheObserver(Protocol):
         """
         ...
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Handle a change to a cached object, such as a Service or its endpoints."""
         ...
 
@@ -271,7 +271,7 @@ class ClusterCache:
             return
         if (ref.group, ref.kind) in self._sources:
             self._enqueue(ref, _classify_change(before, after))
-        self._observer.moved(ref)
+        self._observer.handle_change(ref)
         dependents = {
             dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref
         }

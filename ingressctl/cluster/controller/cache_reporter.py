@@ -89,7 +89,7 @@ class CacheReporter:
         for obj, event in self._config_events:
             self._recorder.record(obj, event)
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Forward Service and EndpointSlice changes to the route server."""
         if self._route_server is not None and ref.kind in ("Service", "EndpointSlice"):
-            self._route_server.moved(ref)
+            self._route_server.handle_change(ref)

@@ -209,7 +209,7 @@ class _Manager:
             name=rbac.CERTIFICATES,
             hosts=(host, f"{host}.cluster.local"),
             may_write=self._may_write,
-            on_change=route_server.trust,
+            on_change=route_server.set_certificates,
         )
 
     async def _resync_periodically(self) -> None:

@@ -32,7 +32,7 @@ class RouteServer(RouteSink, Protocol):
         """Attach the cluster snapshot and the callback that requeues waiting owners."""
         ...
 
-    def trust(self, data: Mapping[str, bytes], host: str) -> None:
+    def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
         """Switch to the certificates and CAs in `data`; `host` is the TLS server name."""
         ...
 
@@ -40,7 +40,7 @@ class RouteServer(RouteSink, Protocol):
         """Serve proxies once the initial sync is complete and a certificate is available."""
         ...
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Handle a change to a Service or an EndpointSlice."""
         ...
 

@@ -24,7 +24,7 @@ POLL_SECONDS = 0.1
 class RouteSink(Protocol):
     """A server that delivers routes directly to proxies, such as the built-in xDS server."""
 
-    def carry(
+    def set_routes(
         self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
     ) -> None:
         """Replace the owner's routes, retaining the previous ones that `keep` selects.
@@ -41,11 +41,11 @@ class RouteSink(Protocol):
         """Signal that every object present at startup has been reconciled once."""
         ...
 
-    def unacknowledged(self, owner: Ref) -> bool:
+    def has_unacked_routes(self, owner: Ref) -> bool:
         """Return whether any proxy has yet to acknowledge the owner's latest routes."""
         ...
 
-    def held(self, owner: Ref, service: tuple[str, str]) -> bool:
+    def is_draining(self, owner: Ref, service: tuple[str, str]) -> bool:
         """Return whether any proxy may still send requests to a Service (namespace, name).
 
         The owner is requeued once the Service has drained.
@@ -110,7 +110,7 @@ class RoutePublisher:
             self._uids[result.ref] = uid
             keep = Keep(everything=True, frozen=True) if is_paused(obj) else result.outcome.keep
             hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
-            self._sink.carry(result.ref, result.emission.routes, keep, hosts=hosts)
+            self._sink.set_routes(result.ref, result.emission.routes, keep, hosts=hosts)
             self.mark_reconciled(result.ref)
 
     def forget(self, owner: Ref) -> None:
@@ -121,7 +121,7 @@ class RoutePublisher:
 
     def find_unacknowledged(self, result: ReconcileResult) -> frozenset[Ref]:
         """Return a set with the owner if proxies have not acknowledged its latest routes."""
-        if self._sink is None or not self._sink.unacknowledged(result.ref):
+        if self._sink is None or not self._sink.has_unacked_routes(result.ref):
             return frozenset()
         return frozenset({result.ref})
 
@@ -130,7 +130,9 @@ class RoutePublisher:
         if self._sink is None:
             return frozenset()
         services = ((ref.namespace, ref.name) for ref in result.settlement.deleted)
-        return frozenset(service for service in services if self._sink.held(result.ref, service))
+        return frozenset(
+            service for service in services if self._sink.is_draining(result.ref, service)
+        )
 
     def _check_initial_sync(self) -> None:
         """Complete the sync immediately if possible, before a plan checks for ACKs."""

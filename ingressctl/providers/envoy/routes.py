@@ -14,6 +14,7 @@ from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.config.route.v3 import route_pb2, scoped_route_pb2
 from google.protobuf import any_pb2, duration_pb2
 
+from ingressctl.api.formats import durations
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import (
     External,
@@ -25,7 +26,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
-from ingressctl.providers.envoy import durations, load_balancing, matches, names, rewrites
+from ingressctl.providers.envoy import load_balancing, matches, names, rewrites
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.service_discovery import BackendResolver
 
@@ -171,7 +172,7 @@ def _build_action(rule: Rule, match: Match, resolver: BackendResolver) -> compon
 def build_duration(text: str) -> duration_pb2.Duration:
     """Convert a Go duration. An empty string becomes 0, which disables the timeout."""
     result = duration_pb2.Duration()
-    result.FromNanoseconds(durations.nanoseconds(text) if text else 0)
+    result.FromNanoseconds(durations.parse_nanoseconds(text) if text else 0)
     return result
 
 

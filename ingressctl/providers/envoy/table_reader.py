@@ -13,6 +13,7 @@ from envoy.config.core.v3 import base_pb2
 from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.config.route.v3 import route_pb2
 
+from ingressctl.api.formats import durations
 from ingressctl.core.model import (
     External,
     Filter,
@@ -28,7 +29,7 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.providers.envoy import durations, names
+from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.routes import METADATA, SAFE_RETRIES
 
 ADD = base_pb2.HeaderValueOption.APPEND_IF_EXISTS_OR_ADD
@@ -85,7 +86,7 @@ def _read_rule(route: components.Route) -> TableRule:
         matches=(_read_table_match(route),),
         splits=tuple(_read_splits(route)),
         filters=tuple(_read_filters(route)),
-        timeout=durations.text(route.route.timeout.ToNanoseconds())
+        timeout=durations.format_nanoseconds(route.route.timeout.ToNanoseconds())
         if route.route.HasField("timeout")
         else "",
         retries=_read_retries(route.route.retry_policy),

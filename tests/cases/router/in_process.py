@@ -14,8 +14,8 @@ from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.core.differences import Compat
 from ingressctl.dataplane.http.client.http_client import HttpClient
-from ingressctl.dataplane.http.server import settings
 from ingressctl.dataplane.http.server.http_server import HttpServer
+from ingressctl.dataplane.router import graph_settings
 from ingressctl.dataplane.router.execution import engine
 from ingressctl.dataplane.router.messages import propagation
 from ingressctl.dataplane.router.runtime import graph_loader
@@ -60,7 +60,9 @@ async def run_router(
         upstream=client,
         compat=compat,
     )
-    server = HttpServer(graph_engine, settings.from_graph(spec, compat, max_request_bytes=None))
+    server = HttpServer(
+        graph_engine, graph_settings.from_graph(spec, compat, max_request_bytes=None)
+    )
     sock = socket.socket()
     sock.bind(("127.0.0.1", 0))
     await server.listen(sock)

@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ingressctl.api.formats import durations
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings
 from ingressctl.core.model import External, Host, Route, Service, Tls
@@ -16,7 +17,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads, World
 from ingressctl.providers import envoy
-from ingressctl.providers.envoy import durations, host_bindings, names, snapshot, table_reader
+from ingressctl.providers.envoy import host_bindings, names, snapshot, table_reader
 from ingressctl.providers.envoy.service_discovery import (
     Address,
     EndpointSliceResolver,
@@ -50,20 +51,20 @@ def test_foreign_cluster_names_are_told_apart() -> None:
 
 @given(st.integers(0, 10**15))
 def test_durations_survive(length: int) -> None:
-    assert durations.nanoseconds(durations.text(length)) == length
+    assert durations.parse_nanoseconds(durations.format_nanoseconds(length)) == length
 
 
 @pytest.mark.parametrize(
     ("text", "seconds"), [("0s", 0), ("1m30s", 90), ("1.5h", 5400), ("250ms", 0.25), ("0", 0)]
 )
 def test_go_durations_are_understood(text: str, seconds: float) -> None:
-    assert durations.nanoseconds(text) == seconds * 10**9
+    assert durations.parse_nanoseconds(text) == seconds * 10**9
 
 
 @pytest.mark.parametrize("text", ["", "5", "s", "1s ", "-1s", "1d"])
 def test_what_is_no_duration_is_refused(text: str) -> None:
-    with pytest.raises(ValueError, match="no duration"):
-        durations.nanoseconds(text)
+    with pytest.raises(ValueError, match="not a duration"):
+        durations.parse_nanoseconds(text)
 
 
 @pytest.mark.parametrize("reach", ["host", "entry"])

@@ -46,7 +46,7 @@ class Seen:
         self.configurations.append((obj is not None, len(refused)))
         self.kept.append(kept)
 
-    def moved(self, ref: Ref) -> None:
+    def handle_change(self, ref: Ref) -> None:
         """Not looked at here."""
 
 

@@ -75,9 +75,10 @@ def _is_format_match(entry: Raw, uri: str) -> bool:
     prefix, pattern = entry.get("prefix"), entry.get("regex")
     if prefix:
         return uri.startswith(prefix)
-    if not pattern or re2.find_error(pattern):
+    try:
+        return re2.search(pattern, uri) if pattern else False
+    except re2.PatternError:
         return False
-    return re2.compile_pattern(pattern).search(uri) is not None
 
 
 def _format_unsupported(uri: str) -> str:

@@ -80,12 +80,12 @@ class Fault:
 
 
 class Keep(Value, frozen=True):
-    """What must not be pruned although it is not among the wanted objects.
+    """The objects to exempt from pruning even though they are not desired.
 
-    `everything` holds after an error; `names` lists object names of the owner whose
-    components are not ready yet, so that what serves them stays as it is. Of an owner that
-    asked to be `hidden` nothing stays that shows it outside. Of one that is `frozen` proxies
-    keep the routes that they were given; the wanted ones count only where there are none.
+    `everything` is set after an error. `names` protects the objects of components that are not
+    ready yet. `hidden` removes public routes regardless, because the owner is cluster-local.
+    `frozen` makes proxies keep their current routes and use the desired ones only if they have
+    none.
 
     `excluded` objects are pruned in any case. If `additional_hosts` is set, kept routes lose all
     other hosts that came from additional domains.

@@ -72,7 +72,7 @@ def nothing() -> Emission:
 
 
 def reject_routes(owner: Owner, message: str) -> Emission:
-    """The emission of routes that the API server or the gateway would reject."""
+    """Return a failed emission for routes that the API server or gateway would reject."""
     finding = Finding.of("IC4160", owner.ref, text=message)
     return Emission(
         owner, findings=(finding,), failure=message, failure_reason="RouteLimitExceeded"
@@ -88,6 +88,30 @@ def side_by_side(emissions: Iterable[Emission]) -> Emission:
         tuple(route for part in parts for route in part.routes),
         tuple(finding for part in parts for finding in part.findings),
     )
+
+
+class Traits(Value, frozen=True):
+    """Facts about a gateway, which a provider may declare in an optional `traits` attribute."""
+
+    extra_reads: tuple[Kind, ...] = ()
+    """Kinds that the provider reads in addition to those it writes."""
+    unset_timeout: str = "not set"
+    """The text that `explain` shows for a rule without a timeout."""
+    check_routes: bool = False
+    """Whether `check` reads all objects of the provider's kinds and reports rejected routes."""
+    gateway_kinds: tuple[Kind, ...] = ()
+    """The kinds that routes attach to."""
+    check_requires: Kind | None = None
+    """A kind without which no route can be rejected, so that the check is skipped."""
+
+
+_DEFAULT_TRAITS = Traits()
+
+
+def get_traits(provider: object) -> Traits:
+    """Return a provider's traits, or the defaults if it declares none."""
+    traits = getattr(provider, "traits", None)
+    return traits if isinstance(traits, Traits) else _DEFAULT_TRAITS
 
 
 class Provider(Protocol):

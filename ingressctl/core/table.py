@@ -17,14 +17,24 @@ from typing import Literal
 
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
-from ingressctl.core import request_filters
-from ingressctl.core.model import Filter, HeaderMatch, Match, Redirect, Split
+from ingressctl.core.model import (
+    Filter,
+    HeaderMatch,
+    Match,
+    Redirect,
+    RewriteHost,
+    RewritePath,
+    SetHeaders,
+    Split,
+)
 from ingressctl.core.outcome import Finding
 
 NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""
 
 _PORT = re.compile(r":\d+$")
+
+_DOTS = re.compile(r"/(?:\.|%2[eE]){1,2}(?:/|$)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +60,7 @@ class Request:
     @property
     def bare_path(self) -> str:
         """The normalized path without query and fragment, as used for matching."""
-        return request_filters.normalize_path(re.split(r"[?#]", self.path, maxsplit=1)[0])
+        return normalize_path(re.split(r"[?#]", self.path, maxsplit=1)[0])
 
     def header(self, name: str) -> str | None:
         """Return the value of a header or Envoy pseudo-header, or None."""
@@ -461,7 +471,7 @@ def _build_hop(
     request: Request, rule: TableRule, winning_match: TableMatch | None, pattern: str
 ) -> Hop:
     """Apply the rule's filters. Raises PatternFault for an invalid rewrite."""
-    host, path, headers = request_filters.apply(request, rule.filters, winning_match)
+    host, path, headers = apply_filters(request, rule.filters, winning_match)
     return Hop(request.entry, rule, pattern, host, path, headers)
 
 
@@ -473,3 +483,69 @@ def sources(tables: Iterable[Table]) -> frozenset[Ref]:
         for virtual_host in table.hosts
         for rule in virtual_host.rules
     )
+
+
+def normalize_path(path: str) -> str:
+    """Resolve ``.`` and ``..`` segments, as gateways do before forwarding."""
+    if not _DOTS.search(path):
+        return path
+    kept: list[str] = []
+    elements = path.split("/")[1:]
+    for index, element in enumerate(elements):
+        plain = re.sub("%2e", ".", element, flags=re.IGNORECASE)
+        if plain not in (".", ".."):
+            kept.append(element)
+            continue
+        if plain == "..":
+            del kept[-1:]
+        if index == len(elements) - 1:
+            kept.append("")
+    return "/" + "/".join(kept)
+
+
+def apply_filters(
+    request: Request, filters: tuple[Filter, ...], winning_match: TableMatch | None
+) -> tuple[str, str, Mapping[str, str]]:
+    """Apply the filters in order and return the host, path (with query) and headers."""
+    bare, mark, query = request.path.partition("?")
+    host, path = request.host, normalize_path(bare) + mark + query
+    headers = dict(request.headers)
+    for item in filters:
+        if isinstance(item, RewriteHost):
+            host = item.host
+        elif isinstance(item, RewritePath):
+            path = rewrite_path(path, item, winning_match)
+        elif isinstance(item, SetHeaders):
+            host = set_headers(headers, item, host)
+    return host, path, headers
+
+
+def set_headers(headers: dict[str, str], item: SetHeaders, host: str) -> str:
+    """Modify `headers` in place and return the resulting Host."""
+    for name, value in item.headers:
+        if name.lower() in ("host", ":authority"):
+            host = value
+        else:
+            headers[name.lower()] = value
+    for name, value in item.add:
+        before = headers.get(name.lower())
+        headers[name.lower()] = value if before is None else f"{before},{value}"
+    for name in item.remove:
+        headers.pop(name.lower(), None)
+    return host
+
+
+def rewrite_path(path: str, rewrite: RewritePath, winning_match: TableMatch | None) -> str:
+    """Apply a path rewrite, preserving the query string."""
+    bare, mark, query = path.partition("?")
+    if rewrite.kind == "regex":
+        return re2.replace_all(rewrite.pattern, rewrite.value, bare) + mark + query
+    path_match = winning_match.match.path if winning_match else None
+    matched = path_match.value if path_match is not None and path_match.kind != "regex" else bare
+    if rewrite.kind == "full" or path_match is None:
+        return rewrite.value + mark + query
+    if winning_match is not None and winning_match.prefix == "character":
+        return rewrite.value + bare[len(matched) :] + mark + query
+    rest = bare[len(matched.rstrip("/")) :]
+    joined = rewrite.value.rstrip("/") + rest if rest else rewrite.value
+    return (joined or "/") + mark + query

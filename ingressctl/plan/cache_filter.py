@@ -15,6 +15,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 from ingressctl.plan import kinds
+from ingressctl.sources import registry
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -38,7 +39,7 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
     """
     obj = statuses.sanitize(obj)
     error = shapes.find_type_error(obj)
-    if error is not None and error.ref[:2] != kinds.INFERENCE_SERVICE:
+    if error is not None and not registry.reports_type_errors(error.ref[:2]):
         return FilterResult(None, unreadable=f"{error}; the object is ignored")
     ref = ref_of(obj)
     if ref != get_config_map_ref(settings):

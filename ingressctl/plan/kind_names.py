@@ -10,8 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import cache
 
+from ingressctl.core.kinds import Resource
 from ingressctl.core.world import Kind
-from ingressctl.plan.kinds import RESOURCES, Resource
+from ingressctl.plan.kinds import RESOURCES
+from ingressctl.sources import registry
 
 KNATIVE, INTERNAL = "serving.knative.dev", "networking.internal.knative.dev"
 
@@ -24,7 +26,7 @@ DESCENDANT_RESOURCES: tuple[Resource, ...] = (
     Resource(INTERNAL, "Ingress", "ingresses", ("v1alpha1",)),
 )
 
-ALL_RESOURCES: tuple[Resource, ...] = (*RESOURCES, *DESCENDANT_RESOURCES)
+ALL_RESOURCES: tuple[Resource, ...] = tuple(dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES)))
 BY_IDENTITY: Mapping[Kind, Resource] = {resource.identity: resource for resource in ALL_RESOURCES}
 
 SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {
@@ -36,16 +38,13 @@ SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {
     "svc": (("", "Service"),),
     "hpa": (("autoscaling", "HorizontalPodAutoscaler"),),
     "ing": (("networking.k8s.io", "Ingress"),),
-    "isvc": (("serving.kserve.io", "InferenceService"),),
-    "ig": (("serving.kserve.io", "InferenceGraph"),),
+    **{name: (kind,) for kind, source in registry.BY_KIND.items() for name in source.short_names},
     "vs": (("networking.istio.io", "VirtualService"),),
     "gw": (("networking.istio.io", "Gateway"),),
     "dr": (("networking.istio.io", "DestinationRule"),),
     "se": (("networking.istio.io", "ServiceEntry"),),
     "gtw": (("gateway.networking.k8s.io", "Gateway"),),
     "gc": (("gateway.networking.k8s.io", "GatewayClass"),),
-    "ksvc": ((KNATIVE, "Service"),),
-    "kservice": ((KNATIVE, "Service"),),
     "rt": ((KNATIVE, "Route"),),
     "cfg": ((KNATIVE, "Configuration"),),
     "config": ((KNATIVE, "Configuration"),),

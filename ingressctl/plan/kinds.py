@@ -6,38 +6,12 @@ Objects of other kinds stay in the snapshot but are ignored, and loading them pr
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from functools import lru_cache
 
 from ingressctl.api.formats import spelling
+from ingressctl.core.kinds import Resource
 from ingressctl.core.world import Kind
-
-
-@dataclass(frozen=True, slots=True)
-class Resource:
-    """An API resource, with its versions in order of preference."""
-
-    group: str
-    kind: str
-    plural: str
-    versions: tuple[str, ...]
-    namespaced: bool = True
-
-    @property
-    def identity(self) -> Kind:
-        """The (group, kind) pair."""
-        return (self.group, self.kind)
-
-    def api_version(self, version: str) -> str:
-        """Return ``group/version``, or just the version for the core group."""
-        return f"{self.group}/{version}" if self.group else version
-
-    def path(self, version: str, namespace: str = "") -> str:
-        """Return the collection's URL path, in one namespace or cluster-wide."""
-        root = f"{'/apis' if self.group else '/api'}/{self.api_version(version)}"
-        scope = f"/namespaces/{namespace}" if namespace else ""
-        return f"{root}{scope}/{self.plural}"
-
+from ingressctl.sources import registry
 
 KSERVE = "serving.kserve.io"
 INFERENCE_SERVICE: Kind = ("serving.kserve.io", "InferenceService")
@@ -51,24 +25,7 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("", "Service", "services", ("v1",)),
     Resource("apps", "Deployment", "deployments", ("v1",)),
     Resource("discovery.k8s.io", "EndpointSlice", "endpointslices", ("v1",)),
-    Resource("serving.kserve.io", "InferenceService", "inferenceservices", ("v1beta1",)),
-    Resource("serving.kserve.io", "ServingRuntime", "servingruntimes", ("v1alpha1",)),
-    Resource(
-        "serving.kserve.io",
-        "ClusterServingRuntime",
-        "clusterservingruntimes",
-        ("v1alpha1",),
-        namespaced=False,
-    ),
-    Resource(
-        "serving.kserve.io",
-        "ClusterStorageContainer",
-        "clusterstoragecontainers",
-        ("v1alpha1",),
-        namespaced=False,
-    ),
-    Resource("serving.kserve.io", "InferenceGraph", "inferencegraphs", ("v1alpha1",)),
-    Resource("serving.knative.dev", "Service", "services", ("v1",)),
+    *registry.RESOURCES,
     Resource("networking.istio.io", "VirtualService", "virtualservices", _ISTIO),
     Resource("networking.istio.io", "Gateway", "gateways", _ISTIO),
     Resource("networking.istio.io", "DestinationRule", "destinationrules", _ISTIO),

@@ -13,20 +13,25 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Literal, Protocol
 
-from ingressctl.core import alias_service
+from ingressctl.core import alias_service, ports
+from ingressctl.core.kinds import Resource
 from ingressctl.core.settings import Part
+from ingressctl.core.source import permissions
+from ingressctl.core.source.permissions import (
+    KNATIVE,
+    ROUTES,
+    WORKLOADS,
+    WRITES,
+    Feature,
+    PolicyRule,
+)
 from ingressctl.core.world import Kind
 from ingressctl.plan import kinds
-from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
+from ingressctl.sources import registry
 
 RoleScope = Literal["everywhere", "config", "knative", "own"]
 """The scope of a role: all watched namespaces, or one specific namespace."""
 
-Feature = str
-"""A feature of an installation, such as ``workloads``, ``knative`` or ``provider:NAME``."""
-
-READ = ("get", "list", "watch")
-WRITE = ("create", "patch", "delete")
 
 LEASE = "ingressctl-controller"
 BASELINE = "ingressctl-routing-baseline"
@@ -34,11 +39,6 @@ CERTIFICATES = "ingressctl-xds-certificates"
 XDS_SERVICE = "ingressctl-xds"
 """The Service that proxies connect to. The xDS server's certificate is issued for it."""
 
-WRITES: Feature = "writes"
-"""Enabled unless the controller runs in dry-run mode."""
-ROUTES: Feature = "routes"
-WORKLOADS: Feature = "workloads"
-KNATIVE: Feature = "knative"
 LEADER: Feature = "leader"
 XDS = "provider:envoy"
 
@@ -58,18 +58,6 @@ class ProviderInfo(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class PolicyRule:
-    """Verbs on one resource. `when` lists required features in addition to the role's."""
-
-    group: str
-    resource: str
-    verbs: tuple[str, ...]
-    when: tuple[Feature, ...] = ()
-    names: tuple[str, ...] = ()
-    namespaced: bool = True
-
-
-@dataclass(frozen=True, slots=True)
 class Role:
     """Rules that are granted together as a ClusterRole or a namespaced Role."""
 
@@ -78,13 +66,6 @@ class Role:
     rules: tuple[PolicyRule, ...]
     when: tuple[Feature, ...] = ()
 
-
-EXTRA_READS: Mapping[str, tuple[Kind, ...]] = {
-    "envoy": (("discovery.k8s.io", "EndpointSlice"),),
-    "gateway_api": (("gateway.networking.k8s.io", "ReferenceGrant"),),
-    "ingress": (("networking.k8s.io", "IngressClass"),),
-}
-"""Kinds that a provider reads in addition to those it writes."""
 
 EXTRA_WRITES: Mapping[Kind, tuple[tuple[str, tuple[str, ...]], ...]] = {
     # OpenShift requires this permission for a Route that sets its own host.
@@ -96,45 +77,32 @@ _SERVICE: Kind = ("", "Service")
 _DEPLOYMENT: Kind = ("apps", "Deployment")
 _KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
 _CONFIG_MAP: Kind = ("", "ConfigMap")
-_GRAPH: Kind = (kinds.KSERVE, "InferenceGraph")
 _HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
 _SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
 
-WATCH_LABELS: Mapping[Kind, str] = {_CONFIG_MAP: GRAPH_LABEL}
-"""Kinds that are watched only with this label in workload namespaces.
-
-Only the routers' ConfigMaps are needed, and unrelated ones may be large.
-"""
+WATCH_LABELS: Mapping[Kind, str] = {
+    kind: label for source in registry.SOURCES for kind, label in source.watch_labels.items()
+}
+"""Kinds that are watched only with this label in workload namespaces."""
 
 
 def _allow_read(kind: Kind, *when: Feature) -> PolicyRule:
-    resource = kinds.BY_IDENTITY[kind]
-    return PolicyRule(
-        resource.group, resource.plural, READ, tuple(when), namespaced=resource.namespaced
-    )
+    return permissions.allow_read(kinds.BY_IDENTITY[kind], *when)
 
 
 def _allow_write(kind: Kind, *when: Feature) -> PolicyRule:
-    return replace(_allow_read(kind), verbs=WRITE, when=(WRITES, *when))
+    return permissions.allow_write(kinds.BY_IDENTITY[kind], *when)
 
 
 BASE = Role(
     "base",
     "everywhere",
     (
-        _allow_read(kinds.INFERENCE_SERVICE),
-        PolicyRule(kinds.KSERVE, "inferenceservices/status", ("patch",), (WRITES,)),
-        # Setting blockOwnerDeletion requires permission to update the owner's finalizers.
-        PolicyRule(kinds.KSERVE, "inferenceservices/finalizers", ("update",), (WRITES,)),
-        _allow_read(_GRAPH),
-        PolicyRule(kinds.KSERVE, "inferencegraphs/status", ("patch",), (WRITES,)),
-        PolicyRule(kinds.KSERVE, "inferencegraphs/finalizers", ("update",), (WRITES,)),
-        _allow_read((kinds.KSERVE, "ServingRuntime")),
-        _allow_read((kinds.KSERVE, "ClusterServingRuntime")),
-        _allow_read((kinds.KSERVE, "ClusterStorageContainer")),
+        *(rule for source in registry.PRIMARY for rule in source.permissions),
+        *(permissions.allow_read(item) for source in registry.SOURCES for item in source.related),
         _allow_read(_SERVICE),
         _allow_read(_DEPLOYMENT),
-        _allow_read(_KNATIVE_SERVICE, KNATIVE),
+        *(rule for source in registry.SECOND_HOPS for rule in source.permissions),
         PolicyRule("events.k8s.io", "events", ("create",), (WRITES,)),
     ),
 )
@@ -208,7 +176,7 @@ def build_provider_role(provider: ProviderInfo) -> Role:
         for kind in alias_service.list_written_kinds(provider.kinds)
         for rule in _list_route_write_rules(kind)
     ]
-    read_kinds = (*provider.kinds, *EXTRA_READS.get(provider.name, ()))
+    read_kinds = (*provider.kinds, *ports.get_traits(provider).extra_reads)
     read = [_allow_read(kind) for kind in read_kinds if kind != _SERVICE]  # BASE covers these
     return Role(
         f"provider-{provider.name.replace('_', '-')}",
@@ -265,7 +233,7 @@ def filter_roles(all_roles: Iterable[Role], features: Iterable[Feature]) -> tupl
 
 def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
-) -> tuple[tuple[kinds.Resource, RoleScope], ...]:
+) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
     by_plural = {(item.group, item.plural): item for item in kinds.RESOURCES}
     found = (

@@ -14,6 +14,7 @@ from typing import Protocol
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
+from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
@@ -22,7 +23,6 @@ from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
 from ingressctl.core.world import Claimant
 from ingressctl.plan import cache_filter
-from ingressctl.plan.kinds import Resource
 
 _UNSYNCED_STATES = ("starting", "failing")
 

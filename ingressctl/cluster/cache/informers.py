@@ -23,9 +23,9 @@ from ingressctl.cluster.client.rest import (
     decode_response,
     sleep_unless_stopped,
 )
+from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
-from ingressctl.plan.kinds import Resource
 
 InformerState = Literal["starting", "live", "absent", "forbidden", "failing"]
 """`live` has a complete list and `absent` is not served.

@@ -23,7 +23,7 @@ from ingressctl.cluster.client.connection import (
     connect,
 )
 from ingressctl.cluster.client.reader import ApiReader, select_version
-from ingressctl.plan.kinds import Resource
+from ingressctl.core.kinds import Resource
 
 MAX_CONCURRENT_LISTS = 8
 

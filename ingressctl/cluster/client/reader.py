@@ -21,7 +21,7 @@ from ingressctl.cluster.client.connection import (
     build_default_headers,
     open_session,
 )
-from ingressctl.plan.kinds import Resource
+from ingressctl.core.kinds import Resource
 
 PAGE_SIZE = 500
 RETRY_STATUSES = frozenset({429, 502, 503, 504})

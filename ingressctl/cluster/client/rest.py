@@ -1,8 +1,8 @@
-"""Requests to an API server over the official client's session, decoded by orjson.
+"""A REST client for the API server, built on the official client's HTTP session.
 
-The kubeconfig package gives credentials and TLS. The official typed calls cost twenty
-times the CPU of the request itself (measured), so URLs and bodies are made here. Every
-failure is an `Answered`, or a `Lost` when no answer came.
+The kubeconfig package provides credentials and TLS. The official typed calls cost twenty times the
+CPU of the request itself, so this module builds URLs and bodies directly. A failed request raises
+`ApiStatusError`, or `TransportError` if there was no response.
 """
 
 from __future__ import annotations

@@ -29,7 +29,7 @@ from ingressctl.cluster.client.lister import (
     build_access_error,
 )
 from ingressctl.cluster.client.reader import RETRY_STATUSES, ApiReader, select_version
-from ingressctl.plan.kinds import Resource
+from ingressctl.core.kinds import Resource
 
 WATCH_TIMEOUT_SECONDS = 300
 """Server-side watch timeout, so that a dead stream does not go unnoticed."""

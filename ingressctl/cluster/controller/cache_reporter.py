@@ -10,10 +10,10 @@ from ingressctl.cluster.controller.manager_config import RouteServer
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
+from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.settings import Settings
 from ingressctl.plan import cache_filter
-from ingressctl.plan.kinds import Resource
 
 LOG = logging.getLogger("ingressctl.run")
 

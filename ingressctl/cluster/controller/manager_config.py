@@ -11,13 +11,12 @@ from ingressctl.cluster.cache.informers import InformerTiming
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
+from ingressctl.core.kinds import KNATIVE_SERVICE, Resource
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import World
 from ingressctl.plan import rbac
-from ingressctl.plan.kinds import Resource
-from ingressctl.plan.simulate.engine import Reconcile
-from ingressctl.sources.knative.traffic import KNATIVE_SERVICE
 
 
 class RouteServer(RouteSink, Protocol):

@@ -23,12 +23,13 @@ from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import APPROVAL, GuardReporter
 from ingressctl.core.ports import Provider
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
 from ingressctl.plan import cache_filter, kinds
 from ingressctl.plan.guard.baseline import Baseline, RoutingInputs, list_config_maps, read_inputs
 from ingressctl.plan.guard.protection import Protector
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
+from ingressctl.plan.simulate.engine import ReconcileResult
 
 LOG = logging.getLogger("ingressctl.guard")
 

@@ -30,12 +30,13 @@ from ingressctl.cluster.workqueue import Priority, WorkQueue
 from ingressctl.core import conditions, route_status
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Lookup
 from ingressctl.plan import registry
 from ingressctl.plan.apply import gateway_probes, planner, served_hosts
 from ingressctl.plan.apply.write_conflicts import ConflictTracker
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
+from ingressctl.plan.simulate.engine import ReconcileResult
 
 WORKERS = 32
 

@@ -12,9 +12,9 @@ from collections.abc import Callable, Iterable
 from typing import Protocol
 
 from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
-from ingressctl.core.pause_annotation import is_paused
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 POLL_SECONDS = 0.1

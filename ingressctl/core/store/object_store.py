@@ -6,6 +6,7 @@ tenth of the memory of dictionaries and a few microseconds to decode.
 
 from __future__ import annotations
 
+import bisect
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -13,9 +14,17 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
 from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
-from ingressctl.core.store.indexes import MutableIndex
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
-from ingressctl.core.world import Claim, Claimant, Derivations, Lookup, Reads, World, precedence
+from ingressctl.core.world import (
+    Claim,
+    Claimant,
+    Derivations,
+    Lookup,
+    ObjectIndex,
+    Reads,
+    World,
+    precedence,
+)
 
 CLAIM_BATCH_SIZE = 256
 """Number of objects whose claims are recomputed during an update.
@@ -327,3 +336,49 @@ def _collect_claims(claimant: Claimant, obj: Raw, reads: Reads) -> tuple[Claim, 
         return claimant.of(obj, reads)
     except Exception:
         return ()
+
+
+class MutableIndex(ObjectIndex):
+    """An index that ObjectStore updates in place."""
+
+    __slots__ = ()
+
+    def __init__(self) -> None:
+        super().__init__({}, {})
+
+    def put(self, old: SerializedObject | None, new: SerializedObject) -> None:
+        """Index a new object, or one that replaces `old`."""
+        ref = new.ref
+        if old is None:
+            refs = self._by_kind.setdefault(ref[:2], {}).setdefault(ref.namespace, [])
+            if refs and ref < refs[-1]:
+                bisect.insort(refs, ref)
+            else:
+                refs.append(ref)  # list responses are already sorted
+        elif old.controller == new.controller:
+            return
+        else:
+            self._remove_from_owner(old)
+        if new.controller is not None:
+            controller = new.controller[1:]
+            self._owned[controller] = (*self._owned.get(controller, ()), ref)
+
+    def remove(self, old: SerializedObject) -> None:
+        """Remove a deleted object from the index."""
+        ref = old.ref
+        by_namespace = self._by_kind[ref[:2]]
+        refs = by_namespace[ref.namespace]
+        del refs[bisect.bisect_left(refs, ref)]
+        if not refs:
+            del by_namespace[ref.namespace]
+        self._remove_from_owner(old)
+
+    def _remove_from_owner(self, old: SerializedObject) -> None:
+        if old.controller is None:
+            return
+        ref, controller = old.ref, old.controller[1:]
+        rest = tuple(other for other in self._owned.get(controller, ()) if other != ref)
+        if rest:
+            self._owned[controller] = rest
+        else:
+            self._owned.pop(controller, None)

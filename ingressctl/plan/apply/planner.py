@@ -15,13 +15,15 @@ from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions, route_status, weights_annotation
+from ingressctl.core import conditions, control_annotations, route_status
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.drift import spec_comparison
 from ingressctl.core.outcome import Event, Finding
-from ingressctl.core.pause_annotation import is_paused
 from ingressctl.core.settings import Settings
+from ingressctl.core.source import scaling
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan.apply import propagation, scale_down
+from ingressctl.plan.apply import propagation
 from ingressctl.plan.apply.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
 from ingressctl.plan.apply.safe_pruning import Delete, PruneSet
 from ingressctl.plan.simulate import workload_updates
@@ -57,13 +59,13 @@ class Apply(Value, frozen=True):
 
 
 class WritePlan(Value, frozen=True):
-    """`stages` one after the other, then `status` (the whole new one), then `deletes`.
+    """The writes for one owner: `stages` in order, then `status`, then `deletes`.
 
-    `waiting` are objects that go later; `again` seconds until another look is due.
-    `held` tells that the first Ready waits for gateways, `routed` that routes are written,
-    `passing` that the status has nothing to tell but the word of gateways about routes.
-    `answers_for` is the condition that turns False when a write is refused.
-    With `beside_kserve`, only the route part of `status` is written, as status annotations.
+    `waiting` lists deferred deletions, and `again` is the requeue delay in seconds. `held` means
+    that the first Ready is waiting for gateways, `routed` that routes are written, and `passing`
+    that only gateway-reported conditions change. `answers_for` is the condition to set to False if
+    a write is rejected. With `beside_kserve`, only the route part of `status` is written, as status
+    annotations.
     """
 
     stages: tuple[tuple[Apply, ...], ...] = ()
@@ -142,7 +144,7 @@ def _plan(
     applies = [
         apply
         for apply in _list_applies(
-            result, desired, world, has_external_weights=weights_annotation.is_external(obj)
+            result, desired, world, has_external_weights=control_annotations.is_external(obj)
         )
         if apply.ref not in paused_refs and not _is_unsafe_create(apply, context)
     ]
@@ -254,20 +256,19 @@ def _defer_scale_downs(obj: Raw, applies: Iterable[Apply], settings: Settings) -
     """Hold back scale-downs while gateways may still use the old weights."""
     for apply in applies:
         stored = apply.stored or {}
-        should_wait = scale_down.is_scale_down(apply.body, stored) and obj["spec"].get("canary")
+        should_wait = is_scale_down(apply.body, stored) and obj["spec"].get("canary")
         if not (should_wait and settings.compat.differs(Switch.GRADUAL_STABLE_SCALE_DOWN)):
             yield apply
-        elif body := scale_down.keep_replicas(apply.body, stored):
-            yield replace(
-                apply, body=body, whole=scale_down.keep_replicas(apply.whole or body, stored)
-            )
+        elif body := keep_replicas(apply.body, stored):
+            yield replace(apply, body=body, whole=keep_replicas(apply.whole or body, stored))
 
 
 def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:
-    """Groups to write one after the other: an object behind what it waits for, routes behind
-    all children. What exists already is waited for by nobody: an edit is one group, in which
-    routes are sent first, for they are what somebody looks at. The exception is a Service whose
-    ports change: it is waited for like a new one."""
+    """Group applies into stages, with dependencies first and routes after new children.
+
+    Nothing waits for an existing object, except for a Service whose ports change. An update is
+    therefore usually one stage, with routes sent first because their latency is the most visible.
+    """
     after = {child.ref: child.after for child in result.outcome.children}
     remaining = {apply.ref: apply for apply in applies}
     if result.outcome.keep.hidden:  # a rejected new child must not keep a route public
@@ -409,3 +410,16 @@ def _build_warning_events(
 
 def _format_rfc3339(when: datetime) -> str:
     return when.strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def is_scale_down(desired: Raw, stored: Raw) -> bool:
+    """Return whether an update lowers a Deployment's or autoscaler's minimum replicas."""
+    new, old = scaling.get_min_replicas(desired), scaling.get_min_replicas(stored)
+    return new is not None and old is not None and new < old
+
+
+def keep_replicas(desired: Raw, stored: Raw) -> Raw | None:
+    """Return the update with the current replicas, or None if the template is unchanged."""
+    if spec_comparison.is_same_template(desired["spec"], stored["spec"]):
+        return None
+    return {**desired, "spec": {**desired["spec"], "replicas": stored["spec"]["replicas"]}}

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions
-from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.settings import Settings
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value

@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
 
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.outcome import Fault, Finding, Level, Origin
 from ingressctl.core.world import World
-from ingressctl.plan.simulate.engine import ReconcileResult
+
+if TYPE_CHECKING:  # importing this loads every source, which `version` does not need
+    from ingressctl.plan.simulate.engine import ReconcileResult
 
 ANNOTATION = "ingressctl.dev/ignore"
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")

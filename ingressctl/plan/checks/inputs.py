@@ -8,14 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.kserve import inferencegraphs
-from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext
 from ingressctl.plan import kinds
-from ingressctl.plan.checks.snapshot import CheckContext
-from ingressctl.plan.simulate import engine
+from ingressctl.sources import registry
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -28,8 +25,9 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
     for obj in objects:
         ref = ref_of(obj)
         yield from _check_kind(ref)
-        if (ref.group, ref.kind) in (KIND, inferencegraphs.KIND):
-            yield from _check_fields(obj)
+        source = registry.BY_KIND.get(ref[:2])
+        if source and source.check_manifest:
+            yield from source.check_manifest(obj)
 
 
 def _check_kind(ref: Ref) -> Iterator[Finding]:
@@ -38,12 +36,5 @@ def _check_kind(ref: Ref) -> Iterator[Finding]:
         written = f"{ref.kind} ({ref.group})"
         yield Finding.of("IC1121", ref, path="kind", written=written, meant=suggestion)
     identity = (ref.group, ref.kind)
-    if identity in kinds.ROUTELESS and identity not in engine.SOURCES:
+    if identity in kinds.ROUTELESS and identity not in registry.BY_KIND:
         yield Finding.of("IC1123", ref, kind=ref.kind)
-
-
-def _check_fields(obj: Raw) -> Iterator[Finding]:
-    for path, name, known in unknown_fields.find(obj):
-        guess = f" (did you mean {known}?)" if known else ""
-        kind = ref_of(obj).kind
-        yield Finding.of("IC1120", ref_of(obj), path=path, kind=kind, name=name, guess=guess)

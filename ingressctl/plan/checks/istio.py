@@ -13,7 +13,8 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import table
-from ingressctl.plan.checks.snapshot import VIRTUAL_SERVICE, CheckContext, get_age_key, get_spec
+from ingressctl.core.kinds import VIRTUAL_SERVICE
+from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 
 MESH = "mesh"
 

@@ -7,25 +7,13 @@ found while parsing are reported too.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import get_traits
+from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind
-from ingressctl.plan.checks.snapshot import GATEWAY, ISTIO_GATEWAY, CheckContext
-
-CHECKED_PROVIDERS = ("istio", "gateway_api", "ingress")
-"""Providers whose kinds may also be written by users or other controllers."""
-
-REQUIRED_KINDS: Mapping[str, Kind] = {"gateway_api": GATEWAY}
-"""A provider is skipped if the snapshot lacks this kind, since nothing can be rejected."""
-
-GATEWAY_KINDS: Mapping[str, tuple[Kind, ...]] = {
-    "gateway_api": (GATEWAY,),
-    "istio": (ISTIO_GATEWAY,),
-}
-"""The gateway kinds of each provider."""
 
 IGNORED_CODES = frozenset({"IC5002", "IC3304", "IC3307"})
 """Route table findings to omit.
@@ -36,13 +24,13 @@ Other checks cover missing gateways and backends, and unevaluated fields only ma
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report rejected routes and parse problems for each provider."""
-    for name in CHECKED_PROVIDERS:
-        provider = context.reads.providers.get(name)
-        if provider is None:
+    for provider in context.reads.providers.values():
+        traits = get_traits(provider)
+        if not traits.check_routes:
             continue
         objects = [obj for kind in provider.kinds for obj in context.world.list(kind)]
         if not objects or (
-            name in REQUIRED_KINDS and not context.world.holds(REQUIRED_KINDS[name])
+            traits.check_requires and not context.world.holds(traits.check_requires)
         ):
             continue
         table = provider.read(objects, reads=context.reads)
@@ -71,7 +59,7 @@ def _report_rejected_routes(table: Table, context: CheckContext) -> Iterator[Fin
 def _find_gateway(provider: str, entry: str, context: CheckContext) -> Iterator[Ref]:
     """Yield the Gateway called `entry` if it exists."""
     namespace, _, name = entry.rpartition("/")
-    for kind in GATEWAY_KINDS.get(provider, ()):
+    for kind in get_traits(context.reads.providers.get(provider)).gateway_kinds:
         ref = Ref(*kind, namespace, name)
         if context.world.get(ref) is not None:
             yield ref

@@ -5,43 +5,26 @@ The result is sorted so that the output is deterministic.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.checks import (
-    backends,
-    canaries,
-    configuration,
-    finding_report,
-    gateways,
-    graphs,
-    inputs,
-    listeners,
-    names,
-    shadowing,
-    snapshot,
-    timeouts,
-    visibility,
-)
+from ingressctl.core.source.checks import Check, CheckContext
+from ingressctl.core.world import Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.checks import backends, finding_report, gateways, inputs, listeners, shadowing
 from ingressctl.plan.simulate import admission_review
 from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.sources import registry as source_registry
 
-Check = Callable[[snapshot.CheckContext], Iterable[Finding]]
 CHECKS: tuple[Check, ...] = (
     inputs.check,
-    configuration.check,
-    names.check,
-    visibility.check,
-    canaries.check,
-    timeouts.check,
     gateways.check,
     listeners.check,
     shadowing.check,
     backends.check,
-    graphs.check,
+    *source_registry.CHECKS,
 )
 
 
@@ -60,7 +43,7 @@ def check_objects(
     refs: Container[Ref], simulation: Simulation, *, base: World, settings: Settings
 ) -> tuple[Finding, ...]:
     """Return the check findings for `refs` and the objects generated from them."""
-    owners = snapshot.map_owners(simulation)
+    owners = map_owners(simulation)
     findings = (
         finding
         for finding in _run_checks(simulation, base, settings)
@@ -70,7 +53,7 @@ def check_objects(
 
 
 def _run_checks(simulation: Simulation, base: World, settings: Settings) -> Iterator[Finding]:
-    context = snapshot.build_context(simulation, base=base, settings=settings)
+    context = build_context(simulation, base=base, settings=settings)
     return (finding for check in CHECKS for finding in check(context))
 
 
@@ -95,3 +78,25 @@ def _run_admission(base: World, settings: Settings) -> Iterator[Finding]:
 def get_sort_key(finding: Finding) -> tuple[str, tuple[str, ...], str, str]:
     """Return the key that sorts findings for display."""
     return (finding.code, tuple(map(str, finding.refs)), finding.path, str(finding.args))
+
+
+def build_context(simulation: Simulation, *, base: World, settings: Settings) -> CheckContext:
+    """Build the check context for a simulation."""
+    reads = Reads(simulation.world, settings, providers=registry.load_providers())
+    return CheckContext(
+        simulation,
+        base,
+        settings,
+        reads,
+        {result.ref: result for result in simulation.steps},
+        map_owners(simulation),
+    )
+
+
+def map_owners(simulation: Simulation) -> Mapping[Ref, Ref]:
+    """Map each desired object to the source object it is generated from."""
+    return {
+        ref_of(obj): result.ref
+        for result in simulation.steps
+        for obj in (*result.emission.objects, *(child.body for child in result.outcome.children))
+    }

@@ -14,9 +14,10 @@ from typing import Any, NamedTuple
 import orjson
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 from ingressctl.plan.checks import istio
-from ingressctl.plan.checks.snapshot import HTTP_ROUTE, INGRESS, CheckContext, get_age_key, get_spec
 from ingressctl.plan.manifests import equality
 
 

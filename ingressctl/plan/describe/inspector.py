@@ -15,8 +15,8 @@ from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core import route_status
+from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.outcome import Finding
-from ingressctl.core.pause_annotation import PAUSED
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table

@@ -15,6 +15,7 @@ from ingressctl.core import route_status
 from ingressctl.core.world import Kind
 from ingressctl.plan.kind_names import INTERNAL, KNATIVE
 from ingressctl.plan.manifests import overlay
+from ingressctl.sources import registry
 
 SUMMARY_CONDITIONS = ("Ready", "Succeeded")
 """The top-level conditions that summarize all others."""
@@ -76,12 +77,12 @@ def parse_condition(item: Mapping[str, Any]) -> ReadyState:
 
 
 def _check_generation(obj: Raw) -> ReadyState | None:
-    """A status that speaks of an earlier generation says nothing of this one.
+    """Return an Unknown state if the status is for an older generation.
 
-    An InferenceService's observedGeneration is that of its Deployment (KServe writes it so).
-    The same applies to an InferenceGraph whose status KServe writes.
+    Statuses that KServe writes are exempt, because it copies observedGeneration from a Deployment.
     """
-    if obj.get("kind") == "InferenceService" or route_status.is_published(obj):
+    source = registry.find_source(obj)
+    if (source and not source.tracks_generation) or route_status.is_published(obj):
         return None
     observed = (obj.get("status") or {}).get("observedGeneration")
     current = (obj.get("metadata") or {}).get("generation")
@@ -225,9 +226,7 @@ _READERS: Mapping[Kind, Callable[[Raw], ReadyState]] = {
     ("gateway.networking.k8s.io", "HTTPRoute"): _read_http_route,
     ("gateway.networking.k8s.io", "GRPCRoute"): _read_http_route,
     ("gateway.networking.k8s.io", "Gateway"): _read_gateway,
-    ("serving.kserve.io", "InferenceService"): _read_required_summary,
-    ("serving.kserve.io", "InferenceGraph"): _read_required_summary,
-    (KNATIVE, "Service"): _read_required_summary,
+    **dict.fromkeys(registry.BY_KIND, _read_required_summary),
     (KNATIVE, "Configuration"): _read_required_summary,
     (KNATIVE, "Revision"): _read_required_summary,
     (KNATIVE, "Route"): _read_required_summary,

@@ -12,6 +12,7 @@ from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Node, Spec, Step
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming, route_status
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
@@ -22,7 +23,6 @@ from ingressctl.plan.explain.model import Branch, Explanation, iter_leaves
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
-from ingressctl.sources.kserve.inferencegraph.scope import KNATIVE_SERVICE
 
 _REVISION = re.compile(r"-\d{5}(-private)?$")
 

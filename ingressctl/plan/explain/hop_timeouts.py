@@ -9,24 +9,20 @@ from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Service, Split
 from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import get_traits
 from ingressctl.core.table import TableRule
 from ingressctl.core.world import Reads
+from ingressctl.plan import registry
 from ingressctl.plan.explain.model import HopTimeout, Leaf
 
 REVISION_SECONDS = 300
 """Knative's default for spec.template.spec.timeoutSeconds (config-defaults)."""
 
-UNSET_DESCRIPTIONS = {
-    "istio": "not set; Istio has no default timeout",
-    "ingress": "not set; the ingress controller's default applies (ingress-nginx: 60s idle)",
-    "gateway_api": "not set; the gateway's default applies",
-}
-
 
 def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
     """Return the timeout that a gateway applies for a rule."""
     if not rule.timeout:
-        return HopTimeout(entry, UNSET_DESCRIPTIONS.get(provider, "not set"))
+        return HopTimeout(entry, get_traits(registry.load_providers().get(provider)).unset_timeout)
     duration = parse_seconds(rule.timeout)
     return HopTimeout(entry, rule.timeout if duration else f"none ({rule.timeout})", duration)
 

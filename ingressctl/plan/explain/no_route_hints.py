@@ -25,11 +25,11 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
-from ingressctl.plan.checks import internal_domain
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
 from ingressctl.plan.simulate import dry_run, engine, sync_and_prune
-from ingressctl.sources.kserve.inferenceservice.status import readiness
+from ingressctl.sources.kserve.checks import internal_domain
+from ingressctl.sources.kserve.inferenceservice import readiness
 
 UNRESOLVED_STEP_CODE = "IC6002"
 """The finding code for a graph step whose target cannot be called yet."""

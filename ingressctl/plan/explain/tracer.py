@@ -13,12 +13,12 @@ from dataclasses import dataclass, field, replace
 
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service, SetHeaders, Split
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import Provider
-from ingressctl.core.request_filters import set_headers
 from ingressctl.core.settings import Settings
-from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.core.table import Hop, NoRoute, Request, Table, set_headers
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import missing_services
@@ -29,7 +29,6 @@ from ingressctl.plan.explain.model import Attempt, Branch, Explanation
 from ingressctl.plan.routing import cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.host_tables import HostTables, relevant
-from ingressctl.sources.knative import traffic
 
 MAX_HOPS = 8
 
@@ -171,7 +170,7 @@ def _finish_branch(branch: Branch, hop: Hop, trace: _Trace) -> Branch:
         )
         trace.record([finding])
     source = hop.rule.source
-    owner = Ref(*traffic.KNATIVE_SERVICE, source.namespace, source.name.removesuffix("-ingress"))
+    owner = Ref(*KNATIVE_SERVICE, source.namespace, source.name.removesuffix("-ingress"))
     limit = hop_timeouts.get_revision_timeout(_with_role(branch.split), owner, trace.reads)
     return replace(branch, limit=limit)
 

@@ -54,7 +54,7 @@ class RoutingInputs(Value, frozen=True):
 
 
 class Baseline(Value, frozen=True):
-    """What the leader stores for restarts and for other replicas.
+    """The guard state that the leader persists for restarts and for other replicas.
 
     `revision` counts accepted changes, so that no approval can be used twice. `held` is the ID
     of the change that awaits approval. `approved_at` is the resourceVersion of the configuration

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import Route
-from ingressctl.core.pause_annotation import is_paused
 from ingressctl.core.ports import Provider
 from ingressctl.core.route_status import URL_ANNOTATION
 from ingressctl.core.settings import Settings

@@ -15,6 +15,8 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Keep
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
 from ingressctl.plan.guard import hosts, provisional
@@ -22,8 +24,7 @@ from ingressctl.plan.guard.baseline import RoutingInputs
 from ingressctl.plan.guard.hosts import HostReader, Served
 from ingressctl.plan.guard.replay import Replay
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
-from ingressctl.sources.kserve.common import visibility
+from ingressctl.plan.simulate.engine import ReconcileResult
 
 
 class Protection(Value, frozen=True):
@@ -68,7 +69,7 @@ class Protector:
         served = self._find_served(obj, step, old)
         final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
         removed = self._reader.find_removed(served, final)
-        if visibility.is_marked_private(obj) and self._has_public_hosts(step, served, old):
+        if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, served, old):
             return self._protect_private(step, old, served, removed)
         removed -= _find_hosts_of_dropped_components(obj, removed)
         unexplained = removed & self._reader.find_removed(served, old) if old else removed
@@ -183,7 +184,7 @@ def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) ->
     frozen = {ref for ref, stored in served.objects.items() if stored & names}
     changed = tuple(new for new in step.settlement.changed if ref_of(new) not in frozen)
     kept_names = step.outcome.keep.names | {ref.name for ref in frozen}
-    hidden = step.outcome.keep.hidden and visibility.is_marked_private(obj)
+    hidden = step.outcome.keep.hidden and cluster_local.is_marked_private(obj)
     keep = Keep(everything=True, names=kept_names, hidden=hidden, frozen=step.outcome.keep.frozen)
     status = step.outcome.status
     if status is not None and hosts.read_reported_host(obj) & names:

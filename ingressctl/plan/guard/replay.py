@@ -9,14 +9,15 @@ from datetime import datetime
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import knative_hosts
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.naming import NameFault
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Claim, Claimant, Reads, World, precedence
 from ingressctl.plan.guard.baseline import RoutingInputs
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import Reconcile, ReconcileResult
-from ingressctl.sources.knative.traffic import KNATIVE_SERVICE
+from ingressctl.plan.simulate.engine import ReconcileResult
 
 
 class Replay(World):

@@ -12,7 +12,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
-from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Fault, Finding, Origin
@@ -29,6 +28,7 @@ from ingressctl.plan.preview.diff import Action, Change
 from ingressctl.plan.simulate import admission_review, dry_run, engine
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.simulate.sync_and_prune import is_routing
+from ingressctl.sources import registry as source_registry
 
 MAX_SAMPLE_REQUESTS = 20
 """Sample requests are omitted above this many input objects."""
@@ -158,12 +158,14 @@ class _PreviewRun:
         """
         if any((ref.group, ref.kind) not in engine.SOURCES for ref in self.touched.refs):
             return None
-        graphs = (
+        dependents = (
             ref_of(obj)
             for namespace in {ref.namespace for ref in self.touched.refs}
-            for obj in self.overlay.world.list(inferencegraphs.KIND, namespace)
+            for kind, source in source_registry.BY_KIND.items()
+            if source.refers_to_sources
+            for obj in self.overlay.world.list(kind, namespace)
         )
-        return frozenset((*(item.ref for item in self.overlay.inputs), *graphs))
+        return frozenset((*(item.ref for item in self.overlay.inputs), *dependents))
 
     def _simulate(
         self, world: World, settings: Settings, only: frozenset[Ref] | None

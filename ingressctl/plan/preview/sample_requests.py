@@ -1,4 +1,4 @@
-"""Build a working sample request for each InferenceService and InferenceGraph.
+"""Build a working sample request for each source object that has a URL.
 
 `status.url` lacks the inference path, which depends on the protocol: v1, v2 (Open Inference
 Protocol) or OpenAI. For gRPC, the host and method are shown instead.
@@ -10,12 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
 from urllib.parse import urlsplit
 
-from ingressctl.api.kserve import inferencegraphs
-from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Ref
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
@@ -24,18 +21,7 @@ from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import iter_leaves
 from ingressctl.plan.routing import gateway_topology, proxy_routes
 from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
-from ingressctl.sources.kserve.common import models
-
-OPENAI_SERVERS = ("huggingface", "vllm")
-OPENAI_CHAT_PATH = "/openai/v1/chat/completions"
-GRPC_METHODS: Mapping[str, str] = {
-    "grpc-v1": "tensorflow.serving.PredictionService/Predict",
-    "grpc-v2": "inference.GRPCInferenceService/ModelInfer",
-}
-RUNTIMES = (
-    ("serving.kserve.io", "ServingRuntime"),
-    ("serving.kserve.io", "ClusterServingRuntime"),
-)
+from ingressctl.sources import registry as source_registry
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,9 +93,10 @@ def list_requests(simulation: Simulation, *, settings: Settings) -> Iterator[Sam
         url = _get_status_url(result)
         if obj is None or not url:
             continue
-        try:
-            path, call = _get_path_and_method(result.ref, obj, simulation)
-        except FieldTypeError:
+        source = source_registry.find_source(obj)
+        get_sample = source.get_sample_request if source else None
+        path, call = get_sample(obj, simulation) if get_sample else ("/", "")
+        if not path:
             continue
         internal_url = str(((result.outcome.status or {}).get("address") or {}).get("url") or "")
         local = (urlsplit(url).hostname or "").endswith(f".svc.{settings.cluster_domain}")
@@ -119,58 +106,5 @@ def list_requests(simulation: Simulation, *, settings: Settings) -> Iterator[Sam
         )
 
 
-def _get_path_and_method(ref: Ref, obj: Raw, simulation: Simulation) -> tuple[str, str]:
-    """Return the inference path and the gRPC method. A graph accepts any path."""
-    if ref[:2] == inferencegraphs.KIND:
-        return "/", ""
-    service = InferenceService(obj)
-    return get_inference_path(service, simulation), GRPC_METHODS.get(
-        _detect_protocol(service, simulation), ""
-    )
-
-
 def _get_status_url(result: ReconcileResult) -> str:
     return str((result.outcome.status or {}).get("url") or "")
-
-
-def get_inference_path(service: InferenceService, simulation: Simulation) -> str:
-    """Return the inference path for the service's protocol and model name."""
-    protocol = _detect_protocol(service, simulation)
-    if protocol in GRPC_METHODS:
-        return f"/{GRPC_METHODS[protocol]}"
-    if protocol == "openai":
-        return OPENAI_CHAT_PATH
-    if protocol == "v2":
-        return f"/v2/models/{service.name}/infer"
-    return f"/v1/models/{service.name}:predict"
-
-
-def _detect_protocol(service: InferenceService, simulation: Simulation) -> str:
-    model = service.spec.predictor.model or {}
-    if not model:
-        return models.get_custom_protocol(service.raw["spec"]["predictor"])
-    declared = str(model.get("protocolVersion") or "")
-    if declared:
-        return declared
-    kind = str((model.get("modelFormat") or {}).get("name") or "")
-    if kind in OPENAI_SERVERS:
-        return "openai"
-    runtime = _find_runtime(service, model, simulation)
-    supported = tuple((runtime.get("spec") or {}).get("protocolVersions") or ())
-    return "v2" if supported and "v1" not in supported and "v2" in supported else "v1"
-
-
-def _find_runtime(
-    service: InferenceService, model: Mapping[str, Any], simulation: Simulation
-) -> Mapping[str, Any]:
-    """Return the runtime named in the model spec or recorded in the status."""
-    recorded = service.status.get("servingRuntimeName") or service.status.get(
-        "clusterServingRuntimeName"
-    )
-    name = str(model.get("runtime") or recorded or "")
-    for group, kind in RUNTIMES:
-        namespace = service.namespace if kind == "ServingRuntime" else ""
-        found = simulation.world.get(Ref(group, kind, namespace, name))
-        if found is not None:
-            return found
-    return {}

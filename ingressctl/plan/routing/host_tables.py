@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of
 from ingressctl.core import naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request, Table
 from ingressctl.core.world import Reads, World
@@ -49,7 +50,7 @@ class HostTables:
             for name, provider in sorted(reads.providers.items())
             if provider.kinds
         }
-        self._knative = reads.list(traffic.KNATIVE_SERVICE)
+        self._knative = reads.list(KNATIVE_SERVICE)
         self._tables: dict[str, tuple[Table, ...]] = {}
         self._groups = {group_of(str(obj.get("apiVersion"))) for obj in reads.world}
 

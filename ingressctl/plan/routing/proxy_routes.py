@@ -13,6 +13,7 @@ from datetime import datetime
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Fault, Finding
 from ingressctl.core.ports import Emission, Provider
@@ -132,7 +133,7 @@ def _emit_knative_routes(
     reads: Reads, provider: Provider, errors: list[tuple[Ref, Fault]]
 ) -> Iterator[tuple[Ref, Emission]]:
     """Yield the routes of every Knative Service that has a revision."""
-    for obj in reads.world.list(traffic.KNATIVE_SERVICE):
+    for obj in reads.world.list(KNATIVE_SERVICE):
         try:
             route = traffic.build_route(obj, reads=reads)
         except (naming.NameFault, configmaps.ConfigError) as error:

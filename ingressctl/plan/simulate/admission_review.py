@@ -6,32 +6,20 @@ changes do not fire. Any other object is validated as a create.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ingressctl.api import admission
 from ingressctl.api.admission import Refusal
-from ingressctl.api.kserve import configmaps, inferencegraphs
-from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Kind, World
+from ingressctl.core.world import World
 from ingressctl.plan import kinds
-from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources import registry
 
-RUNTIMES: tuple[Kind, ...] = (
-    ("serving.kserve.io", "ServingRuntime"),
-    ("serving.kserve.io", "ClusterServingRuntime"),
-)
-ADMITTED_KINDS = frozenset({KIND, inferencegraphs.KIND, *RUNTIMES})
+ADMITTED_KINDS = frozenset(registry.ADMISSION)
 REJECTION_CODES = frozenset({"IC1122", "IC1301", "IC1302"})
 """Finding codes that mean the API server would reject the object."""
-
-
-DEFAULT_CONFIG = {"security": '{"autoMountServiceAccountToken": true}'}
-"""The defaults from KServe's stock ConfigMap that admission uses if there is no ConfigMap."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,16 +58,8 @@ def review(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Re
         return ReviewResult(obj, unserved)
     if (ref.group, ref.kind) not in ADMITTED_KINDS:
         return ReviewResult(obj)
-    try:
-        admitted = admission.admit(
-            obj,
-            old=old,
-            operation="create" if old is None else "update",
-            config=_read_config(world, settings),
-            differs=settings.compat.differs,
-            peers=_list_peers(ref, world),
-        )
-    except configmaps.ConfigError:
+    admitted = registry.ADMISSION[ref[:2]](obj, old=old, world=world, settings=settings)
+    if admitted is None:
         return ReviewResult(obj)
     return ReviewResult(
         admitted.stored,
@@ -118,23 +98,3 @@ def _check_api_version(obj: Raw, ref: Ref) -> tuple[Finding, ...]:
     return (
         Finding.of("IC1122", ref, path="apiVersion", kind=ref.kind, written=version, right=right),
     )
-
-
-def _read_config(world: World, settings: Settings) -> dict[str, str]:
-    ref = Ref("", "ConfigMap", settings.config_namespace, configuration.NAME)
-    obj = world.get(ref)
-    if obj is None:
-        return dict(DEFAULT_CONFIG)
-    data = obj.get("data") or {}
-    return {str(key): str(value) for key, value in data.items()}
-
-
-def _list_peers(ref: Ref, world: World) -> Iterator[Raw]:
-    """Return the other objects that validation needs.
-
-    A graph is checked against other graphs for cycles. Runtimes and InferenceServices are checked
-    against the serving runtimes.
-    """
-    graph = inferencegraphs.KIND
-    kinds_of_peers = (graph,) if (ref.group, ref.kind) == graph else RUNTIMES
-    return (obj for kind in kinds_of_peers for obj in world.list(kind) if ref_of(obj) != ref)

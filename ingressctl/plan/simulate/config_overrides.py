@@ -19,7 +19,6 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
-from ingressctl.plan.simulate import admission_review
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -53,7 +52,7 @@ def _resolve_namespace(name: str, target: str, settings: Settings) -> str:
         return settings.config_namespace
     if name.startswith("config-"):
         return settings.knative_namespace
-    if name in configmaps.KSERVE_DEFAULTS or name in admission_review.DEFAULT_CONFIG:
+    if name in configmaps.KSERVE_DEFAULTS or name in configuration.DEFAULT_CONFIG:
         raise OverrideError(f"{target}: {name} is a key; use {configuration.NAME}.{target}")
     raise OverrideError(
         f"ConfigMap {name!r} does not affect routing; "
@@ -75,7 +74,7 @@ def _build_default_data() -> dict[str, str]:
     routing = {
         key: json.dumps(value, indent=2) for key, value in configmaps.KSERVE_DEFAULTS.items()
     }
-    return {**routing, **admission_review.DEFAULT_CONFIG}
+    return {**routing, **configuration.DEFAULT_CONFIG}
 
 
 def _apply_override(data: Mapping[str, str], path: str, value: str, text: str) -> dict[str, str]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Protocol
+from typing import Any
 
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of, uid_of
 from ingressctl.api.schemas import shapes
@@ -18,39 +18,28 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, ports, route_status
 from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.settings import Settings
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.simulate import external_weights, removed_domains, visibility_labels
 from ingressctl.plan.simulate.sync_and_prune import SyncResult, compute_changes
-from ingressctl.sources.knative import reconcile as knative
-from ingressctl.sources.knative import traffic
-from ingressctl.sources.kserve.common import visibility
-from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
-from ingressctl.sources.kserve.inferencegraph import reconcile as graph
-from ingressctl.sources.kserve.inferenceservice import claims as kserve_claims
-from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from ingressctl.sources import registry as source_registry
 
 MAX_PASSES = 10
 
 
-class Reconcile(Protocol):
-    """The pure reconcile function of a source kind."""
-
-    def __call__(self, obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
-        """Compute the desired state for one object."""
-        ...
-
-
 SOURCES: Mapping[Kind, Reconcile] = {
-    ("serving.kserve.io", "InferenceService"): kserve.reconcile,
-    ("serving.kserve.io", "InferenceGraph"): graph.reconcile,
+    source.resource.identity: source.reconcile for source in source_registry.PRIMARY
 }
 SECOND_HOPS: Mapping[Kind, Reconcile] = {
-    traffic.KNATIVE_SERVICE: knative.reconcile,
+    source.resource.identity: source.reconcile for source in source_registry.SECOND_HOPS
 }
 """Additional sources that are reconciled when ingressctl's own proxies serve the routes."""
-CLAIMANTS: tuple[Claimant, ...] = (kserve_claims.CLAIMANT, graph_claims.CLAIMANT)
+CLAIMANTS: tuple[Claimant, ...] = tuple(
+    source.claimant for source in source_registry.SOURCES if source.claimant
+)
 
 
 class ChangeSet:
@@ -297,10 +286,8 @@ def reconcile_after_crash(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     Existing objects are kept, except those that expose a private owner. The outcome carries an
     error only if the object itself is malformed.
     """
-    keep, error = (
-        visibility.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES)),
-        shapes.find_type_error(obj),
-    )
+    keep = cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+    error = shapes.find_type_error(obj)
     return Outcome(keep=keep) if error is None else unreadable(error, keep)
 
 

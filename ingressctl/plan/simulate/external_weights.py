@@ -16,11 +16,11 @@ import msgspec
 
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import is_external
 from ingressctl.core.ports import Emission
 from ingressctl.core.values import replace
-from ingressctl.core.weights_annotation import is_external
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve.inferenceservice import views
+from ingressctl.sources import registry
 
 SAVED_WEIGHTS_ANNOTATION = "ingressctl.dev/steered-weights"
 
@@ -41,10 +41,10 @@ def with_live_weights(owner: Raw, emission: Emission, reads: Reads) -> Emission:
 
 def _list_canary_services(owner: Raw, reads: Reads) -> Collection[str]:
     """Return the names of the Services that may be removed from a route temporarily."""
-    if owner.get("kind") != "InferenceService":
+    source = registry.find_source(owner)
+    if source is None or source.list_canary_services is None:
         return ()
-    service = views.get_view(owner, reads.world)
-    return set(map(service.canary_name, service.canaries))
+    return source.list_canary_services(owner, reads)
 
 
 def _preserve_weights(desired: Raw, canaries: Collection[str], reads: Reads) -> Raw:

@@ -7,19 +7,16 @@ not exist. The stored objects are edited instead, so that only the hosts change.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from urllib.parse import urlsplit
 
-from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
-from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.outcome import Outcome
-from ingressctl.core.pause_annotation import is_paused
 from ingressctl.core.ports import Emission
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.plan.simulate import host_removal, sync_and_prune
-from ingressctl.sources.kserve.common import configuration, domain_templates
+from ingressctl.sources import registry
 
 
 def prune(
@@ -30,7 +27,10 @@ def prune(
         return outcome, emission
     kept = _find_kept_routes(obj, outcome, emission, kinds, reads)
     has_xds = any(not provider.kinds for provider in reads.providers.values())
-    prefix, current = _find_current_hosts(obj, reads) if kept or has_xds else ("", frozenset())
+    source = registry.find_source(obj)
+    if not (source and source.find_current_hosts and (kept or has_xds)):
+        return outcome, emission
+    prefix, current = source.find_current_hosts(obj, reads)
     if not prefix:
         return outcome, emission
     edited, emptied = _edit_routes(kept, prefix, current, reads)
@@ -64,39 +64,6 @@ def _find_kept_routes(
         route for route in owned if sync_and_prune.is_routing(route, kinds) and not is_paused(route)
     )
     return sorted((route for route in routes if outcome.keep.holds(ref_of(route))), key=ref_of)
-
-
-def _find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
-    """Return the prefix that precedes each additional domain, and all hosts that must stay."""
-    try:
-        ingress = configuration.load_ingress(reads)
-    except configmaps.ConfigError:
-        return "", frozenset()
-    claimants = (item for item in reads.claimants if item.kind == ref_of(obj)[:2])
-    claimed = [claim.host for claimant in claimants for claim in claimant.of(obj, reads)]
-    if not claimed:
-        return "", frozenset()
-    status = statuses.sanitize(obj).get("status") or {}
-    is_knative = status.get("deploymentMode") in ("Knative", "Serverless", "ModelMesh")
-    domains = configuration.list_knative_domains(reads) if is_knative else (ingress.ingressDomain,)
-    reported = urlsplit(status.get("url", ""))
-    candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])
-    prefixes = (
-        domain_templates.domain_prefix(
-            item, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH)
-        )
-        for item in candidates
-    )
-    prefix = next(filter(None, prefixes), "")
-    urls = (part.get("url", "") for part in (status, *status.get("components", {}).values()))
-    return prefix, frozenset(
-        (
-            *claimed,
-            *(prefix + domain for domain in ingress.additionalIngressDomains),
-            *filter(None, (urlsplit(url).hostname for url in urls)),
-            *(ingress.pathTemplateHosts or (ingress.ingressDomain,)),
-        )
-    )
 
 
 def _edit_routes(

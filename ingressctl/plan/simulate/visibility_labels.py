@@ -8,18 +8,18 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.refs import Owner, Raw, annotations_of, labels_of, owner_of, ref_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.outcome import Child, Outcome
+from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.plan.simulate import workload_updates
-from ingressctl.sources.knative.traffic import KNATIVE_SERVICE
-from ingressctl.sources.kserve.common import visibility
 
 
 def enforce_private(obj: Raw, outcome: Outcome, reads: Reads) -> Outcome:
     """Add a relabeled child for each Knative Service that still exposes the owner."""
     manages_workloads = "workloads" in reads.settings.write
-    if not (outcome.keep.hidden and manages_workloads and visibility.is_marked_private(obj)):
+    if not (outcome.keep.hidden and manages_workloads and cluster_local.is_marked_private(obj)):
         return outcome
     owner = owner_of(obj)
     decided = {*outcome.gone, *(child.ref for child in outcome.children)}

@@ -1,17 +1,13 @@
-"""The listeners and their filters.
+"""Build the public and internal listeners and their HTTP filters.
 
-Tables are found by scope: the Host up to a colon, compared letter by letter. That is fast
-and leaves the Host as it is, but three kinds of request find no table so: Hosts with
-capitals (host names have no case), names under ``.localhost`` (which browsers resolve to this
-machine), and hosts that only a wildcard takes. For these alone two Lua filters look again
-under another spelling and put the Host back, so that the model sees what the client sent.
-Every table switches the filters off for itself, so a request that found one at once pays
-nothing. Two filters, because a filter's second look-up in one run does not select a scope
-again.
+Route configurations are selected by scope, using an exact match on the Host without its port. That
+is fast and leaves the Host unchanged, but it misses hosts with upper-case letters, names under
+``.localhost`` and wildcard hosts. For those, two Lua filters retry the lookup with a canonical key
+and then restore the Host. Every route configuration disables the filters, so exact matches pay
+nothing. Two filters are needed because a second lookup in one filter does not select a new scope.
 
-Paths are normalised before routing and forwarded so (`..` and its encodings are resolved);
-``%2F`` stays as it is on both sides, for model names hold it. All clients are foreign:
-headers by which Envoy takes orders (``x-envoy-*``) are dropped.
+Paths are normalized before routing and forwarding. ``%2F`` is preserved because model names can
+contain it. All clients are treated as external, so ``x-envoy-*`` control headers are dropped.
 """
 
 from __future__ import annotations
@@ -97,7 +93,7 @@ def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
 
 
 def build_internal_listener(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
-    """Where hops of our own arrive: inside Envoy, out of reach for anybody else."""
+    """Return the listener for gateway hops, which is reachable only inside Envoy."""
     chain = _build_chain(names.LOCAL, options)
     listener = _build_listener(names.LOCAL, chain, options)
     listener.internal_listener.SetInParent()
@@ -220,7 +216,7 @@ def _build_lua_filter(code: str) -> lua_pb2.Lua:
 
 
 def _build_listener_header(name: str) -> extension_pb2.TypedExtensionConfig:
-    """All scopes reach all listeners; those of the local one are told apart by this header."""
+    """Set the header that selects the local listener's scopes, since listeners share scopes."""
     option = base_pb2.HeaderValueOption(
         header=base_pb2.HeaderValue(key=names.ENTRY_HEADER, value=name),
         append_action=base_pb2.HeaderValueOption.OVERWRITE_IF_EXISTS_OR_ADD,

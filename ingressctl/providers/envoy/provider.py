@@ -14,7 +14,15 @@ from ingressctl.api.refs import Raw
 from ingressctl.core import alias_service
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
+from ingressctl.core.ports import (
+    EVERYTHING,
+    Capability,
+    Emission,
+    Traits,
+    Verdict,
+    nothing,
+    side_by_side,
+)
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.envoy import host_bindings
@@ -25,10 +33,11 @@ def _import_lazily(name: str) -> Any:
 
 
 class Envoy:
-    """Routes carried to Envoys by xDS; the only Kubernetes objects are alias Services."""
+    """A provider that serves routes over xDS and writes only alias Services."""
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
+    traits = Traits(extra_reads=(("discovery.k8s.io", "EndpointSlice"),))
     capabilities: frozenset[Capability] = EVERYTHING - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:

@@ -1,6 +1,6 @@
 """Translate path rewrites into Envoy's prefix_rewrite or regex_rewrite.
 
-The result must agree with `core.request_filters`. Neither Envoy option is aware of path elements,
+The result must agree with `core.table`. Neither Envoy option is aware of path elements,
 so the choice depends on trailing slashes.
 """
 

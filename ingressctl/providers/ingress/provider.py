@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import lowering
 from ingressctl.core.model import Route
-from ingressctl.core.ports import Capability, Emission, Verdict, nothing, side_by_side
+from ingressctl.core.ports import Capability, Emission, Traits, Verdict, nothing, side_by_side
 from ingressctl.core.table import Table
 from ingressctl.core.values import replace
 from ingressctl.core.world import Kind, Reads
@@ -23,6 +23,11 @@ class Ingress:
 
     name = "ingress"
     kinds: tuple[Kind, ...] = (INGRESS,)
+    traits = Traits(
+        extra_reads=(read.INGRESS_CLASS,),
+        unset_timeout="not set; the ingress controller's default applies (ingress-nginx: 60s idle)",
+        check_routes=True,
+    )
     capabilities: frozenset[Capability] = frozenset({"exact-path", "wildcard-host"})
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:

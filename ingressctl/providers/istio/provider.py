@@ -6,8 +6,17 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw
 from ingressctl.core import alias_service
+from ingressctl.core.kinds import ISTIO_GATEWAY
 from ingressctl.core.model import Route
-from ingressctl.core.ports import EVERYTHING, Capability, Emission, Verdict, nothing, side_by_side
+from ingressctl.core.ports import (
+    EVERYTHING,
+    Capability,
+    Emission,
+    Traits,
+    Verdict,
+    nothing,
+    side_by_side,
+)
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.istio import emit, read
@@ -20,6 +29,11 @@ class Istio:
 
     name = "istio"
     kinds: tuple[Kind, ...] = (VIRTUAL_SERVICE, ("", "Service"))
+    traits = Traits(
+        unset_timeout="not set; Istio has no default timeout",
+        check_routes=True,
+        gateway_kinds=(ISTIO_GATEWAY,),
+    )
     capabilities: frozenset[Capability] = EVERYTHING
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:

@@ -6,11 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import Kind
 
-HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
-SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
-KINDS = (HPA, SCALED_OBJECT)
 HPA_VERSION = "autoscaling/v2"
 SCALED_OBJECT_VERSION = "keda.sh/v1alpha1"
 
@@ -27,13 +23,6 @@ def resolve_replica_bounds(
     """Return (minimum, maximum) replicas. The maximum defaults to the minimum."""
     minimum = max(1 if min_replicas is None else min_replicas, lowest)
     return minimum, max(max_replicas or 0, minimum)
-
-
-def get_min_replicas(obj: Raw) -> int | None:
-    """Return the minimum replicas of a Deployment or autoscaler, or None if unset."""
-    spec = obj.get("spec") or {}
-    counts = map(spec.get, ("replicas", "minReplicas", "minReplicaCount"))
-    return next((count for count in counts if isinstance(count, int)), None)
 
 
 def build_resource_metrics(metric: str | None, target: int | None) -> list[Metric]:

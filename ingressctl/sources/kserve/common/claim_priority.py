@@ -11,9 +11,9 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import MAPPINGS, Raw, owner_of
 from ingressctl.core import route_status
-from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.source import cluster_local
 from ingressctl.core.world import Claim, Reads
-from ingressctl.sources.kserve.common import visibility
 
 
 def build_claims(
@@ -25,7 +25,7 @@ def build_claims(
     stay claimed as well.
     """
     owner, published = owner_of(obj), _get_published_addresses(obj, reads.settings.cluster_domain)
-    if (kept and not visibility.is_marked_private(obj)) or is_paused(obj):
+    if (kept and not cluster_local.is_marked_private(obj)) or is_paused(obj):
         own = sorted(
             address for address in published if "/" not in address
         )  # path hosts are shared

@@ -20,6 +20,9 @@ from ingressctl.core.world import Reads
 
 NAME = "inferenceservice-config"
 
+DEFAULT_CONFIG = {"security": '{"autoMountServiceAccountToken": true}'}
+"""The defaults from KServe's stock ConfigMap that admission uses if there is no ConfigMap."""
+
 
 class KServeConfig(Value, frozen=True):
     """The settings that every reconcile step needs.

@@ -14,6 +14,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
 from ingressctl.core.conditions import Conditions
 from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
+from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import (
@@ -270,7 +271,7 @@ def _should_remove_public_routes(scope: GraphScope) -> bool:
 
 
 def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
-    return visibility.keep_after_failure(obj, hides=reads.differs(Switch.GRAPH_CREATE_ROUTE))
+    return cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.GRAPH_CREATE_ROUTE))
 
 
 def _build_target_findings(
@@ -295,10 +296,10 @@ def _reconcile_stopped(scope: GraphScope) -> Outcome:
 
 
 def _is_status_managed_elsewhere(scope: GraphScope) -> bool:
-    """Whether somebody else reports on the graph, whose router is not ours to make either.
+    """Return whether another controller manages the graph's router and status.
 
-    Two that write one status would never come to rest. Beside KServe the status is published in
-    annotations (core/route_status.py), so there is no conflict.
+    Two controllers that write the same status would overwrite each other forever. Alongside KServe
+    there is no conflict, because `core.route_status` publishes the status in annotations.
     """
     if scope.writes_workloads or scope.reads.settings.beside_kserve:
         return False

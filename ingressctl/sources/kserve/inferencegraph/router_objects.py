@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from ingressctl.api.refs import Ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Child
+from ingressctl.core.source import scaling
 from ingressctl.core.world import Kind
-from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     knative_workload,
@@ -23,7 +23,7 @@ from ingressctl.sources.kserve.inferencegraph.scope import (
     GraphScope,
 )
 
-STANDARD_KINDS = (SERVICE, DEPLOYMENT, *autoscaling.KINDS)
+STANDARD_KINDS = (SERVICE, DEPLOYMENT, *scaling.KINDS)
 KINDS = (*STANDARD_KINDS, KNATIVE_SERVICE, CONFIG_MAP)
 
 
@@ -70,7 +70,7 @@ def _can_prune(kind: Kind, scope: GraphScope) -> bool:
         return True
     if (kind in STANDARD_KINDS) != scope.is_standard:
         return scope.reads.differs(Switch.GRAPH_KEEP_DEPLOYMENT_MODE)
-    return kind not in autoscaling.KINDS or scope.reads.differs(Switch.GRAPH_PRUNE_AUTOSCALERS)
+    return kind not in scaling.KINDS or scope.reads.differs(Switch.GRAPH_PRUNE_AUTOSCALERS)
 
 
 def _build_knative_objects(scope: GraphScope) -> tuple[Child, ...]:

@@ -17,7 +17,7 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 
 def validate(graph: GraphView, mode: str, reads: Reads) -> tuple[Refusal, ...]:
-    """Why the graph is not run; empty if it is. `mode` is the one that it is in."""
+    """Return the validation errors of the graph in the given deployment mode."""
     pinned = {**graph.raw, "status": {**graph.status, "deploymentMode": mode}}
     return admission.validate(
         pinned,

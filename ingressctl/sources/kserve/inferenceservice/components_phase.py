@@ -14,12 +14,14 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.outcome import Event, Fault, Finding
 from ingressctl.sources.kserve.common import deployment_modes
+from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,
     InvalidObjectError,
     KServePanicError,
     ModelError,
 )
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import (
     predictor_pod,
     runtime_selection,
@@ -27,18 +29,13 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
     transformer_explainer,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import (
-    readiness,
-    runtime_status,
-    workload_status,
-)
+from ingressctl.sources.kserve.inferenceservice.status import runtime_status, workload_status
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
     component_objects,
     handover,
     stale_workloads,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
 
 MODELMESH_REQUEUE_SECONDS = 3.0
 """Requeue delay while waiting for ModelMesh to publish the predictor's URL."""

@@ -11,8 +11,9 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceSer
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, passes
+from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
-from ingressctl.core.pause_annotation import is_paused
+from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import (
@@ -25,24 +26,21 @@ from ingressctl.sources.kserve.common import (
 from ingressctl.sources.kserve.inferenceservice import (
     components_phase,
     last_applied,
+    readiness,
     rejection,
+    stopping,
     validation,
     views,
 )
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     RoutingContext,
     RoutingResult,
     StatusDraft,
 )
-from ingressctl.sources.kserve.inferenceservice.routes import (
-    knative_mode,
-    standard_mode,
-    stopped_routes,
-)
+from ingressctl.sources.kserve.inferenceservice.routes import knative_mode, standard_mode
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import ready_events
-from ingressctl.sources.kserve.inferenceservice.workloads import handover, stopped_workloads
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
+from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = ("serving.knative.dev", "Service")
 DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
@@ -139,7 +137,7 @@ def run_routing_phase(
         service, config, ingress, provider, labels, draft, reads.over(desired_services)
     )
     if service.stopped:
-        return stopped_routes.reconcile_routes(context, deployment_mode), provider
+        return stopping.reconcile_routes(context, deployment_mode), provider
     step = standard_mode if deployment_mode == "Standard" else knative_mode
     routing = _run_passes(step.reconcile_routes(context), context)
     if not reads.differs(Switch.PRUNE_STALE_ROUTES):
@@ -236,7 +234,7 @@ def _reconcile_components(scope: ServiceScope, now: datetime) -> ComponentsResul
     """Run the components phase and set the Stopped condition."""
     stopped = scope.service.stopped
     components = (
-        stopped_workloads.reconcile(scope) if stopped else components_phase.reconcile(scope, now)
+        stopping.reconcile_workloads(scope) if stopped else components_phase.reconcile(scope, now)
     )
     if not components.faults:
         scope.draft.conditions.set("Stopped", "True" if stopped else "False")
@@ -256,7 +254,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
         status=status,
         events=(
             *components.events,
-            *ready_events.build_events(scope.service, scope.draft.conditions),
+            *readiness.build_events(scope.service, scope.draft.conditions),
         ),
         findings=(
             *deployment_modes.check_mode(scope.service, scope.config),
@@ -328,7 +326,7 @@ def _record_modelmesh_mode(service: InferenceService, reads: Reads) -> Outcome:
 
 
 def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
-    return visibility.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+    return cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
 
 
 def _fail_invalid_config(text: str, keep: Keep, reads: Reads) -> Outcome:

@@ -16,7 +16,7 @@ from ingressctl.core.outcome import Fault, Finding, Keep
 from ingressctl.core.values import Value
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common.configuration import KServeConfig
-from ingressctl.sources.kserve.inferenceservice.status import readiness
+from ingressctl.sources.kserve.inferenceservice import readiness
 
 DEPENDENTS = ("PredictorReady", "IngressReady")
 

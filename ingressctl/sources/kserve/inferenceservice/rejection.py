@@ -12,11 +12,12 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Event, Fault, Finding, Outcome, unreadable
+from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve.common import claim_priority, visibility
+from ingressctl.sources.kserve.common import claim_priority
+from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.status import ready_events
 
 INVALID_SPEC = "InvalidSpec"
 KNATIVE_MISSING = "ServerlessModeRejected"
@@ -41,7 +42,7 @@ def reject_spec(service: InferenceService, errors: tuple[Refusal, ...], reads: R
 def reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:
     """Report a field of the wrong type, which a CRD without a full schema lets through."""
     outcome = unreadable(
-        error, visibility.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+        error, cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
     )
     try:
         service = InferenceService({**obj, "spec": {}})
@@ -73,7 +74,7 @@ def clear(current: conditions.Conditions) -> None:
 
 
 def _reject(service: InferenceService, reason: str, message: str, reads: Reads) -> Outcome:
-    keep = visibility.keep_after_failure(
+    keep = cluster_local.keep_after_failure(
         service.raw, hides=reads.differs(Switch.PRUNE_STALE_ROUTES)
     )
     draft = StatusDraft.of(service, reads)
@@ -82,7 +83,7 @@ def _reject(service: InferenceService, reason: str, message: str, reads: Reads) 
         draft.fields.pop("url", None)
     if reason == KNATIVE_MISSING and not draft.fields.get("components"):
         draft.fields.pop("deploymentMode", None)  # a recorded mode would override the annotation
-    events = ready_events.build_events(service, draft.conditions)
+    events = readiness.build_events(service, draft.conditions)
     return Outcome(status=draft.dump(), events=events, keep=keep, answers_for=_CONDITION)
 
 

@@ -10,11 +10,11 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.cache.cluster_cache import BULK_THRESHOLD, ClusterCache
 from ingressctl.cluster.cache.informers import InformerState
 from ingressctl.cluster.workqueue import Priority
+from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Claim, Claimant, Lookup
 from ingressctl.plan import kinds
-from ingressctl.plan.kinds import Resource
 from ingressctl.plan.simulate import engine
 from tests.apiserver import builders
 

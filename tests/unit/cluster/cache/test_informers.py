@@ -16,8 +16,9 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
+from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
-from ingressctl.plan.kinds import BY_IDENTITY, Resource
+from ingressctl.plan.kinds import BY_IDENTITY
 from tests.apiserver import builders, statuses
 from tests.apiserver import server as servers
 from tests.apiserver.replica import eventually

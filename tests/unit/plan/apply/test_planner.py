@@ -10,11 +10,11 @@ import pytest
 
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core import conditions
+from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.differences import Compat
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Child, Event, Keep, Outcome
-from ingressctl.core.pause_annotation import PAUSED
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace

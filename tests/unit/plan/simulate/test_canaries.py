@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import weights_annotation
+from ingressctl.core import control_annotations
 from ingressctl.core.world import World
 from ingressctl.plan import registry
 from ingressctl.plan.apply.planner import ApplyContext
@@ -188,7 +188,7 @@ def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: s
 
 
 def steered(provider: str = "gateway_api") -> Cluster:
-    cluster = Cluster(provider, {weights_annotation.WEIGHTS: "external"})
+    cluster = Cluster(provider, {control_annotations.WEIGHTS: "external"})
     cluster.apply(v2=40, v3=40)
     steer(cluster, 70, 20, 10)
     return cluster
@@ -317,7 +317,7 @@ def test_the_stable_does_not_shrink_while_its_route_stands_still(why: str) -> No
 
 
 def test_a_stable_whose_weight_is_steered_keeps_its_size() -> None:
-    cluster = Cluster(notes={**FIXED, weights_annotation.WEIGHTS: "external"})
+    cluster = Cluster(notes={**FIXED, control_annotations.WEIGHTS: "external"})
     cluster.apply(predictor("v1", minReplicas=10), v2=90)
     assert cluster.get("Deployment", STABLE)["spec"]["replicas"] == 10
 

@@ -7,14 +7,14 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, owner_of
-from ingressctl.core import weights_annotation
+from ingressctl.core import control_annotations
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.simulate import external_weights
 from tests.apiserver import builders
 
-OWNER = builders.service("iris", annotations={weights_annotation.WEIGHTS: "external"})
+OWNER = builders.service("iris", annotations={control_annotations.WEIGHTS: "external"})
 
 
 def route(*backends: tuple[str, int | None], timeout: str = "60s") -> dict[str, Any]:

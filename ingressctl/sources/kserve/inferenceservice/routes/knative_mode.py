@@ -8,9 +8,9 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.outcome import Fault, Finding, Keep
 from ingressctl.sources.kserve.common import domain_templates, visibility
+from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, knative_routes
-from ingressctl.sources.kserve.inferenceservice.status import readiness
 
 
 def reconcile_routes(context: RoutingContext) -> RoutingResult:

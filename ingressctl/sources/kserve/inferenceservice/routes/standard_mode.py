@@ -9,10 +9,9 @@ from ingressctl.core.conditions import Status
 from ingressctl.core.model import Group, Route
 from ingressctl.core.outcome import Fault, Finding, Keep
 from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
-from ingressctl.sources.kserve.inferenceservice import service_ports
+from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import compat_ingress, standard_routes
-from ingressctl.sources.kserve.inferenceservice.status import readiness
 
 TOP_LEVEL = "InferenceService"
 

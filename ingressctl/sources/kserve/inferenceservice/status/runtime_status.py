@@ -5,9 +5,9 @@ from __future__ import annotations
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Event, Finding
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, runtime_selection
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
 
 NAME_FIELDS = {
     runtime_selection.NAMESPACED[1]: "servingRuntimeName",

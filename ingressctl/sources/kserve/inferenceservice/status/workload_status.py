@@ -15,16 +15,16 @@ from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import knative_hosts, naming
 from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.phase_result import SERVICE
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
     deployment_status,
     next_revision,
-    readiness,
     revisions,
 )
 from ingressctl.sources.kserve.inferenceservice.status.deployment_status import Readiness
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import SERVICE
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 
 DEPLOYMENT = ("apps", "Deployment")
 KNATIVE_SERVICE = ("serving.knative.dev", "Service")

@@ -10,16 +10,12 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.source.scaling import HPA, SCALED_OBJECT
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import autoscaling
-from ingressctl.sources.kserve.common.autoscaling import (
-    CLASS_ANNOTATION,
-    HPA,
-    SCALED_OBJECT,
-    Metric,
-)
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION, Metric
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import scaled_objects
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
 
 
 def build_autoscaler(workload: Workload, *, reads: Reads) -> tuple[Ref, Raw] | None:

@@ -11,7 +11,7 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import weights_annotation
+from ingressctl.core import control_annotations
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import (
@@ -129,7 +129,7 @@ def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Rea
     With the compatibility switch on, only available replicas count, and none do if another
     controller manages the weights.
     """
-    if weights_annotation.is_external(service.raw) and reads.differs(
+    if control_annotations.is_external(service.raw) and reads.differs(
         Switch.GRADUAL_STABLE_SCALE_DOWN
     ):
         return 0

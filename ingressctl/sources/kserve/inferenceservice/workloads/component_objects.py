@@ -9,12 +9,16 @@ from __future__ import annotations
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.sources.kserve.common import autoscaling, configuration, visibility
+from ingressctl.core.source import scaling
+from ingressctl.sources.kserve.common import configuration, visibility
+from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
+from ingressctl.sources.kserve.inferenceservice.phase_result import SERVICE, ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, storage_uris
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import next_revision, workload_status
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     api_validation,
     autoscalers,
@@ -24,12 +28,6 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     knative_traffic,
     services,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads import workload as workloads
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import (
-    SERVICE,
-    ComponentsResult,
-)
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
 
 
 def add_component(
@@ -101,7 +99,11 @@ def _add_standard_objects(
     """
     ref, deployment = work.build_ref(*SERVICE), work.build_ref(*workload_status.DEPLOYMENT)
     if _is_stopped(work):
-        result.stopped += [ref, deployment, *(work.build_ref(*kind) for kind in autoscaling.KINDS)]
+        result.stopped += [
+            ref,
+            deployment,
+            *(work.build_ref(*kind) for kind in scaling.KINDS),
+        ]
         return
     headless = configuration.is_headless(scope.reads)
     service = services.build_service(work, headless=headless, reads=scope.reads)

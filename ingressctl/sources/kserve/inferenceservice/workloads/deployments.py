@@ -11,8 +11,8 @@ from typing import Any
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads.services import CONTAINER_PORT
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
 
 ROLLING_UPDATE = {"maxSurge": "25%", "maxUnavailable": "25%"}
 

@@ -17,13 +17,14 @@ from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, stored_routes
 from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
-from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import readiness, workload_status
+from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.status.workload_status import DEPLOYMENT
-from ingressctl.sources.kserve.inferenceservice.workloads.phase_result import ComponentsResult
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import COMPONENT_LABEL
+from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
 
 SCALE_UP_TIMEOUT = timedelta(minutes=5)
 """Maximum wait for the predictor to scale up. The canary may hold the GPUs it needs."""
@@ -215,7 +216,7 @@ def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetim
     name = scope.service.object_name("predictor")
     if (
         _build_deployment_ref(scope, name) in result.stopped
-        or autoscaling.get_min_replicas(_get_deployment(scope, name)) == 0
+        or scaling.get_min_replicas(_get_deployment(scope, name)) == 0
     ):
         return True
     return _count_updated_pods(scope, result, now) >= (
@@ -275,7 +276,7 @@ def _get_target_replicas(scope: ServiceScope, result: ComponentsResult) -> int:
     name = scope.service.object_name("predictor")
     desired = (child.body for child in result.children if child.ref.name == name)
     return max(
-        autoscaling.get_min_replicas(obj) or 1 for obj in (_get_deployment(scope, name), *desired)
+        scaling.get_min_replicas(obj) or 1 for obj in (_get_deployment(scope, name), *desired)
     )
 
 

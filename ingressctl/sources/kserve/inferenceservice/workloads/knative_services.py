@@ -9,8 +9,8 @@ from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIB
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common import metadata
 from ingressctl.sources.kserve.common.configuration import KServeConfig
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import Target
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
 
 API_VERSION = "serving.knative.dev/v1"
 SERVICE_ANNOTATIONS = (

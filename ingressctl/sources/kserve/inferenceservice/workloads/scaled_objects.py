@@ -6,9 +6,10 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.core.source import scaling
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import autoscaling, configuration
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 
 WINDOW = "stabilizationWindowSeconds"
 
@@ -31,7 +32,7 @@ def build_scaled_object(workload: Workload, *, reads: Reads) -> Raw:
     if behavior:
         hpa = {"behavior": behavior}
         spec["advanced"] = {"horizontalPodAutoscalerConfig": hpa, "scalingModifiers": {}}
-    kind = autoscaling.SCALED_OBJECT[1]
+    kind = scaling.SCALED_OBJECT[1]
     return {
         **workload.build_autoscaler_skeleton(autoscaling.SCALED_OBJECT_VERSION, kind),
         "spec": spec,

@@ -10,7 +10,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import Workload
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 
 CONTAINER_PORT = 8080
 AGENT_PORT = 9081

@@ -10,20 +10,17 @@ from collections.abc import Collection
 
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.sources.kserve.common import autoscaling
-from ingressctl.sources.kserve.common.autoscaling import HPA, SCALED_OBJECT
+from ingressctl.core.source import scaling
+from ingressctl.core.source.scaling import HPA, SCALED_OBJECT
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status.workload_status import (
     DEPLOYMENT,
     KNATIVE_SERVICE,
 )
-from ingressctl.sources.kserve.inferenceservice.workloads.workload import (
-    COMPONENT_LABEL,
-    ISVC_LABEL,
-)
+from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL, ISVC_LABEL
 
 SERVICE = ("", "Service")
-KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, *autoscaling.KINDS)
+KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, *scaling.KINDS)
 
 
 def list_stale(
@@ -76,7 +73,7 @@ def _can_prune_autoscaler(ref: Ref, desired: Collection[Ref], scope: ServiceScop
     KServe leaves a removed canary's autoscaler behind. After a class change it also leaves the old
     autoscaler, unless that is an HPA that no ScaledObject replaces.
     """
-    if ref[:2] not in autoscaling.KINDS:
+    if ref[:2] not in scaling.KINDS:
         return True
     if all(other.name != ref.name for other in desired):
         return scope.reads.differs(Switch.PRUNE_CANARY_AUTOSCALERS)

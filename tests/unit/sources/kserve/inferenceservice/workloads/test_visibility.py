@@ -12,7 +12,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KSERVE_VISIBILITY,
 )
 from ingressctl.core.outcome import Keep
-from ingressctl.sources.kserve.common import visibility
+from ingressctl.core.source import cluster_local
 from tests.unit.sources.kserve.inferenceservice import builders
 
 
@@ -53,4 +53,4 @@ def test_what_cannot_be_read_is_hidden_all_the_same(
 
 @pytest.mark.parametrize("metadata", [None, {"labels": ["x"]}, {"labels": {}}])
 def test_labels_of_any_shape_ask_for_nothing(metadata: object) -> None:
-    assert not visibility.is_marked_private({"metadata": metadata})
+    assert not cluster_local.is_marked_private({"metadata": metadata})

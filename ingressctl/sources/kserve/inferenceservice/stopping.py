@@ -1,11 +1,34 @@
-"""Remove the routes of a stopped service."""
+"""Remove the workloads and routes of a stopped service.
+
+The first reconcile after a stop clears the status except for the mode, so revision tracking
+restarts when the service resumes.
+"""
 
 from __future__ import annotations
 
 from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Keep
 from ingressctl.sources.kserve.common import visibility
+from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads import stale_workloads
+
+REASON = "Stopped"
+CONDITION = "Stopped"
+
+
+def reconcile_workloads(scope: ServiceScope) -> ComponentsResult:
+    """Mark all workloads for deletion and all components as Stopped."""
+    draft = scope.draft
+    if not draft.conditions.is_true(CONDITION):
+        draft.reset()
+    for name, _ in scope.service.components:
+        draft.conditions.set(readiness.READY[name], "False", REASON)
+    if scope.service.canaries and scope.is_standard:
+        draft.conditions.set("CanaryPredictorReady", "False", REASON)
+    return ComponentsResult(gone=stale_workloads.list_all(scope))
 
 
 def reconcile_routes(context: RoutingContext, mode: str) -> RoutingResult:

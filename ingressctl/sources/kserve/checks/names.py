@@ -10,11 +10,12 @@ from ingressctl.api import dns
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Owner, Ref, owner_of, ref_of
+from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.snapshot import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE, CheckContext
+from ingressctl.sources.kserve.checks.context import KServeContext
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report name problems that did not already fail the reconcile."""
     for service in context.services:
         yield from _check_name_lengths(service)
@@ -31,7 +32,7 @@ def _check_name_lengths(service: InferenceService) -> Iterator[Finding]:
             yield Finding.of("IC2003", service.ref, name=name, length=len(name))
 
 
-def _check_hosts(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+def _check_hosts(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
     result = context.steps.get(service.ref)
     if result is None or result.errors:
         return
@@ -45,7 +46,7 @@ def _check_hosts(service: InferenceService, context: CheckContext) -> Iterator[F
             yield Finding.of("IC2001", service.ref, text=f'host "{name}" is invalid: {error}')
 
 
-def _check_scheme(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+def _check_scheme(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
     """Report a `urlScheme` that differs from the scheme of the URL Knative serves."""
     before = context.simulation.start.get(service.ref) or service.raw
     components = (before.get("status") or {}).get("components") or {}
@@ -58,7 +59,7 @@ def _check_scheme(service: InferenceService, context: CheckContext) -> Iterator[
         yield Finding.of("IC2010", service.ref, wanted=desired, url=url, scheme=scheme)
 
 
-def _check_collisions(context: CheckContext) -> Iterator[Finding]:
+def _check_collisions(context: KServeContext) -> Iterator[Finding]:
     """Report objects that more than one owner needs to create."""
     claimants: dict[Ref, list[Ref]] = {}
     for service in context.services:
@@ -82,7 +83,7 @@ def _check_collisions(context: CheckContext) -> Iterator[Finding]:
             )
 
 
-def _list_claimed_refs(service: InferenceService, context: CheckContext) -> set[Ref]:
+def _list_claimed_refs(service: InferenceService, context: KServeContext) -> set[Ref]:
     """Return a service's desired objects, including HTTPRoutes lost to a host conflict."""
     refs = _list_desired_refs(service.ref, context)
     routed = not (service.stopped or context.ingress.disableIngressCreation)
@@ -94,7 +95,7 @@ def _list_claimed_refs(service: InferenceService, context: CheckContext) -> set[
     return refs
 
 
-def _list_desired_refs(owner: Ref, context: CheckContext) -> set[Ref]:
+def _list_desired_refs(owner: Ref, context: KServeContext) -> set[Ref]:
     """Return an owner's desired objects and the Services that Knative creates for them."""
     result = context.steps.get(owner)
     if result is None:
@@ -105,7 +106,7 @@ def _list_desired_refs(owner: Ref, context: CheckContext) -> set[Ref]:
     return refs | {Ref(*SERVICE, ref.namespace, ref.name) for ref in knative}
 
 
-def _rank(service: Ref, ref: Ref, context: CheckContext) -> tuple[bool, bool, str, str]:
+def _rank(service: Ref, ref: Ref, context: KServeContext) -> tuple[bool, bool, str, str]:
     """Sort the current owner first, then by age, then by name."""
     owner: Owner = owner_of(context.world.get(service) or {})
     is_owner = owner.controls(context.world.get(ref) or {})

@@ -8,8 +8,9 @@ from ingressctl.api.kserve import config_checks, inferencegraphs
 from ingressctl.api.kserve.config_checks import ConfigNotice
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.snapshot import CONFIG_MAP, CheckContext
+from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
 KNATIVE_CONFIG_MAPS = (
@@ -21,7 +22,7 @@ KNATIVE_CONFIG_MAPS = (
 )
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report ineffective settings in the KServe and Knative ConfigMaps."""
     kserve_ref = Ref(*CONFIG_MAP, context.settings.config_namespace, configuration.NAME)
     stored = context.world.get(kserve_ref)
@@ -36,7 +37,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
             yield from (_to_finding(ref_of(obj), notice) for notice in notices)
 
 
-def _check_kserve_config(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Finding]:
+def _check_kserve_config(ref: Ref, obj: Raw, context: KServeContext) -> Iterator[Finding]:
     optional = context.reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
     graphs = context.world.holds(inferencegraphs.KIND)
     for error in config_checks.find_errors(

@@ -15,11 +15,11 @@ from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.snapshot import CheckContext
+from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report step URLs that use a public domain of the cluster or a router's host."""
     domains = (context.ingress.ingressDomain, *configuration.list_knative_domains(context.reads))
     suffixes = tuple(f".{domain}" for domain in domains if domain and not domain.startswith("svc."))

@@ -1,4 +1,4 @@
-"""The annotation that pauses all writes for an object."""
+"""Annotations that pause writes or hand route weights over to another controller."""
 
 from __future__ import annotations
 
@@ -7,7 +7,14 @@ from ingressctl.api.refs import Raw, annotations_of
 PAUSED = "ingressctl.dev/paused"
 """Can be set on an owner or on a single generated object."""
 
+WEIGHTS = "ingressctl.dev/weights"
+
 
 def is_paused(obj: Raw | None) -> bool:
     """Return whether the object's pause annotation is "true"."""
     return obj is not None and annotations_of(obj).get(PAUSED, "").lower() == "true"
+
+
+def is_external(owner: Raw) -> bool:
+    """Return whether another controller manages the weights of the owner's routes."""
+    return annotations_of(owner).get(WEIGHTS, "") == "external"

@@ -12,13 +12,14 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.snapshot import KNATIVE_SERVICE, CheckContext
+from ingressctl.sources.kserve.checks.context import KServeContext
 
 FULL_PERCENT = 100
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report ineffective canary settings for each InferenceService."""
     for service in context.services:
         if context.get_mode(service) == "Standard":
@@ -48,7 +49,7 @@ def _check_knative_mode(service: InferenceService) -> Iterator[Finding]:
         yield Finding.of("IC3203", service.ref, path="spec.canary")
 
 
-def _check_percentages(service: InferenceService, context: CheckContext) -> Iterator[Finding]:
+def _check_percentages(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
     """Report percentages set before the first rollout, and changed traffic splits."""
     for component, spec in service.components:
         name = service.object_name(component)
@@ -65,14 +66,18 @@ def _check_percentages(service: InferenceService, context: CheckContext) -> Iter
             yield from _report_traffic_change(service, ref, before, path, context)
 
 
-def _get_initial_status(service: Ref, component: str, context: CheckContext) -> Mapping[str, Any]:
+def _get_initial_status(service: Ref, component: str, context: KServeContext) -> Mapping[str, Any]:
     """Return the component's status before the simulation."""
     status = (context.simulation.start.get(service) or {}).get("status") or {}
     return (status.get("components") or {}).get(component) or {}
 
 
 def _report_traffic_change(
-    service: InferenceService, ref: Ref, before: Mapping[str, Any], path: str, context: CheckContext
+    service: InferenceService,
+    ref: Ref,
+    before: Mapping[str, Any],
+    path: str,
+    context: KServeContext,
 ) -> Iterator[Finding]:
     """Report a change to a Knative Service's traffic, which the routes do not show."""
     stored = ((context.simulation.start.get(ref) or {}).get("spec") or {}).get("traffic")
@@ -91,7 +96,7 @@ def _report_traffic_change(
     )
 
 
-def _get_desired_traffic(service: Ref, ref: Ref, context: CheckContext) -> list[Raw]:
+def _get_desired_traffic(service: Ref, ref: Ref, context: KServeContext) -> list[Raw]:
     result = context.steps.get(service)
     bodies = (child.body for child in result.outcome.children if child.ref == ref) if result else ()
     return next((body["spec"]["traffic"] for body in bodies), [])

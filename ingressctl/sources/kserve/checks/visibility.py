@@ -21,10 +21,11 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Ref, annotations_of, labels_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import Value
-from ingressctl.plan.checks import internal_domain
-from ingressctl.plan.checks.snapshot import KNATIVE_SERVICE, CheckContext
+from ingressctl.sources.kserve.checks import internal_domain
+from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
 from ingressctl.sources.kserve.inferencegraph import view
@@ -45,7 +46,7 @@ class LabeledObject(Value, frozen=True):
     both: bool
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report ignored visibility labels and services made internal by their domain."""
     for subject in (
         *_list_services(context),
@@ -60,7 +61,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
                 yield found
 
 
-def _list_services(context: CheckContext) -> Iterator[LabeledObject]:
+def _list_services(context: KServeContext) -> Iterator[LabeledObject]:
     for service in context.services:
         mode = context.get_mode(service)
         if mode:
@@ -69,7 +70,7 @@ def _list_services(context: CheckContext) -> Iterator[LabeledObject]:
             )
 
 
-def _list_graphs(context: CheckContext) -> Iterator[LabeledObject]:
+def _list_graphs(context: KServeContext) -> Iterator[LabeledObject]:
     """Yield graphs that can be public. In Standard mode this needs a generated route."""
     reads = context.reads
     for obj in context.world.list(inferencegraphs.KIND):
@@ -85,7 +86,7 @@ def _list_graphs(context: CheckContext) -> Iterator[LabeledObject]:
             )
 
 
-def _list_standalone_services(context: CheckContext) -> Iterator[LabeledObject]:
+def _list_standalone_services(context: KServeContext) -> Iterator[LabeledObject]:
     """Yield the Knative Services that were not generated from a source object."""
     for ref, obj in context.list_objects(KNATIVE_SERVICE):
         if ref not in context.owners:

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.checks.snapshot import CheckContext
+from ingressctl.sources.kserve.checks.context import KServeContext
 
 SETTING = "max-revision-timeout-seconds"
 DEFAULT_MAX_SECONDS = 600
 
 
-def check(context: CheckContext) -> Iterator[Finding]:
+def check(context: KServeContext) -> Iterator[Finding]:
     """Report components whose timeout Knative would reject."""
     maximum = _get_max_timeout(context)
     for service in context.services:
@@ -33,6 +33,6 @@ def check(context: CheckContext) -> Iterator[Finding]:
                 )
 
 
-def _get_max_timeout(context: CheckContext) -> int:
+def _get_max_timeout(context: KServeContext) -> int:
     text = context.get_knative_setting("config-defaults", SETTING, str(DEFAULT_MAX_SECONDS)).strip()
     return int(text) if text.isdecimal() else DEFAULT_MAX_SECONDS

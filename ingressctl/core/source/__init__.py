@@ -1,0 +1,1 @@
+"""The interface that a source implements to register a resource kind."""

@@ -1,0 +1,95 @@
+"""The input of every check: the snapshots before and after a simulation.
+
+Checks never reconcile. They only read the simulation's result.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.outcome import Fault, Finding, Outcome
+from ingressctl.core.ports import Emission
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Kind, Reads, World
+
+
+class SimulationView(Protocol):
+    """The snapshots of a simulation."""
+
+    @property
+    def start(self) -> World:
+        """The snapshot before the first pass."""
+        ...
+
+    @property
+    def world(self) -> World:
+        """The snapshot after the last pass."""
+        ...
+
+
+class ResultView(Protocol):
+    """The result of reconciling one object."""
+
+    @property
+    def outcome(self) -> Outcome:
+        """The reconciler's output."""
+        ...
+
+    @property
+    def emission(self) -> Emission:
+        """The provider's output."""
+        ...
+
+    @property
+    def errors(self) -> tuple[Fault, ...]:
+        """The errors that stopped the reconcile."""
+        ...
+
+
+@dataclass(slots=True)
+class CheckContext:
+    """A simulation and the derived data that the checks share."""
+
+    simulation: SimulationView
+    base: World
+    settings: Settings
+    reads: Reads
+    steps: Mapping[Ref, ResultView]
+    owners: Mapping[Ref, Ref]
+    """Maps each desired object to the source object it is generated from."""
+
+    @property
+    def world(self) -> World:
+        """The snapshot after the simulation."""
+        return self.simulation.world
+
+    def list_objects(self, kind: Kind) -> Iterator[tuple[Ref, Raw]]:
+        """Return the objects of a kind after the simulation, sorted by namespace and name."""
+        return ((ref_of(obj), obj) for obj in self.world.list(kind))
+
+    def get_knative_setting(self, name: str, key: str, default: str = "") -> str:
+        """Return a value from one of Knative's ConfigMaps."""
+        value = self.reads.config(self.settings.knative_namespace, name, key)
+        return default if value is None else value
+
+    def get_owner(self, ref: Ref) -> Ref:
+        """Return the source object that `ref` is generated from, or `ref` itself."""
+        return self.owners.get(ref, ref)
+
+
+Check = Callable[[CheckContext], Iterable[Finding]]
+
+
+def get_age_key(obj: Raw) -> tuple[bool, str, str, str]:
+    """Return a key that sorts oldest first, then by name. Uncreated objects come last."""
+    meta = obj.get("metadata") or {}
+    time = str(meta.get("creationTimestamp") or "")
+    return (not time, time, str(meta.get("namespace") or ""), str(meta.get("name") or ""))
+
+
+def get_spec(obj: Raw) -> Mapping[str, Any]:
+    """Return an object's spec, or an empty mapping."""
+    return obj.get("spec") or {}

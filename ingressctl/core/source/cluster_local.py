@@ -1,0 +1,34 @@
+"""The visibility labels that make an object of any source kind cluster-local."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+)
+from ingressctl.api.refs import Raw
+from ingressctl.core.outcome import Keep
+
+
+def has_any_local_label(labels: Mapping[str, str]) -> bool:
+    """Return whether the Knative or the KServe visibility label is cluster-local."""
+    return CLUSTER_LOCAL in (labels.get(KNATIVE_VISIBILITY), labels.get(KSERVE_VISIBILITY))
+
+
+def is_marked_private(obj: Raw) -> bool:
+    """Check both visibility labels on a raw object, which may be malformed."""
+    metadata = obj.get("metadata")
+    labels = metadata.get("labels") if isinstance(metadata, Mapping) else None
+    return isinstance(labels, Mapping) and has_any_local_label(labels)
+
+
+def keep_after_failure(obj: Raw, *, hides: bool) -> Keep:
+    """Return the retention policy for a failed reconcile.
+
+    Existing objects are kept. If `hides` is set, public routes of an owner labelled cluster-local
+    are removed anyway. Both visibility labels count because the mode may be unknown.
+    """
+    return Keep(everything=True, hidden=hides and is_marked_private(obj))

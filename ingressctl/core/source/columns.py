@@ -1,0 +1,36 @@
+"""Printer columns for `ingressctl get`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from ingressctl.api.refs import Raw
+from ingressctl.core import route_status
+
+ReadinessColumn = Literal["READY", "REASON"]
+"""A built-in column that shows the readiness that `describe` reports."""
+
+Cell = Callable[[Raw], Any]
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A column title, without spaces, and the function that computes its cells."""
+
+    title: str
+    cell: Cell
+    wide: bool = False
+
+
+def build_status_cell(*path: str) -> Cell:
+    """Return a cell that shows a field of the status."""
+
+    def cell(obj: Raw) -> Any:
+        value: Any = route_status.decode(obj).get("status") or {}
+        for name in path:
+            value = value.get(name) if isinstance(value, Mapping) else None
+        return value
+
+    return cell

@@ -1,0 +1,78 @@
+"""The declaration of a source: a reconciled kind and everything specific to it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Protocol
+
+from ingressctl.api.admission import Admitted
+from ingressctl.api.refs import Kind, Raw
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.checks import Check, SimulationView
+from ingressctl.core.source.columns import Column, ReadinessColumn
+from ingressctl.core.source.permissions import PolicyRule
+from ingressctl.core.world import Claimant, Reads, World
+
+
+class Reconcile(Protocol):
+    """The pure reconcile function of a source kind."""
+
+    def __call__(self, obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+        """Compute the desired state for one object."""
+        ...
+
+
+class Admit(Protocol):
+    """The defaulting and validation of a kind."""
+
+    def __call__(
+        self, obj: Raw, *, old: Raw | None, world: World, settings: Settings
+    ) -> Admitted | None:
+        """Admit a create or an update of `old`. Return None if the configuration is invalid."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Source:
+    """A reconciled kind, registered in `sources.registry`. All its functions must be pure."""
+
+    resource: Resource
+    reconcile: Reconcile
+    permissions: tuple[PolicyRule, ...]
+    """The RBAC rules for `resource` and its children. Readable resources are watched."""
+
+    short_names: tuple[str, ...] = ()
+    related: tuple[Resource, ...] = ()
+    """Other resources that the reconciler reads. They are loaded, watched and granted in RBAC."""
+    watch_labels: Mapping[Kind, str] = field(default_factory=dict)
+    """Kinds to watch only with the given label in workload namespaces."""
+    is_second_hop: bool = False
+    """Whether the kind is reconciled only when ingressctl's own proxies serve the routes."""
+    refers_to_sources: bool = False
+    """Whether an object can depend on any other source object in its namespace."""
+
+    claimant: Claimant | None = None
+    """Computes host claims, which ensure that each host has one owner."""
+    find_current_hosts: Callable[[Raw, Reads], tuple[str, frozenset[str]]] | None = None
+    """Returns the host prefix for additional domains, and the hosts that must not be pruned."""
+    list_canary_services: Callable[[Raw, Reads], Collection[str]] | None = None
+    """Returns the names of the Services that may leave a route temporarily."""
+
+    admission: Mapping[Kind, Admit] = field(default_factory=dict)
+    """Admission for `resource` and the related kinds."""
+    reports_type_errors: bool = False
+    """Whether malformed objects reach the reconciler instead of being skipped."""
+    checks: tuple[Check, ...] = ()
+    """Checks of a simulation. A check that several sources list runs once."""
+    check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
+    """Checks one object as it was written."""
+
+    columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")
+    get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
+    """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
+    tracks_generation: bool = True
+    """Whether the Ready condition counts only if status.observedGeneration is current."""

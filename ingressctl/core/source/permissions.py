@@ -1,0 +1,50 @@
+"""RBAC rules, and the features of an installation that they depend on."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from ingressctl.core.kinds import Resource
+
+Feature = str
+"""A feature of an installation, such as ``workloads``, ``knative`` or ``provider:NAME``."""
+READ = ("get", "list", "watch")
+WRITE = ("create", "patch", "delete")
+WRITES: Feature = "writes"
+"""Enabled unless the controller runs in dry-run mode."""
+ROUTES: Feature = "routes"
+WORKLOADS: Feature = "workloads"
+KNATIVE: Feature = "knative"
+
+
+@dataclass(frozen=True, slots=True)
+class PolicyRule:
+    """Verbs on one resource. `when` lists required features in addition to the role's."""
+
+    group: str
+    resource: str
+    verbs: tuple[str, ...]
+    when: tuple[Feature, ...] = ()
+    names: tuple[str, ...] = ()
+    namespaced: bool = True
+
+
+def allow_read(resource: Resource, *when: Feature) -> PolicyRule:
+    """Return the rule for reading a resource, which also makes the controller watch it."""
+    return PolicyRule(resource.group, resource.plural, READ, when, namespaced=resource.namespaced)
+
+
+def allow_write(resource: Resource, *when: Feature) -> PolicyRule:
+    """Return the rule for applying and deleting objects of a resource."""
+    return replace(allow_read(resource, WRITES, *when), verbs=WRITE)
+
+
+def allow_reconcile(resource: Resource, *when: Feature) -> tuple[PolicyRule, ...]:
+    """Return the rules for watching a resource, writing its status and creating its children."""
+    write = allow_write(resource, *when)
+    return (
+        allow_read(resource, *when),
+        replace(write, resource=f"{resource.plural}/status", verbs=("patch",)),
+        # Setting blockOwnerDeletion requires permission to update the owner's finalizers.
+        replace(write, resource=f"{resource.plural}/finalizers", verbs=("update",)),
+    )

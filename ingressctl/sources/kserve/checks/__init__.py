@@ -1,0 +1,1 @@
+"""Checks of InferenceServices, InferenceGraphs and KServe's configuration."""

@@ -1,0 +1,73 @@
+"""The check context, extended with InferenceServices and KServe's ingress configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
+from ingressctl.api.refs import Ref
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.checks import CheckContext, ResultView, SimulationView
+from ingressctl.core.world import Reads, World
+from ingressctl.sources.kserve.common import configuration
+
+
+class KServeContext(CheckContext):
+    """The input of the KServe checks. `services` omits malformed objects."""
+
+    def __init__(
+        self,
+        simulation: SimulationView,
+        base: World,
+        settings: Settings,
+        reads: Reads,
+        services: tuple[InferenceService, ...],
+        steps: Mapping[Ref, ResultView],
+        ingress: configmaps.IngressConfig,
+        owners: Mapping[Ref, Ref],
+    ) -> None:
+        super().__init__(simulation, base, settings, reads, steps, owners)
+        self.services = services
+        self.ingress = ingress
+
+    def get_mode(self, service: InferenceService) -> str:
+        """Return the resolved deployment mode, or "" if it could not be resolved."""
+        result = self.steps.get(service.ref)
+        status = (result.outcome.status if result else None) or service.status
+        return str(status.get("deploymentMode") or "")
+
+    def get_provider(self, service: InferenceService) -> str:
+        """Return the name of the provider that routes the service, or ""."""
+        result = self.steps.get(service.ref)
+        return result.outcome.provider if result else ""
+
+
+def extend_context(context: CheckContext) -> KServeContext:
+    """Add the data that the KServe checks share."""
+    return KServeContext(
+        context.simulation,
+        context.base,
+        context.settings,
+        context.reads,
+        tuple(_list_services(context.world)),
+        context.steps,
+        _load_ingress_config(context.reads),
+        context.owners,
+    )
+
+
+def _list_services(world: World) -> Iterator[InferenceService]:
+    for obj in world.list(KIND):
+        try:
+            yield InferenceService(obj)
+        except FieldTypeError:
+            continue
+
+
+def _load_ingress_config(reads: Reads) -> configmaps.IngressConfig:
+    """Return the ingress config, or the defaults if it is invalid (reported separately)."""
+    try:
+        return configuration.load_ingress(reads)
+    except configmaps.ConfigError:
+        return configmaps.parse_ingress(None, gateway_optional=True)

@@ -1,0 +1,168 @@
+"""Check KServe's gateway and ingress class settings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import yaml
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION, InferenceService
+from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import (
+    GATEWAY,
+    HTTP_ROUTE,
+    INGRESS,
+    INGRESS_CLASS,
+)
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import get_spec
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.common import configuration
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Report settings that contradict each other or the gateways."""
+    for service in context.services:
+        yield from _check_gateway_annotation(service, context)
+        yield from _check_istio_class(service, context)
+        yield from _check_class_annotation(service, context)
+        yield from _check_scheme(service, context)
+        yield from _check_path_template(service, context)
+    yield from _check_gateway_mismatch(context)
+
+
+def _check_gateway_annotation(
+    service: InferenceService, context: KServeContext
+) -> Iterator[Finding]:
+    """Report annotated gateways that are not listed in `ingressGateways`."""
+    chosen = service.annotations.get(GATEWAYS_ANNOTATION, "")
+    for name in filter(None, (part.strip() for part in chosen.split(","))):
+        if name not in context.ingress.ingressGateways:
+            offered = ", ".join(context.ingress.ingressGateways) or "none"
+            yield Finding.of(
+                "IC5006", service.ref, annotation=GATEWAYS_ANNOTATION, name=name, offered=offered
+            )
+
+
+def _check_istio_class(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report that Standard mode creates an Ingress, not a VirtualService, for Istio."""
+    if context.get_mode(service) != "Standard" or context.get_provider(service) != "ingress":
+        return
+    if context.ingress.ingressClassName != "istio" or not _has_ingress(service, context):
+        return
+    known = context.world.list(INGRESS_CLASS)
+    if context.world.get(Ref(*INGRESS_CLASS, "", "istio")) is None and not known:
+        yield Finding.of(
+            "IC5007",
+            service.ref,
+            name="istio",
+            gateway_api=_describe_gateway_api_settings(context.ingress),
+        )
+
+
+def _check_class_annotation(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report a legacy ingress class annotation that contradicts `ingressClassName`."""
+    configured, annotated = (
+        context.ingress.ingressClassName,
+        service.annotations.get(INGRESS_CLASS_ANNOTATION),
+    )
+    if (
+        not annotated
+        or not configured
+        or annotated == configured
+        or context.get_provider(service) != "ingress"
+    ):
+        return
+    if context.reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
+        yield Finding.of(
+            "IC5601",
+            service.ref,
+            annotation=INGRESS_CLASS_ANNOTATION,
+            asked=annotated,
+            given=configured,
+        )
+
+
+def _check_scheme(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report http URLs for a Gateway that only has TLS listeners.
+
+    The reverse is valid, because a load balancer may terminate TLS in front of the Gateway.
+    """
+    namespace, _, name = context.ingress.kserveIngressGateway.rpartition("/")
+    gateway = Ref(*GATEWAY, namespace, name)
+    route = Ref(*HTTP_ROUTE, service.namespace, service.name)
+    desired = context.ingress.urlScheme
+    obj = context.world.get(gateway)
+    if desired != "http" or obj is None or context.owners.get(route) != service.ref:
+        return
+    protocols = {str(item.get("protocol")) for item in get_spec(obj).get("listeners") or ()}
+    if protocols and protocols <= {"HTTPS", "TLS"}:
+        yield Finding.of(
+            "IC2610",
+            service.ref,
+            gateway,
+            wanted=desired,
+            gateway=f"{namespace}/{name}",
+            scheme="https",
+        )
+
+
+def _describe_gateway_api_settings(ingress: configmaps.IngressConfig) -> str:
+    """Name the settings that enable HTTPRoutes. KServe also requires a Gateway."""
+    switch = "ingress.enableGatewayApi to true"
+    if ingress.kserveIngressGateway:
+        return switch
+    return f"{switch} and ingress.kserveIngressGateway to the NAMESPACE/NAME of a Gateway"
+
+
+def _has_ingress(service: InferenceService, context: KServeContext) -> bool:
+    return context.world.get(Ref(*INGRESS, service.namespace, service.name)) is not None
+
+
+def _check_path_template(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report a path template if the provider cannot strip the path prefix."""
+    provider = context.reads.providers.get(context.get_provider(service))
+    if not context.ingress.pathTemplate or provider is None:
+        return
+    if "path-rewrite" not in provider.capabilities:
+        yield Finding.of("IC4301", service.ref, provider=provider.name)
+
+
+def _check_gateway_mismatch(context: KServeContext) -> Iterator[Finding]:
+    """Report that KServe and Knative are configured with different public gateways."""
+    external = set(_list_external_gateways(context))
+    kserve_gateways = set(context.ingress.gateways)
+    if not external or not kserve_gateways or external & kserve_gateways:
+        return
+    for service in context.services:
+        if context.get_mode(service) == "Knative" and context.get_provider(service) == "istio":
+            yield Finding.of(
+                "IC5008",
+                service.ref,
+                Ref("", "ConfigMap", context.settings.knative_namespace, "config-istio"),
+                Ref("", "ConfigMap", context.settings.config_namespace, configuration.NAME),
+                ours=", ".join(sorted(kserve_gateways)),
+                theirs=", ".join(sorted(external)),
+            )
+
+
+def _list_external_gateways(context: KServeContext) -> Iterator[str]:
+    """Yield the public gateways in net-istio's config-istio.
+
+    Both formats are read: `gateway.NAMESPACE.NAME` keys and the `external-gateways` YAML list.
+    """
+    name = Ref("", "ConfigMap", context.settings.knative_namespace, "config-istio")
+    data = (context.world.get(name) or {}).get("data") or {}
+    for key in data:
+        prefix, _, rest = str(key).partition(".")
+        if prefix == "gateway" and "." in rest:
+            yield rest.replace(".", "/", 1)
+    try:
+        listed = yaml.load(str(data.get("external-gateways") or ""), yaml.CSafeLoader)
+    except yaml.YAMLError:
+        return
+    for entry in listed if isinstance(listed, list) else ():
+        if isinstance(entry, dict):
+            yield f"{entry.get('namespace')}/{entry.get('name')}"

@@ -1,0 +1,46 @@
+"""The entry points of the KServe checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.schemas import unknown_fields
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.sources.kserve.checks import (
+    canaries,
+    configuration,
+    gateway_settings,
+    graphs,
+    names,
+    renames,
+    timeouts,
+    visibility,
+)
+from ingressctl.sources.kserve.checks.context import extend_context
+
+_CHECKS = (
+    configuration.check,
+    names.check,
+    visibility.check,
+    canaries.check,
+    timeouts.check,
+    gateway_settings.check,
+    renames.check,
+    graphs.check,
+)
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Run every KServe check."""
+    extended = extend_context(context)
+    return (finding for run in _CHECKS for finding in run(extended))
+
+
+def check_fields(obj: Raw) -> Iterator[Finding]:
+    """Report unknown fields, which the API server would drop."""
+    for path, name, known in unknown_fields.find(obj):
+        guess = f" (did you mean {known}?)" if known else ""
+        kind = ref_of(obj).kind
+        yield Finding.of("IC1120", ref_of(obj), path=path, kind=kind, name=name, guess=guess)

@@ -1,0 +1,45 @@
+"""Find the hosts that an object keeps when ``additionalIngressDomains`` changes."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.schemas import statuses
+from ingressctl.api.switches import Switch
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration, domain_templates
+
+
+def find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
+    """Return the prefix that precedes each additional domain, and all hosts that must stay."""
+    try:
+        ingress = configuration.load_ingress(reads)
+    except configmaps.ConfigError:
+        return "", frozenset()
+    claimants = (item for item in reads.claimants if item.kind == ref_of(obj)[:2])
+    claimed = [claim.host for claimant in claimants for claim in claimant.of(obj, reads)]
+    if not claimed:
+        return "", frozenset()
+    status = statuses.sanitize(obj).get("status") or {}
+    is_knative = status.get("deploymentMode") in ("Knative", "Serverless", "ModelMesh")
+    domains = configuration.list_knative_domains(reads) if is_knative else (ingress.ingressDomain,)
+    reported = urlsplit(status.get("url", ""))
+    candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])
+    prefixes = (
+        domain_templates.domain_prefix(
+            item, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH)
+        )
+        for item in candidates
+    )
+    prefix = next(filter(None, prefixes), "")
+    urls = (part.get("url", "") for part in (status, *status.get("components", {}).values()))
+    return prefix, frozenset(
+        (
+            *claimed,
+            *(prefix + domain for domain in ingress.additionalIngressDomains),
+            *filter(None, (urlsplit(url).hostname for url in urls)),
+            *(ingress.pathTemplateHosts or (ingress.ingressDomain,)),
+        )
+    )

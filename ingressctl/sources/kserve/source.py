@@ -1,0 +1,100 @@
+"""The source declarations for InferenceService and InferenceGraph."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.refs import Raw
+from ingressctl.core.kinds import CONFIG_MAP, Resource
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Cell, Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve import admission
+from ingressctl.sources.kserve.checks import runner
+from ingressctl.sources.kserve.common import additional_hosts
+from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
+from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
+from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
+from ingressctl.sources.kserve.inferenceservice import claims, inference_paths, reconcile, views
+
+_GROUP = "serving.kserve.io"
+_SERVICES = Resource(*inferenceservices.KIND, "inferenceservices", ("v1beta1",))
+_GRAPHS = Resource(*inferencegraphs.KIND, "inferencegraphs", ("v1alpha1",))
+
+
+def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
+    """Return a cell for a field of the predictor's previous or latest traffic target."""
+
+    def cell(obj: Raw) -> Any:
+        entries = build_status_cell("components", "predictor", "traffic")(obj) or ()
+        for entry in entries:
+            if entry.get("tag") == "prev" if previous else entry.get("latestRevision") is True:
+                return entry.get(field)
+        return None
+
+    return cell
+
+
+def _list_canary_services(obj: Raw, reads: Reads) -> set[str]:
+    service = views.get_view(obj, reads.world)
+    return set(map(service.canary_name, service.canaries))
+
+
+INFERENCE_SERVICE = Source(
+    resource=_SERVICES,
+    reconcile=reconcile.reconcile,
+    permissions=permissions.allow_reconcile(_SERVICES),
+    short_names=("isvc",),
+    related=(
+        Resource(_GROUP, "ServingRuntime", "servingruntimes", ("v1alpha1",)),
+        Resource(
+            _GROUP,
+            "ClusterServingRuntime",
+            "clusterservingruntimes",
+            ("v1alpha1",),
+            namespaced=False,
+        ),
+        Resource(
+            _GROUP,
+            "ClusterStorageContainer",
+            "clusterstoragecontainers",
+            ("v1alpha1",),
+            namespaced=False,
+        ),
+    ),
+    claimant=claims.CLAIMANT,
+    list_canary_services=_list_canary_services,
+    find_current_hosts=additional_hosts.find_current_hosts,
+    checks=(runner.check,),
+    check_manifest=runner.check_fields,
+    admission=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
+    reports_type_errors=True,
+    columns=(
+        Column("URL", build_status_cell("url")),
+        "READY",
+        Column("PREV", _build_traffic_cell("percent", previous=True)),
+        Column("LATEST", _build_traffic_cell("percent", previous=False)),
+        Column("PREVROLLEDOUTREVISION", _build_traffic_cell("revisionName", previous=True)),
+        Column("LATESTREADYREVISION", _build_traffic_cell("revisionName", previous=False)),
+    ),
+    get_sample_request=inference_paths.get_path_and_method,
+    tracks_generation=False,  # KServe copies observedGeneration from the Deployment
+)
+
+INFERENCE_GRAPH = Source(
+    resource=_GRAPHS,
+    reconcile=graph_reconcile.reconcile,
+    permissions=permissions.allow_reconcile(_GRAPHS),
+    short_names=("ig",),
+    # Only the routers' ConfigMaps are needed, and unrelated ones may be large.
+    watch_labels={CONFIG_MAP: GRAPH_LABEL},
+    refers_to_sources=True,
+    claimant=graph_claims.CLAIMANT,
+    find_current_hosts=additional_hosts.find_current_hosts,
+    checks=(runner.check,),
+    check_manifest=runner.check_fields,
+    admission={inferencegraphs.KIND: admission.admit},
+    columns=(Column("URL", build_status_cell("url")), "READY"),
+)

@@ -1,0 +1,39 @@
+"""The registry of sources. To add a kind, declare a `Source` and list it in `SOURCES`.
+
+The layers above derive their kinds, reconcilers, RBAC rules, columns and checks from this module.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.core.source.interface import Source
+from ingressctl.sources.knative import source as knative
+from ingressctl.sources.kserve import source as kserve
+
+SOURCES: tuple[Source, ...] = (
+    kserve.INFERENCE_SERVICE,
+    kserve.INFERENCE_GRAPH,
+    knative.SERVICE,
+)
+"""All sources, in the order in which a simulation reconciles them."""
+
+BY_KIND: Mapping[Kind, Source] = {source.resource.identity: source for source in SOURCES}
+PRIMARY = tuple(source for source in SOURCES if not source.is_second_hop)
+SECOND_HOPS = tuple(source for source in SOURCES if source.is_second_hop)
+RESOURCES = tuple(
+    dict.fromkeys(item for source in SOURCES for item in (source.resource, *source.related))
+)
+ADMISSION = {kind: admit for source in SOURCES for kind, admit in source.admission.items()}
+CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks))
+
+
+def find_source(obj: Raw) -> Source | None:
+    """Return the source that reconciles an object, or None."""
+    return BY_KIND.get(ref_of(obj)[:2])
+
+
+def reports_type_errors(kind: Kind) -> bool:
+    """Return whether malformed objects of a kind are passed to its reconciler."""
+    return kind in BY_KIND and BY_KIND[kind].reports_type_errors

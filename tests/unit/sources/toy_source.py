@@ -1,0 +1,89 @@
+"""The command line with one more entry in the source registry: a Website kind.
+
+The registry is read at import time, so this runs as a process of its own.
+"""
+
+import json
+import sys
+from importlib import import_module, util
+
+from ingressctl.api.admission import Admitted, Refusal
+from ingressctl.api.refs import owner_of, ref_of
+from ingressctl.core.kinds import Resource
+from ingressctl.core.model import Entry, Group, Host, Route, Rule, Service, Split
+from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column
+from ingressctl.core.source.interface import Source
+from ingressctl.core.world import Claim, Claimant
+
+WEBSITES = Resource("example.com", "Website", "websites", ("v1",))
+
+
+def reconcile(obj, *, reads, now):
+    ref, host = ref_of(obj), obj["spec"]["host"]
+    if reads.claims(host)[0].holder != ref:
+        return Outcome()
+    rule = Rule("all", (Split(Service(ref.namespace, ref.name), 80),))
+    group = Group((Host(host),), (Entry("gateway", "web/public"),), (rule,))
+    status = {"url": f"http://{host}", "conditions": [{"type": "Ready", "status": "True"}]}
+    return Outcome(routes=(Route(ref, owner_of(obj), (group,)),), provider="istio", status=status)
+
+
+def list_claims(obj, reads):
+    return (Claim(ref_of(obj), obj["spec"]["host"], holds=False, created=""),)
+
+
+def admit(obj, *, old, world, settings):
+    refusal = Refusal("the host has no domain", "spec.host", "add a domain")
+    return Admitted(obj, () if "." in obj["spec"]["host"] else (refusal,))
+
+
+def check(context):
+    for ref, obj in context.list_objects(WEBSITES.identity):
+        if obj["spec"]["host"].endswith(".invalid"):
+            yield Finding.of("IC1304", ref, text="the domain is reserved")
+
+
+WEBSITE = Source(
+    resource=WEBSITES,
+    reconcile=reconcile,
+    permissions=permissions.allow_reconcile(WEBSITES),
+    short_names=("site",),
+    claimant=Claimant(WEBSITES.identity, list_claims),
+    admission={WEBSITES.identity: admit},
+    checks=(check,),
+    columns=(Column("HOST", lambda obj: obj["spec"]["host"]), "READY"),
+)
+
+
+def register():
+    """Load the registry with the one line that a contributor would add to it."""
+    spec = util.find_spec("ingressctl.sources.registry")
+    anchor = "SOURCES: tuple[Source, ...] = ("
+    text = spec.loader.get_source(spec.name)
+    assert anchor in text
+    module = sys.modules[spec.name] = util.module_from_spec(spec)
+    module.WEBSITE = WEBSITE
+    exec(text.replace(anchor, f"{anchor} WEBSITE,"), vars(module))
+
+
+def print_permissions():
+    rbac = import_module("ingressctl.plan.rbac")
+    roles = rbac.list_roles(())
+    verbs = {
+        rule.resource: rule.verbs
+        for role in roles
+        for rule in role.rules
+        if rule.group == WEBSITES.group
+    }
+    watched = [resource.plural for resource, _ in rbac.list_watched(roles, ())]
+    json.dump({"verbs": verbs, "watched": watched}, sys.stdout)
+
+
+if __name__ == "__main__":
+    register()
+    if sys.argv[1] == "permissions":
+        print_permissions()
+    else:
+        import_module("ingressctl.cli.main").main()

@@ -1254,11 +1254,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "core.indexes": (
-        "core.store.indexes",
+        "core.store.object_store",
         {
-            "Spaces": "RefsByNamespace",
-            "Controller": "ControllerKey",
-            "Index": "ObjectIndex",
+            "Spaces": "core.world:RefsByNamespace",
+            "Controller": "core.world:ControllerKey",
+            "Index": "core.world:ObjectIndex",
             "Index.refs": "list_refs",
             "Index.holds": "has_any",
             "Index.owned": "list_owned",
@@ -1286,10 +1286,13 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "bounds": "resolve_replica_bounds",
             "bounds(least)": "min_replicas",
             "bounds(most)": "max_replicas",
-            "fewest_pods": "get_min_replicas",
+            "fewest_pods": "core.source.scaling:get_min_replicas",
             "by_resource": "build_resource_metrics",
             "utilization": "build_utilization_metric",
             "hpa_spec": "build_hpa_spec",
+            "HPA": "core.source.scaling:HPA",
+            "SCALED_OBJECT": "core.source.scaling:SCALED_OBJECT",
+            "KINDS": "core.source.scaling:KINDS",
         },
     ),
     "core.kserve.claiming": (
@@ -1358,9 +1361,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "sources.kserve.common.visibility",
         {
             "labelled_local": "has_local_label",
-            "labelled_either": "has_any_local_label",
-            "asks_to_be_private": "is_marked_private",
-            "stays": "keep_after_failure",
+            "labelled_either": "core.source.cluster_local:has_any_local_label",
+            "asks_to_be_private": "core.source.cluster_local:is_marked_private",
+            "stays": "core.source.cluster_local:keep_after_failure",
             "standard_local": "is_local_in_standard_mode",
         },
     ),
@@ -1396,7 +1399,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Packer.pack": "scan",
         },
     ),
-    "core.pausing": ("core.pause_annotation", {}),
+    "core.pausing": ("core.control_annotations", {}),
     "core.picture": (
         "core.store.object_store",
         {
@@ -1421,18 +1424,19 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "core.rewriting": (
-        "core.request_filters",
+        "core.table",
         {
             "normalised": "normalize_path",
             "apply(won)": "winning_match",
             "rewrite_path(won)": "winning_match",
+            "apply": "apply_filters",
         },
     ),
     "core.routed": (
         "core.stored_routes",
         {"weight": "get_weight", "names_service": "has_service_reference"},
     ),
-    "core.steering": ("core.weights_annotation", {}),
+    "core.steering": ("core.control_annotations", {}),
     "core.templates": (
         "core.drift.spec_comparison",
         {
@@ -2137,13 +2141,14 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {
             "ADMITTED": "ADMITTED_KINDS",
             "REFUSALS": "REJECTION_CODES",
-            "SHIPPED": "DEFAULT_CONFIG",
+            "SHIPPED": "sources.kserve.common.configuration:DEFAULT_CONFIG",
             "Judgement": "ReviewResult",
             "Judgement(refusals)": "rejections",
             "Judgement.refusals": "rejections",
             "refusals": "find_rejections",
             "found": "collect_findings",
             "judge": "review",
+            "RUNTIMES": "sources.kserve.admission:RUNTIMES",
         },
     ),
     "plan.applying": ("plan.simulate.dry_run", {"apply(laid)": "overlaid", "again": "readmit"}),
@@ -2207,22 +2212,29 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "plan.checks.backends",
         {
             "Backend": "RouteBackend",
-            "find": "check",
+            "find": "plan.deprecated:check_backends",
             "find(picture)": "context",
             "backends": "list_backends",
             "backends(picture)": "context",
+            "OWNER_LABEL": "sources.kserve.checks.renames:OWNER_LABEL",
         },
     ),
     "plan.checks.canaries": (
-        "plan.checks.canaries",
+        "sources.kserve.checks.canaries",
         {"FULL": "FULL_PERCENT", "find": "check", "find(picture)": "context"},
     ),
     "plan.checks.configuration": (
-        "plan.checks.configuration",
+        "sources.kserve.checks.configuration",
         {"KNATIVE": "KNATIVE_CONFIG_MAPS", "find": "check", "find(picture)": "context"},
     ),
-    "plan.checks.gateways": ("plan.checks.gateways", {"find": "check", "find(picture)": "context"}),
-    "plan.checks.graphs": ("plan.checks.graphs", {"find": "check", "find(picture)": "context"}),
+    "plan.checks.gateways": (
+        "plan.checks.gateways",
+        {"find": "plan.deprecated:check_gateways", "find(picture)": "context"},
+    ),
+    "plan.checks.graphs": (
+        "sources.kserve.checks.graphs",
+        {"find": "check", "find(picture)": "context"},
+    ),
     "plan.checks.inputs": (
         "plan.checks.inputs",
         {"find": "check", "find(picture)": "context", "of_objects": "check_objects"},
@@ -2246,19 +2258,22 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "plan.checks.listeners": (
         "plan.checks.listeners",
         {
-            "READ": "CHECKED_PROVIDERS",
-            "NEEDS": "REQUIRED_KINDS",
-            "GATEWAYS": "GATEWAY_KINDS",
+            "READ": "plan.deprecated:CHECKED_PROVIDERS",
+            "NEEDS": "plan.deprecated:REQUIRED_KINDS",
+            "GATEWAYS": "plan.deprecated:GATEWAY_KINDS",
             "TOLD_ELSEWHERE": "IGNORED_CODES",
             "find": "check",
             "find(picture)": "context",
         },
     ),
-    "plan.checks.names": ("plan.checks.names", {"find": "check", "find(picture)": "context"}),
+    "plan.checks.names": (
+        "sources.kserve.checks.names",
+        {"find": "check", "find(picture)": "context"},
+    ),
     "plan.checks.picture": (
-        "plan.checks.snapshot",
+        "core.source.checks",
         {
-            "Picture": "CheckContext",
+            "Picture": "sources.kserve.checks.context:KServeContext",
             "Picture(cascade)": "simulation",
             "Picture(made)": "owners",
             "Picture.cascade": "simulation",
@@ -2268,12 +2283,21 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Picture.objects": "list_objects",
             "Picture.setting": "get_knative_setting",
             "Picture.owner": "get_owner",
-            "of": "build_context",
+            "of": "plan.deprecated:build_check_context",
             "of(cascade)": "simulation",
-            "makers": "map_owners",
+            "makers": "plan.checks.runner:map_owners",
             "makers(cascade)": "simulation",
             "created": "get_age_key",
             "spec_of": "get_spec",
+            "VIRTUAL_SERVICE": "core.kinds:VIRTUAL_SERVICE",
+            "ISTIO_GATEWAY": "core.kinds:ISTIO_GATEWAY",
+            "HTTP_ROUTE": "core.kinds:HTTP_ROUTE",
+            "GATEWAY": "core.kinds:GATEWAY",
+            "INGRESS": "core.kinds:INGRESS",
+            "INGRESS_CLASS": "core.kinds:INGRESS_CLASS",
+            "KNATIVE_SERVICE": "core.kinds:KNATIVE_SERVICE",
+            "SERVICE": "core.kinds:SERVICE",
+            "CONFIG_MAP": "core.kinds:CONFIG_MAP",
         },
     ),
     "plan.checks.shadowing": (
@@ -2281,11 +2305,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"find": "check", "find(picture)": "context", "Claimed": "RouteMatch"},
     ),
     "plan.checks.timeouts": (
-        "plan.checks.timeouts",
+        "sources.kserve.checks.timeouts",
         {"BUILT_IN": "DEFAULT_MAX_SECONDS", "find": "check", "find(picture)": "context"},
     ),
     "plan.checks.visibility": (
-        "plan.checks.visibility",
+        "sources.kserve.checks.visibility",
         {
             "PUBLIC": "PUBLIC_VALUES",
             "Labelled": "LabeledObject",
@@ -2304,6 +2328,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "word": "format_cell",
             "age": "format_age",
             "span": "format_duration",
+            "Cell": "core.source.columns:Cell",
+            "Column": "core.source.columns:Column",
         },
     ),
     "plan.contests": (
@@ -2496,7 +2522,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "versions": "get_versions",
         },
     ),
-    "plan.internal": ("plan.checks.internal_domain", {"by_domain": "check_service"}),
+    "plan.internal": ("sources.kserve.checks.internal_domain", {"by_domain": "check_service"}),
     "plan.jsonpath": ("cli.output.jsonpath", {"Step": "Selector", "PathFault": "JsonPathError"}),
     "plan.kindnames": (
         "plan.kind_names",
@@ -2543,7 +2569,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "plan.limits": (
         "plan.explain.hop_timeouts",
         {
-            "UNSET": "UNSET_DESCRIPTIONS",
+            "UNSET": "plan.deprecated:UNSET_DESCRIPTIONS",
             "of_rule": "get_rule_timeout",
             "of_revision": "get_revision_timeout",
             "findings": "check_order",
@@ -2751,7 +2777,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "plan.requests": (
         "plan.preview.sample_requests",
         {
-            "OPENAI_TASKS": "OPENAI_CHAT_PATH",
+            "OPENAI_TASKS": "sources.kserve.inferenceservice.inference_paths:OPENAI_CHAT_PATH",
             "Usage": "SampleRequest",
             "Usage(call)": "grpc_method",
             "Usage(inside)": "internal_url",
@@ -2764,8 +2790,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "usage(cascade)": "simulation",
             "usages": "list_requests",
             "usages(cascade)": "simulation",
-            "api_path": "get_inference_path",
+            "api_path": "sources.kserve.inferenceservice.inference_paths:get_inference_path",
             "api_path(cascade)": "simulation",
+            "OPENAI_SERVERS": "sources.kserve.inferenceservice.inference_paths:OPENAI_SERVERS",
+            "GRPC_METHODS": "sources.kserve.inferenceservice.inference_paths:GRPC_METHODS",
+            "RUNTIMES": "sources.kserve.inferenceservice.inference_paths:RUNTIMES",
         },
     ),
     "plan.rights": (
@@ -2773,10 +2802,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {
             "Place": "RoleScope",
             "Writer": "ProviderInfo",
-            "Rule": "PolicyRule",
+            "Rule": "core.source.permissions:PolicyRule",
             "Role(place)": "scope",
             "Role.place": "scope",
-            "LOOKED_AT": "EXTRA_READS",
+            "LOOKED_AT": "plan.deprecated:EXTRA_READS",
             "ALSO": "EXTRA_WRITES",
             "BY_LABEL": "WATCH_LABELS",
             "OWN": "COORDINATION",
@@ -2790,6 +2819,13 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "watched(given)": "all_roles",
             "document": "to_chart_data",
             "document(given)": "all_roles",
+            "Feature": "core.source.permissions:Feature",
+            "READ": "core.source.permissions:READ",
+            "WRITE": "core.source.permissions:WRITE",
+            "WRITES": "core.source.permissions:WRITES",
+            "ROUTES": "core.source.permissions:ROUTES",
+            "WORKLOADS": "core.source.permissions:WORKLOADS",
+            "KNATIVE": "core.source.permissions:KNATIVE",
         },
     ),
     "plan.serving": (
@@ -2862,7 +2898,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.shrinking": (
-        "plan.apply.scale_down",
+        "plan.apply.planner",
         {
             "shrinks": "is_scale_down",
             "shrinks(wanted)": "desired",
@@ -3713,7 +3749,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"FOR_PODS": "INIT_CONTAINER", "check(made)": "result"},
     ),
     "sources.kserve.components.made": (
-        "sources.kserve.inferenceservice.workloads.phase_result",
+        "sources.kserve.inferenceservice.phase_result",
         {"Made": "ComponentsResult", "Made.services": "list_services"},
     ),
     "sources.kserve.components.merging": (
@@ -3860,8 +3896,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"readiness": "compute_readiness"},
     ),
     "sources.kserve.components.stopping": (
-        "sources.kserve.inferenceservice.workloads.stopped_workloads",
-        {},
+        "sources.kserve.inferenceservice.stopping",
+        {"reconcile": "reconcile_workloads"},
     ),
     "sources.kserve.components.traffic": (
         "sources.kserve.inferenceservice.workloads.knative_traffic",
@@ -3872,7 +3908,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "sources.kserve.components.workload": (
-        "sources.kserve.inferenceservice.workloads.workload",
+        "sources.kserve.inferenceservice.workload",
         {
             "Workload.scaler_frame": "build_autoscaler_skeleton",
             "Workload.frame": "build_skeleton",
@@ -3918,7 +3954,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"Ports": "ServicePorts", "Ports.single": "select_single", "of_service": "get_ports"},
     ),
     "sources.kserve.readiness": (
-        "sources.kserve.inferenceservice.status.readiness",
+        "sources.kserve.inferenceservice.readiness",
         {
             "ready": "is_ready",
             "first_unready": "find_first_unready",
@@ -3952,9 +3988,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "rendered_path": "render_path",
         },
     ),
-    "sources.kserve.stop": ("sources.kserve.inferenceservice.routes.stopped_routes", {}),
+    "sources.kserve.stop": ("sources.kserve.inferenceservice.stopping", {}),
     "sources.kserve.summary": (
-        "sources.kserve.inferenceservice.status.ready_events",
+        "sources.kserve.inferenceservice.readiness",
         {"events": "build_events"},
     ),
     "sources.kserve.views": ("sources.kserve.inferenceservice.views", {"of": "get_view"}),

@@ -18,8 +18,9 @@ from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, TransportError
+from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
-from ingressctl.plan.kinds import BY_IDENTITY, Resource
+from ingressctl.plan.kinds import BY_IDENTITY
 from tests.apiserver import builders
 
 MAX_CONCURRENCY = 48

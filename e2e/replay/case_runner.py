@@ -21,8 +21,8 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import World
-from ingressctl.plan.simulate.engine import Reconcile
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import comparison, evaluation, stages
 from tests.cases.case_loader import CaseRun

@@ -24,9 +24,9 @@ from ingressctl.cluster.controller.manager_config import ManagerConfig
 from ingressctl.cluster.controller.reconcile_loop import Controller, ControllerOptions
 from ingressctl.core.outcome import Outcome
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan import registry
-from ingressctl.plan.simulate.engine import Reconcile
 
 PROVIDERS = ("gateway_api", "ingress", "istio")
 SECONDS = 30.0

@@ -10,9 +10,9 @@ from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import Resource
 from ingressctl.core.world import World
 from ingressctl.plan import kind_names
-from ingressctl.plan.kinds import Resource
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
 

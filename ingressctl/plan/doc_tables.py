@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from ingressctl.core import differences, findings
 from ingressctl.core.ports import EVERYTHING, Provider
+from ingressctl.core.source.permissions import READ, PolicyRule
 from ingressctl.plan import rbac
 
 CAPABILITIES: Mapping[str, str] = {
@@ -71,7 +72,7 @@ def format_roles(providers: Mapping[str, Provider]) -> str:
         (
             f"`{role.name}`",
             SCOPES[role.scope],
-            "; ".join(_format_resource(rule) for rule in role.rules if rbac.READ[0] in rule.verbs),
+            "; ".join(_format_resource(rule) for rule in role.rules if READ[0] in rule.verbs),
             "; ".join(_format_writes(rule) for rule in role.rules if _list_write_verbs(rule)),
         )
         for role in rbac.list_roles(providers.values())
@@ -79,15 +80,15 @@ def format_roles(providers: Mapping[str, Provider]) -> str:
     return format_table(("role", "scope", "reads", "writes"), rows)
 
 
-def _list_write_verbs(rule: rbac.PolicyRule) -> list[str]:
-    return [verb for verb in rule.verbs if verb not in rbac.READ]
+def _list_write_verbs(rule: PolicyRule) -> list[str]:
+    return [verb for verb in rule.verbs if verb not in READ]
 
 
-def _format_writes(rule: rbac.PolicyRule) -> str:
+def _format_writes(rule: PolicyRule) -> str:
     return f"{_format_resource(rule)}: {', '.join(_list_write_verbs(rule))}"
 
 
-def _format_resource(rule: rbac.PolicyRule) -> str:
+def _format_resource(rule: PolicyRule) -> str:
     """Format a resource, adding its group if a core resource has the same name."""
     shared = rule.group and rule.resource == "services"
     names_suffix = f" `{'`, `'.join(rule.names)}`" if rule.names else ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw
+from ingressctl.core.source import scaling
 from ingressctl.sources.kserve.common import autoscaling
 
 ALL = {"type": "Percent", "value": 100, "periodSeconds": 15}
@@ -19,7 +20,7 @@ BEHAVIOR = {
 
 def apply_defaults(obj: Raw) -> Raw:
     """Fill in the default behavior and metrics of an HPA."""
-    if obj["kind"] != autoscaling.HPA[1]:
+    if obj["kind"] != scaling.HPA[1]:
         return obj
     spec = obj["spec"]
     filled = {

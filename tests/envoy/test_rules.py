@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core import request_filters
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -14,7 +13,7 @@ from ingressctl.core.model import (
     RewritePath,
     SetHeaders,
 )
-from ingressctl.core.table import Hop, Request, TableMatch
+from ingressctl.core.table import Hop, Request, TableMatch, apply_filters
 from ingressctl.core.values import replace
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig
@@ -91,7 +90,7 @@ async def test_rewrites_make_what_the_model_says(rig: Rig, number: int) -> None:
         status, seen = await rig.get(path, HOST)
         assert status == (200 if isinstance(answer, Hop) else 404), path
         if isinstance(answer, Hop):
-            written = request_filters.apply(request, (rewrite,), TableMatch(Match(match)))[1]
+            written = apply_filters(request, (rewrite,), TableMatch(Match(match)))[1]
             assert (seen["path"], answer.path) == (written, written), (match, rewrite, path)
 
 

@@ -17,10 +17,10 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Kind
 from ingressctl.plan import rbac
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import Reconcile
 
 if TYPE_CHECKING:
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer

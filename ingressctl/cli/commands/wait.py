@@ -13,12 +13,13 @@ from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.source import scaling
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kind_names
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing import effective_state
-from ingressctl.sources.kserve.common import autoscaling
+from ingressctl.sources import registry
 
 if TYPE_CHECKING:
     from ingressctl.cluster.client.lister import ListRequest
@@ -28,9 +29,7 @@ WATCHED_KINDS: frozenset[Kind] = frozenset(
     (
         ("", "Service"),
         ("apps", "Deployment"),
-        ("serving.kserve.io", "InferenceService"),
-        ("serving.kserve.io", "InferenceGraph"),
-        ("serving.knative.dev", "Service"),
+        *registry.BY_KIND,
         ("networking.istio.io", "VirtualService"),
         ("gateway.networking.k8s.io", "HTTPRoute"),
         ("networking.k8s.io", "Ingress"),
@@ -135,7 +134,7 @@ class _Waiter:
         self._state = effective_state.EffectiveState(context.overlay.world, ())
         self._followed = set(WATCHED_KINDS)
         if "workloads" in context.settings.write:
-            self._followed |= {("", "ConfigMap"), *autoscaling.KINDS}
+            self._followed |= {("", "ConfigMap"), *scaling.KINDS}
 
     @property
     def is_done(self) -> bool:

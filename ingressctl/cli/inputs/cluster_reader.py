@@ -18,6 +18,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kind_names, kinds
 from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.sources import registry
 
 if TYPE_CHECKING:
     from ingressctl.cluster.client.connection import KubeOptions
@@ -118,7 +119,7 @@ def filter_readable(objects: Iterable[Raw]) -> Iterator[Raw]:
     """Drop malformed objects, except InferenceServices, which admission reports."""
     for obj in map(statuses.sanitize, objects):
         error = shapes.find_type_error(obj)
-        if error is None or error.ref[:2] == kinds.INFERENCE_SERVICE:
+        if error is None or registry.reports_type_errors(error.ref[:2]):
             yield obj
 
 

@@ -8,7 +8,7 @@ import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, TextIO
+from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
@@ -19,7 +19,9 @@ from ingressctl.core import findings as table
 from ingressctl.core.outcome import Finding, Level
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.manifests import yaml_writer
-from ingressctl.plan.manifests.loader import Diagnostic
+
+if TYPE_CHECKING:  # importing this loads every source, which `version` does not need
+    from ingressctl.plan.manifests.loader import Diagnostic
 
 MAX_LISTED_OBJECTS = 3
 """The number of additional objects that are named under a grouped finding."""

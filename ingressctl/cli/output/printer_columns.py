@@ -2,31 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import route_status
+from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.world import Kind
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.route_rows import NONE, UNKNOWN, RouteRow
 from ingressctl.plan.kind_names import KNATIVE
+from ingressctl.sources import registry
 
 UNSET = "<unset>"
-
-Cell = Callable[[Raw], Any]
-
-
-@dataclass(frozen=True, slots=True)
-class Column:
-    """A column title, without spaces, and the function that computes its cells."""
-
-    title: str
-    cell: Cell
-    wide: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +32,7 @@ def build_object_table(
     """Build the table for objects of one kind."""
     items = tuple(objects)
     kind = ref_of(items[0])[:2] if items else ("", "")
-    columns = [item for item in _COLUMNS.get(kind, _COMMON) if wide or not item.wide]
+    columns = [item for item in _list_columns(kind) if wide or not item.wide]
     namespace_titles = ("NAMESPACE",) if all_namespaces else ()
     return TextTable(
         (*namespace_titles, "NAME", *(item.title for item in columns), "AGE"),
@@ -52,6 +41,14 @@ def build_object_table(
             for obj in items
         ),
     )
+
+
+def _list_columns(kind: Kind) -> Iterable[Column]:
+    source = registry.BY_KIND.get(kind)
+    if source is None:
+        return _COLUMNS.get(kind, _COMMON)
+    built_in = {column.title: column for column in _COMMON}
+    return (built_in[item] if isinstance(item, str) else item for item in source.columns)
 
 
 def _format_object_row(
@@ -131,29 +128,6 @@ def format_duration(seconds: int) -> str:
     return f"{days}d" if days < 730 else f"{days // 365}y"
 
 
-def _build_status_cell(*path: str) -> Cell:
-    def cell(obj: Raw) -> Any:
-        value: Any = route_status.decode(obj).get("status") or {}
-        for name in path:
-            value = value.get(name) if isinstance(value, Mapping) else None
-        return value
-
-    return cell
-
-
-def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
-    """Return a cell for a field of the predictor's previous or latest traffic target."""
-
-    def cell(obj: Raw) -> Any:
-        entries = _build_status_cell("components", "predictor", "traffic")(obj) or ()
-        for entry in entries:
-            if entry.get("tag") == "prev" if previous else entry.get("latestRevision") is True:
-                return entry.get(field)
-        return None
-
-    return cell
-
-
 def _get_ready(obj: Raw) -> str:
     return ready_state.get_state(obj).status or UNKNOWN
 
@@ -165,33 +139,15 @@ def _get_reason(obj: Raw) -> str:
 _COMMON = (Column("READY", _get_ready), Column("REASON", _get_reason))
 
 _COLUMNS: Mapping[Kind, tuple[Column, ...]] = {
-    INFERENCE_SERVICE: (
-        Column("URL", _build_status_cell("url")),
-        Column("READY", _get_ready),
-        Column("PREV", _build_traffic_cell("percent", previous=True)),
-        Column("LATEST", _build_traffic_cell("percent", previous=False)),
-        Column("PREVROLLEDOUTREVISION", _build_traffic_cell("revisionName", previous=True)),
-        Column("LATESTREADYREVISION", _build_traffic_cell("revisionName", previous=False)),
-    ),
-    ("serving.kserve.io", "InferenceGraph"): (
-        Column("URL", _build_status_cell("url")),
-        Column("READY", _get_ready),
-    ),
-    (KNATIVE, "Service"): (
-        Column("URL", _build_status_cell("url")),
-        Column("LATESTCREATED", _build_status_cell("latestCreatedRevisionName")),
-        Column("LATESTREADY", _build_status_cell("latestReadyRevisionName")),
-        *_COMMON,
-    ),
-    (KNATIVE, "Route"): (Column("URL", _build_status_cell("url")), *_COMMON),
+    (KNATIVE, "Route"): (Column("URL", build_status_cell("url")), *_COMMON),
     (KNATIVE, "Configuration"): (
-        Column("LATESTCREATED", _build_status_cell("latestCreatedRevisionName")),
-        Column("LATESTREADY", _build_status_cell("latestReadyRevisionName")),
+        Column("LATESTCREATED", build_status_cell("latestCreatedRevisionName")),
+        Column("LATESTREADY", build_status_cell("latestReadyRevisionName")),
         *_COMMON,
     ),
     (KNATIVE, "Revision"): (
         *_COMMON,
-        Column("ACTUALREPLICAS", _build_status_cell("actualReplicas"), wide=True),
-        Column("DESIREDREPLICAS", _build_status_cell("desiredReplicas"), wide=True),
+        Column("ACTUALREPLICAS", build_status_cell("actualReplicas"), wide=True),
+        Column("DESIREDREPLICAS", build_status_cell("desiredReplicas"), wide=True),
     ),
 }

@@ -11,6 +11,7 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Part, Settings
+from ingressctl.core.source.permissions import READ
 from ingressctl.core.world import Kind
 from ingressctl.plan import kinds, rbac
 from ingressctl.plan.simulate import engine
@@ -90,7 +91,7 @@ def test_the_chart_has_the_table() -> None:
 @each_provider
 @each_part
 def test_what_is_looked_at_is_what_may_be_read(provider: str, write: frozenset[Part]) -> None:
-    for verb in rbac.READ:
+    for verb in READ:
         assert with_verb(verb, granted(provider, write)) == set(looked_at(provider, write))
 
 
@@ -127,7 +128,7 @@ def test_what_may_be_written_is_of_the_provider_or_a_component(provider: str) ->
 @each_provider
 def test_a_dry_run_may_write_nothing(provider: str) -> None:
     given = granted(provider, BOTH, dry_run=True)
-    assert {verb for role in given for rule in role.rules for verb in rule.verbs} == set(rbac.READ)
+    assert {verb for role in given for rule in role.rules for verb in rule.verbs} == set(READ)
 
 
 @each_provider

@@ -29,7 +29,7 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
     """Return the domain for these labels, or the cluster domain if cluster-local.
 
     The most specific selector wins, and ties are broken by domain name. Without config-domain,
-    KServe's default domain is used. Raises ConfigFault.
+    KServe's default domain is used. Raises ConfigError.
     """
     local_domain = f"svc.{reads.settings.cluster_domain}"
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
@@ -44,7 +44,7 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
 
 
 def is_local(labels: Mapping[str, str], *, reads: Reads) -> bool:
-    """Return whether a Route with these labels is cluster-local. Raises ConfigFault."""
+    """Return whether a Route with these labels is cluster-local. Raises ConfigError."""
     return select_domain(labels, reads=reads) == f"svc.{reads.settings.cluster_domain}"
 
 
@@ -70,7 +70,7 @@ def render_host(
 ) -> str:
     """Return the validated host of a Route or of one of its tags.
 
-    Raises NameFault for an invalid host and ConfigFault for an invalid config-domain.
+    Raises NameFault for an invalid host and ConfigError for an invalid config-domain.
     """
     host = render_unvalidated_host(
         name, namespace, labels=labels, annotations=annotations, reads=reads, tag=tag
@@ -90,7 +90,7 @@ def render_unvalidated_host(
     reads: Reads,
     tag: str = "",
 ) -> str:
-    """Render the host without DNS validation. Raises NameFault or ConfigFault."""
+    """Render the host without DNS validation. Raises NameFault or ConfigError."""
     base = select_domain(labels, reads=reads)
     local = labels.get(VISIBILITY) == CLUSTER_LOCAL
     template = (

@@ -388,7 +388,7 @@ def pattern_fault(table_match: TableMatch) -> str:
 
 
 def mismatch(table_match: TableMatch, request: Request) -> str:
-    """Return why the request does not match, or "" if it does. Raises PatternFault."""
+    """Return why the request does not match, or "" if it does. Raises PatternError."""
     if table_match.never:
         return table_match.never
     if table_match.entries and request.entry not in table_match.entries:
@@ -470,7 +470,7 @@ def _list_shadowed_rules(pattern: str, candidates: Iterable[tuple[str, VirtualHo
 def _build_hop(
     request: Request, rule: TableRule, winning_match: TableMatch | None, pattern: str
 ) -> Hop:
-    """Apply the rule's filters. Raises PatternFault for an invalid rewrite."""
+    """Apply the rule's filters. Raises PatternError for an invalid rewrite."""
     host, path, headers = apply_filters(request, rule.filters, winning_match)
     return Hop(request.entry, rule, pattern, host, path, headers)
 

@@ -53,7 +53,10 @@ class Connection:
 
 
 async def connect(kube_options: KubeOptions, seconds: float | None = 30.0) -> Connection:
-    """Load the kubeconfig and its credentials, giving a plugin `seconds`. Raises Unusable."""
+    """Load the kubeconfig and its credentials. Raises ClusterAccessError.
+
+    `seconds` is the timeout for an exec plugin.
+    """
     try:
         context = load_context(
             kube_options.kubeconfig, kube_options.context, kube_options.cluster, kube_options.user
@@ -98,7 +101,7 @@ async def build_auth_headers(client: ApiClient, method: str, path: str) -> dict[
 def build_default_headers(
     context: ResolvedContext, kube_options: KubeOptions
 ) -> list[tuple[str, str]]:
-    """Return the headers that are the same for every request. Raises Unusable."""
+    """Return the headers that are the same for every request. Raises ClusterAccessError."""
     headers = [("Accept", "application/json"), *_build_impersonation_headers(context, kube_options)]
     if context.cluster.disable_compression:
         headers.append(("Accept-Encoding", "identity"))

@@ -39,7 +39,7 @@ class BaselineStore:
             return None
 
     async def save(self, baseline: Baseline) -> None:
-        """Write this installation's key. Raises Answered, Lost."""
+        """Write this installation's key. Raises ApiStatusError or TransportError."""
         namespace, name = self.ref.namespace, self.ref.name
         labels = {"app.kubernetes.io/managed-by": "ingressctl"}
         body = {

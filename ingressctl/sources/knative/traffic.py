@@ -60,7 +60,7 @@ class TrafficTarget:
 def build_route(obj: Raw, *, reads: Reads) -> Route | None:
     """Return the route of a Knative Service, or None if it has no revision yet.
 
-    Raises NameFault or ConfigFault.
+    Raises NameFault or ConfigError.
     """
     by_name = group_by_tag(resolve_targets(obj, reads=reads))
     if not by_name:
@@ -264,7 +264,7 @@ def _build_groups(obj: Raw, tag: str, rules: tuple[Rule, ...], reads: Reads) -> 
 def is_private(obj: Raw, tag: str, *, reads: Reads) -> bool:
     """Return whether the Knative Service or its placeholder Service is cluster-local.
 
-    Raises NameFault or ConfigFault.
+    Raises NameFault or ConfigError.
     """
     if knative_hosts.is_local(labels_of(obj), reads=reads):
         return True

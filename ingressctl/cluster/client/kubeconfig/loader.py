@@ -44,7 +44,7 @@ def load_context(
     source = f"kubeconfig {os.pathsep.join(paths)}"
     files = [config for path in paths if (config := read_kubeconfig(path))]
     if not files and (kubeconfig or not _is_in_cluster()):
-        raise KubeconfigError(f"there is no {source}")
+        raise KubeconfigError(f"no kubeconfig found at {os.pathsep.join(paths)}")
     config = _merge(files)
     name = context or config.current_context
     if not (name or cluster or user) and _is_in_cluster():

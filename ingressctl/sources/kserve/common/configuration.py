@@ -37,7 +37,7 @@ class KServeConfig(Value, frozen=True):
 
 
 def load(reads: Reads) -> KServeConfig:
-    """Return the settings that every step needs. Raises ConfigFault."""
+    """Return the settings that every step needs. Raises ConfigError."""
     key = (
         "config",
         reads.settings.config_namespace,
@@ -63,7 +63,7 @@ def _parse_rollout_strategy(reads: Reads) -> Mapping[str, str | int]:
 
 
 def load_ingress(reads: Reads) -> configmaps.IngressConfig:
-    """Return the `ingress` key, which is parsed only for routing. Raises ConfigFault.
+    """Return the `ingress` key, which is parsed only for routing. Raises ConfigError.
 
     When ingressctl runs beside KServe, the options that disable KServe's routing are ignored: they
     hand routing over to ingressctl and do not mean that there should be no routes.
@@ -108,24 +108,24 @@ def _parse_headless(reads: Reads) -> bool:
 
 
 def load_router(reads: Reads) -> configmaps.RouterConfig:
-    """Return the `router` key. Raises ConfigFault."""
+    """Return the `router` key. Raises ConfigError."""
     return configmaps.parse_router(_read_key(reads, "router"))
 
 
 def load_autoscaler(reads: Reads) -> configmaps.AutoscalerConfig:
-    """Return KEDA's stabilization windows. Raises ConfigFault."""
+    """Return KEDA's stabilization windows. Raises ConfigError."""
     return configmaps.parse_autoscaler(_read_key(reads, "autoscaler"))
 
 
 def load_metric_scaler_endpoint(reads: Reads) -> str:
-    """Return the endpoint that KEDA queries for pod metrics. Raises ConfigFault."""
+    """Return the endpoint that KEDA queries for pod metrics. Raises ConfigError."""
     return configmaps.parse_collector(
         _read_key(reads, "opentelemetryCollector")
     ).metricScalerEndpoint
 
 
 def load_art_explainer(reads: Reads) -> configmaps.ArtConfig:
-    """Return the image settings for ART explainers. Raises ConfigFault."""
+    """Return the image settings for ART explainers. Raises ConfigError."""
     return configmaps.parse_explainers(_read_key(reads, "explainers")).art
 
 

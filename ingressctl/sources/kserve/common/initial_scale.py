@@ -22,7 +22,7 @@ _INTEGER = re.compile(r"[+-]?\d+")
 
 
 def is_valid(served: RoutableObject, reads: Reads) -> bool:
-    """Return whether the annotation is absent or acceptable. Raises ConfigFault."""
+    """Return whether the annotation is absent or acceptable. Raises ConfigError."""
     zero_allowed = _is_zero_allowed(served, reads)
     text = served.annotations.get(ANNOTATION)
     return text is None or bool(_INTEGER.fullmatch(text) and (int(text) != 0 or zero_allowed))

@@ -14,7 +14,7 @@ KNATIVE_TYPES = ("ConfigurationsReady", "Ready", "RoutesReady")
 
 
 def build_status(scope: GraphScope, routing: GraphRoutingResult) -> dict[str, Any] | None:
-    """Return the status, or None if KServe would not write one yet. Raises ConfigFault."""
+    """Return the status, or None if KServe would not write one yet. Raises ConfigError."""
     if scope.graph.stopped:
         return _build_stopped_status(scope)
     return (

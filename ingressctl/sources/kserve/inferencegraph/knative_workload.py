@@ -25,7 +25,7 @@ HPA = "hpa.autoscaling.knative.dev"
 
 
 def build_service(scope: GraphScope) -> Raw:
-    """Return the router's Knative Service. Raises ConfigFault."""
+    """Return the router's Knative Service. Raises ConfigError."""
     graph = scope.graph
     own = {key: text for key, text in graph.annotations.items() if key == PASSTHROUGH}
     router = router_pod.build_container(scope, scope.reads.get(scope.build_ref(KNATIVE_SERVICE)))
@@ -48,7 +48,7 @@ def build_service(scope: GraphScope) -> Raw:
 
 
 def render_host(scope: GraphScope) -> str:
-    """Return the host that Knative assigns to the graph. Raises ConfigFault, NameFault."""
+    """Return the host that Knative assigns to the graph. Raises ConfigError, NameFault."""
     graph = scope.graph
     return knative_hosts.render_host(
         graph.name,
@@ -104,7 +104,7 @@ def _build_template_annotations(scope: GraphScope) -> dict[str, str]:
 
 
 def is_initial_scale_valid(scope: GraphScope) -> bool:
-    """Return whether Knative accepts the initial-scale annotation. Raises ConfigFault."""
+    """Return whether Knative accepts the initial-scale annotation. Raises ConfigError."""
     try:
         return initial_scale.is_valid(scope.graph, scope.reads)
     except ConfigError as error:

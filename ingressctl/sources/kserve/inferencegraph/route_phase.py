@@ -54,7 +54,7 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
 
 
 def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
-    """Return the route once the router is ready. Raises ConfigFault."""
+    """Return the route once the router is ready. Raises ConfigError."""
     ingress = scope.load_ingress()
     if route_builder.is_private(scope, ingress):
         return GraphRoutingResult(

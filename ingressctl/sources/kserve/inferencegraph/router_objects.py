@@ -28,7 +28,7 @@ KINDS = (*STANDARD_KINDS, KNATIVE_SERVICE, CONFIG_MAP)
 
 
 def build_desired(scope: GraphScope) -> tuple[Child, ...]:
-    """Return the router's objects. Raises ConfigFault or UnknownAutoscalerClassError.
+    """Return the router's objects. Raises ConfigError or UnknownAutoscalerClassError.
 
     Routes need only the Service. The rest is included only if ingressctl manages workloads.
     """

@@ -50,7 +50,7 @@ class GraphScope(Value, frozen=True):
         return self.router.graphSource == "ConfigMap"
 
     def load_ingress(self) -> IngressConfig:
-        """Return the `ingress` configuration. Raises ConfigFault."""
+        """Return the `ingress` configuration. Raises ConfigError."""
         return configuration.load_ingress(self.reads)
 
     def build_ref(self, kind: Kind, name: str = "") -> Ref:

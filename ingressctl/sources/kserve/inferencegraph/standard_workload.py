@@ -44,7 +44,7 @@ def build_service(scope: GraphScope) -> Raw:
 
 
 def build_deployment(scope: GraphScope) -> Raw:
-    """Return the router's Deployment. Raises ConfigFault."""
+    """Return the router's Deployment. Raises ConfigError."""
     skeleton = scope.build_skeleton(
         "apps/v1", "Deployment", build_labels(scope), scope.get_propagated_annotations()
     )

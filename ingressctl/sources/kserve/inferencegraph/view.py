@@ -79,7 +79,7 @@ def _sanitize_status(status: Any) -> Mapping[str, Any]:
 
 
 def get_view(obj: Raw, world: World) -> GraphView:
-    """Return the object's view, cached per snapshot. Raises ViewFault."""
+    """Return the object's view, cached per snapshot. Raises FieldTypeError."""
     key = (GraphView, id(obj))
     graph: GraphView | None = world.memo.get(key)
     if graph is None:

@@ -42,7 +42,7 @@ MODELMESH_REQUEUE_SECONDS = 3.0
 
 
 def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
-    """Build a running service's components and update its status. Raises ConfigFault."""
+    """Build a running service's components and update its status. Raises ConfigError."""
     result = ComponentsResult()
     try:
         _clear_removed_components(scope)

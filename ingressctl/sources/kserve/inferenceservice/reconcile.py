@@ -123,7 +123,7 @@ def run_routing_phase(
     reads: Reads,
     desired_services: Iterable[Raw] = (),
 ) -> tuple[RoutingResult, str]:
-    """Return the routing result and its provider. Raises ConfigFault.
+    """Return the routing result and its provider. Raises ConfigError.
 
     `desired_services` are treated as if they already existed.
     """

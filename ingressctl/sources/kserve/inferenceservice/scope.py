@@ -33,7 +33,7 @@ class ServiceScope(Value, frozen=True):
         return self.mode == "Standard"
 
     def load_ingress(self) -> IngressConfig:
-        """Return the `ingress` configuration. Raises ConfigFault."""
+        """Return the `ingress` configuration. Raises ConfigError."""
         return configuration.load_ingress(self.reads)
 
     def get_component_spec(self, name: str) -> Raw:

@@ -24,7 +24,7 @@ them."""
 
 
 def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
-    """Return the errors that prevent applying the spec. Raises configmaps.ConfigFault."""
+    """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
     if service.stopped:
         return ()
     errors = _check_kserve_rules(service, mode)

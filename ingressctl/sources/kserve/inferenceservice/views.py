@@ -12,7 +12,7 @@ from ingressctl.core.world import World
 
 
 def get_view(obj: Raw, world: World) -> InferenceService:
-    """Return the object's cached view. Raises ViewFault."""
+    """Return the object's cached view. Raises FieldTypeError."""
     key = (InferenceService, id(obj))
     service: InferenceService | None = world.memo.get(key)
     if service is None:

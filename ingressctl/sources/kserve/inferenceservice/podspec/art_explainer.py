@@ -17,7 +17,7 @@ NON_CONTAINER_FIELDS = frozenset({"type", "config", "storageUri", "storage", "ru
 
 
 def build_container(art: Raw, default_args: Mapping[str, str], *, reads: Reads) -> dict[str, Any]:
-    """Return the container for an `art` spec. Raises ConfigFault.
+    """Return the container for an `art` spec. Raises ConfigError.
 
     The user's arguments come last, so they override `default_args`.
     """

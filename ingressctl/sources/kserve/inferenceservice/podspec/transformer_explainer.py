@@ -16,7 +16,7 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 
 def build_pod(component: str, raw: Raw, typed: Component, scope: ServiceScope) -> ComponentPod:
-    """Return the pod of a transformer or explainer. Raises ConfigFault."""
+    """Return the pod of a transformer or explainer. Raises ConfigError."""
     service, reads = scope.service, scope.reads
     containers = tuple(raw.get("containers") or ()) or ({},)
     default_args = _build_default_args(

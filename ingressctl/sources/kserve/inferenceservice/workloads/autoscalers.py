@@ -19,7 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import scaled_objects
 
 
 def build_autoscaler(workload: Workload, *, reads: Reads) -> tuple[Ref, Raw] | None:
-    """Return the component's autoscaler, or None. Raises ConfigFault."""
+    """Return the component's autoscaler, or None. Raises ConfigError."""
     autoscaler_class = workload.annotations.get(CLASS_ANNOTATION, "hpa")
     if autoscaler_class == "hpa":
         return workload.build_ref(*HPA), _build_hpa(workload, reads)

@@ -17,7 +17,7 @@ Trigger = dict[str, Any]
 
 
 def build_scaled_object(workload: Workload, *, reads: Reads) -> Raw:
-    """Return the ScaledObject for a component that has metrics. Raises ConfigFault."""
+    """Return the ScaledObject for a component that has metrics. Raises ConfigError."""
     max_replicas = workload.raw.get("maxReplicas")
     min_replicas, max_replicas = autoscaling.resolve_replica_bounds(
         workload.replicas, max_replicas, lowest=0

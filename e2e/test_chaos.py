@@ -1,4 +1,4 @@
-"""Measure 5 on a real API server that queues and refuses by priority and fairness.
+"""Fault injection on a real API server that queues and refuses by priority and fairness.
 
 Two minutes of faults before it, or as many seconds as INGRESSCTL_CHAOS_SECONDS says, while
 services, routes and the configuration change; then everything has to be as in the namespace

@@ -1,4 +1,4 @@
-"""Measure 4: a rollout under 200 requests a second, with controllers that die of their writes.
+"""A rollout under 200 requests a second, with controllers that die of their writes.
 
 Whatever dies: the same objects after each step, no failed request, nothing doubled or lost, and
 streams that were opened on the way live to the end (e2e/load/rollout.py tells the steps). With

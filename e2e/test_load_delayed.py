@@ -1,4 +1,4 @@
-"""Measure 4 once more, while istiod takes five seconds for every push to its Envoy."""
+"""A rollout under load while istiod takes five seconds for every push to its Envoy."""
 
 from __future__ import annotations
 

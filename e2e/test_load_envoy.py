@@ -1,4 +1,4 @@
-"""Measure 4 with our own Envoy: its controller is its only source of routes, and dies.
+"""A rollout under load through the Envoy gateway while the controller is killed.
 
 The Envoy outlives every controller; the next one has to pick up where the last one was killed,
 by what is in the cluster alone.

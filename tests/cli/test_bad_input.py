@@ -279,7 +279,7 @@ def test_a_word_too_many_is_told_with_what_is_meant(words: list[str], says: str)
 def test_a_field_that_cannot_be_is_told_with_its_line(
     tmp_path: Path, old: str, new: str, says: str
 ) -> None:
-    """An object that admission refuses: 2, and for check an error finding and 1 (ux.md 8.3)."""
+    """An object that admission refuses: 2, and for check an error finding and 1."""
     text = GOOD.read_text().replace(old, new)
     path = write(tmp_path / "m.yaml", text)
     line = next(n for n, row in enumerate(text.splitlines(), 1) if new in row)

@@ -1,4 +1,4 @@
-"""Exit codes are those of ux.md 8.3, and the same in every form of output."""
+"""Exit codes are the same in every output format."""
 
 from __future__ import annotations
 

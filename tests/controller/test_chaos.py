@@ -1,4 +1,4 @@
-"""Measure 5 on the API server of memory: faults in random order while objects change.
+"""Inject faults into the in-memory API server in random order while objects change.
 
 It ends as without faults, nothing is told as a defect, and neither requests nor writes run away.
 """

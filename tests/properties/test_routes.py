@@ -1,4 +1,4 @@
-"""What holds for the routes of every world, whatever is in it (design.md section 4).
+"""What holds for the routes of every world, whatever is in it.
 
 Worlds come from tests/worlds.py by seed, so a failure names the seed that shows it.
 """

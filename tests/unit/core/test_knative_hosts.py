@@ -1,4 +1,4 @@
-"""Host names of Knative Routes (spec/knative-routing.md 6.5)."""
+"""Host names of Knative Routes."""
 
 from __future__ import annotations
 

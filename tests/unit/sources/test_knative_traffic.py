@@ -1,4 +1,4 @@
-"""The traffic table of a Knative Service as a Route (spec/knative-routing.md 6)."""
+"""The traffic table of a Knative Service as a Route."""
 
 from __future__ import annotations
 

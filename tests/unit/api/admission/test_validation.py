@@ -138,7 +138,7 @@ def test_null_is_absent() -> None:
 
 
 def test_a_canary_model_needs_no_name() -> None:
-    """The full CRD of the reference demands one there (spec/kserve-observed.md 1)."""
+    """The full CRD of the reference demands one there."""
     assert collect_errors(canary_service(canary(10))) == {}
 
 
@@ -253,7 +253,7 @@ def test_what_nothing_would_scale_by_is_refused(
 
 
 class TestCanaries:
-    """Rules of spec.canary (spec/kserve-ingress.md 19)."""
+    """Rules of spec.canary."""
 
     def test_the_sum_may_be_a_hundred(self) -> None:
         assert collect_errors(canary_service(canary(50), canary(50, "v3"))) == {}
@@ -525,8 +525,6 @@ ONE = {"name": "sklearn", "version": "1", "autoSelect": True, "priority": 1}
 
 
 class TestRuntimes:
-    """spec/kserve-runtimes.md 13."""
-
     def test_one_priority_is_for_one_runtime(self) -> None:
         told = collect_errors(runtime("b", ONE), peers=(runtime("a", {**ONE, "name": "SKLearn"}),))
         assert told == {

@@ -1,4 +1,4 @@
-"""inferenceservice-config against spec/kserve-ingress.md 1."""
+"""Parsing of inferenceservice-config."""
 
 from __future__ import annotations
 

@@ -72,7 +72,6 @@ def test_misspelt_fields_outside_of_pods_are_not_kept() -> None:
 
 
 def test_columns_are_those_that_users_know() -> None:
-    """ux.md 3."""
     (version,) = crds.build_manifest(crds.DEFINITIONS[0])["spec"]["versions"]
     titles = [column["name"].upper() for column in version["additionalPrinterColumns"]]
     assert titles == [

@@ -56,7 +56,7 @@ def test_what_is_below_a_ready_object_does_no_harm() -> None:
 
 
 def test_ingress_not_configured_leads_down_to_the_ingress() -> None:
-    """Knative's words for: nobody has looked at the KIngress (ux.md 9, question 4)."""
+    """Knative's words for: nobody has looked at the KIngress."""
     isvc = owner_chains.service(**ready("False", "IngressNotConfigured"))
     ksvc = build_object(KNATIVE, "Service", "m-predictor", owner=isvc,
                 status=ready("Unknown", "IngressNotConfigured"))  # fmt: skip

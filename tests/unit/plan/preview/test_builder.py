@@ -82,7 +82,6 @@ def test_a_raised_canary_changes_the_weights_and_nothing_else() -> None:
 
 
 def test_bookkeeping_of_the_base_stays_and_the_file_speaks_for_the_rest() -> None:
-    """ux.md 8.2."""
     (model,) = read("model.yaml")
     held = {
         **model.obj,

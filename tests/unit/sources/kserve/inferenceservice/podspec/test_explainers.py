@@ -1,4 +1,4 @@
-"""What an ART explainer runs (spec/kserve-workloads.md 7)."""
+"""What an ART explainer runs."""
 
 from __future__ import annotations
 

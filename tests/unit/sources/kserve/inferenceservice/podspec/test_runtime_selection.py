@@ -1,4 +1,4 @@
-"""Which runtime is chosen (spec/kserve-runtimes.md 4 and 5)."""
+"""Which runtime is chosen."""
 
 from __future__ import annotations
 

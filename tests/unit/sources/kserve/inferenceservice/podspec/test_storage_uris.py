@@ -1,4 +1,4 @@
-"""Where a model may lie, and who says that it can be fetched (spec/kserve-workloads.md 10)."""
+"""Where a model may lie, and who says that it can be fetched."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Strategic merge of a runtime's container and the service's (spec/kserve-runtimes.md 8)."""
+"""Strategic merge of a runtime's container and the service's."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Path rules of a service that is internal (spec/kserve-ingress.md 7.3, 7.5 and Q13)."""
+"""Path rules of a service that is internal."""
 
 from __future__ import annotations
 

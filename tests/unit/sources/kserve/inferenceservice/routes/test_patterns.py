@@ -1,4 +1,4 @@
-"""Which requests ask for an explanation (spec/kserve-ingress.md 4 and Q19)."""
+"""Which requests ask for an explanation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`--assume ready`: files without a status count as ready (design.md section 5)."""
+"""`--assume ready`: files without a status count as ready."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Revision tracking, step by step as spec/kserve-ingress.md 13 walks through it."""
+"""Revision tracking, step by step through a rollout."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who scales a component, and what happens to the one that did (spec/kserve-workloads.md 5)."""
+"""Who scales a component, and what happens to the one that did."""
 
 from __future__ import annotations
 

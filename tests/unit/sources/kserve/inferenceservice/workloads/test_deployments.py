@@ -1,4 +1,4 @@
-"""The Deployment of a component beside its pods (spec/kserve-workloads.md 2)."""
+"""The Deployment of a component beside its pods."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which ports a component Service shows (spec/kserve-runtimes.md 8)."""
+"""Which ports a component Service shows."""
 
 from __future__ import annotations
 

@@ -397,12 +397,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "cli.check": (
         "cli.commands.check",
         {
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.clusters": (
@@ -429,28 +424,18 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "cli.completion": (
         "cli.commands.completion",
-        {"command(talk)": "output_flags", "candidates": "list_candidates"},
+        {"candidates": "list_candidates"},
     ),
     "cli.describe": (
         "cli.commands.describe",
         {
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.explain": (
         "cli.commands.explain",
         {
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.forms": (
@@ -491,22 +476,13 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Listing": "ListFlags",
             "Listing(everywhere)": "all_namespaces",
             "Listing.everywhere": "all_namespaces",
-            "command(chosen)": "provider_flags",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
         },
     ),
     "cli.graph": (
         "cli.commands.graph",
         {
             "Form": "OutputFormat",
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.inputs": (
@@ -599,12 +575,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "cli.commands.preview",
         {
             "Form": "OutputFormat",
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.problems": (
@@ -624,12 +595,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "cli.commands.render",
         {
             "LOSS": "PROVIDER_CODE_PREFIX",
-            "command(chosen)": "provider_flags",
             "command(form)": "output_format",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
-            "command(verdict)": "exit_flags",
         },
     ),
     "cli.router": (
@@ -637,7 +603,6 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {
             "Graph": "GraphFlags",
             "Process": "ServerFlags",
-            "command(talk)": "output_flags",
             "patterns": "parse_header_patterns",
         },
     ),
@@ -646,9 +611,6 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {
             "Scope": "ScopeFlags",
             "Process": "ProcessFlags",
-            "command(chosen)": "provider_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
         },
     ),
     "cli.scene": (
@@ -761,23 +723,19 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "cli.commands.up",
         {
             "NOTHING": "EMPTY_BASE",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
         },
     ),
     "cli.version": (
         "cli.commands.version",
-        {"command(form)": "output_format", "command(talk)": "output_flags"},
+        {
+            "command(form)": "output_format",
+        },
     ),
     "cli.wait": (
         "cli.commands.wait",
         {
+            "command(wished)": "condition_text",
             "FOLLOWED": "WATCHED_KINDS",
-            "command(chosen)": "provider_flags",
-            "command(given)": "input_flags",
-            "command(rules)": "reconcile_flags",
-            "command(talk)": "output_flags",
         },
     ),
     "cli.walks": (
@@ -3488,7 +3446,6 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Up": "UpRunner",
             "Up(book)": "resource_cache",
             "Up(lines)": "format_finding",
-            "Up(local)": "backend_manager",
             "Up(talk)": "info",
             "Up.talk": "info",
             "Up.lines": "format_finding",

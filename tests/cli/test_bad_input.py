@@ -198,7 +198,7 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
         (["preview"], "no input specified"),
         (["preview", "-f", GOOD, "-k", "."], "cannot be used together"),
         (["preview", "-f", GOOD, "--compat", "worse"], "compat must start with"),
-        (["preview", "-f", GOOD, "--compat", "kserve,+Q999"], "not a known difference"),
+        (["preview", "-f", GOOD, "--compat", "kserve,+Q999"], "not a known compatibility switch"),
         (["preview", "-f", GOOD, "--assume", "luck"], "invalid --assume value 'luck'"),
         (["preview", "-f", GOOD, "--write", "all"], "invalid --write value 'all'"),
         (["preview", "-f", GOOD, "--beside", "me"], "invalid --beside value"),

@@ -181,4 +181,4 @@ def test_mermaid_quotes_every_name(shown: Diagram) -> None:
 
 @pytest.mark.parametrize("form", [tree, dot, mermaid, svg])
 def test_a_graph_without_nodes_is_still_a_picture(form: Any) -> None:
-    assert list(form.write(picture()))
+    assert list(form.render(picture()))

@@ -25,6 +25,9 @@ EntryKind = Literal["gateway", "mesh", "class"]
 Pairs = tuple[tuple[str, str], ...]
 """Ordered (name, value) pairs with unique names."""
 
+VARIANT_HEADER = "X-Ingressctl-Variant"
+"""The response header that names the stable predictor, canary or tag that served a request."""
+
 
 class Host(Value, frozen=True):
     """A host name. A host whose `reach` is "local" never binds to a public gateway.
@@ -143,7 +146,8 @@ class Split(Value, frozen=True):
     """One backend of a rule.
 
     `weight` is a percentage, or None for a single unweighted backend. `headers` are set on requests
-    sent to this backend.
+    sent to this backend. Its responses get `response_headers`, and `cookie` as an additional
+    Set-Cookie header.
     """
 
     target: Target
@@ -151,6 +155,8 @@ class Split(Value, frozen=True):
     weight: int | None = None
     headers: Pairs = ()
     role: Role = "stable"
+    response_headers: Pairs = ()
+    cookie: str = ""
 
 
 class Retries(Value, frozen=True):
@@ -175,6 +181,12 @@ class Rule(Value, frozen=True):
     timeout: str = ""
     retries: Retries | None = None
     reason: str = ""
+    mirrors: tuple[Split, ...] = ()
+    """Backends that get a copy of `weight` percent of the requests. Their responses are dropped."""
+    pinned: bool = False
+    """Whether the rule bypasses a canary split and has one backend, chosen by tag or cookie."""
+    tag: str = ""
+    """The tag that the rule selects, by host or by header."""
 
     def filter(self, kind: type[F]) -> F | None:
         """Return the filter of the given type, or None."""

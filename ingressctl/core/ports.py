@@ -35,10 +35,15 @@ Capability = Literal[
     "external-target",
     "split-headers",
     "grpc",
+    "response-headers",
+    "mirror",
 ]
 
-EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability))
-"""All capabilities. A provider subtracts those it lacks."""
+EXTENDED: frozenset[Capability] = frozenset({"response-headers", "mirror"})
+"""Capabilities that a provider must declare explicitly. Sources use them only if it does."""
+
+EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED
+"""All basic capabilities. A provider subtracts those it lacks."""
 
 
 class Emission(Value, frozen=True):

@@ -128,6 +128,8 @@ class TableRule:
     refused: tuple[Refused, ...] = ()
     note: str = ""
     """A user-facing note about parts of the object that are not evaluated."""
+    mirrors: tuple[tuple[Split, float], ...] = ()
+    """Each backend that gets copies of requests, with the fraction that is copied."""
 
     @property
     def status(self) -> int:

@@ -16,6 +16,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import (
     EVERYTHING,
+    EXTENDED,
     Capability,
     Emission,
     Traits,
@@ -38,7 +39,7 @@ class Envoy:
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
     traits = Traits(extra_reads=(("discovery.k8s.io", "EndpointSlice"),))
-    capabilities: frozenset[Capability] = EVERYTHING - {"mesh"}
+    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
         """Pass the routes through. xDS resources are built in `merge`."""

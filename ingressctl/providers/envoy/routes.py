@@ -126,10 +126,23 @@ def _build_route(
         request_headers_to_add=_build_header_options(rule),
         request_headers_to_remove=_list_removed_headers(rule),
     )
+    if any(split.response_headers or split.cookie for split in splits):
+        _add_response_headers(route, splits)
     roles = [split.role for split in splits]
     if any(role != "stable" for role in roles):
         route.metadata.filter_metadata[METADATA]["roles"] = ",".join(roles)
     return route
+
+
+def _add_response_headers(route: components.Route, splits: list[Split]) -> None:
+    """Set each backend's headers on its weighted cluster, or on a route with a single cluster."""
+    for holder, split in zip(
+        route.route.weighted_clusters.clusters or [route], splits, strict=True
+    ):
+        options = holder.response_headers_to_add
+        options.extend(_build_header_option(*header) for header in split.response_headers)
+        if split.cookie:
+            options.append(_build_header_option("Set-Cookie", split.cookie, add=True))
 
 
 def _build_direct_response(
@@ -163,6 +176,11 @@ def _build_action(rule: Rule, match: Match, resolver: BackendResolver) -> compon
         action.weighted_clusters.clusters.extend(
             _build_cluster_weight(split, rule, resolver) for split in splits
         )
+    for mirror in rule.mirrors:
+        policy = action.request_mirror_policies.add()
+        policy.cluster = resolve_upstream(mirror, rule, resolver).name
+        if mirror.weight is not None:
+            policy.runtime_fraction.default_value.numerator = mirror.weight
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
         rewrites.set_rewrite(action, rewrite, match.path)

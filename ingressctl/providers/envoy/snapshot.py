@@ -328,7 +328,7 @@ def list_upstreams(owned: Iterable[Route], facts: BackendResolver) -> tuple[name
         for route in owned
         for group in route.groups
         for rule in group.rules
-        for split in rule.splits
+        for split in (*rule.splits, *rule.mirrors)
     )
     return tuple(dict.fromkeys(found))
 
@@ -341,6 +341,6 @@ def _iter_upstreams(
         for _, bindings in hosts
         for binding in bindings
         for rule in binding.group.rules
-        for split in rule.splits
+        for split in (*rule.splits, *rule.mirrors)
     )
     yield from dict.fromkeys(found)

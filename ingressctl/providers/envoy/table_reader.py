@@ -33,6 +33,8 @@ from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.routes import METADATA, SAFE_RETRIES
 
 ADD = base_pb2.HeaderValueOption.APPEND_IF_EXISTS_OR_ADD
+_DENOMINATORS = (100, 10_000, 1_000_000)
+"""Indexed by FractionalPercent.DenominatorType."""
 
 
 def read_resources(resources: Mapping[tuple[str, str], bytes]) -> Table:
@@ -91,7 +93,16 @@ def _read_rule(route: components.Route) -> TableRule:
         else "",
         retries=_read_retries(route.route.retry_policy),
         direct_status=route.direct_response.status,
+        mirrors=tuple(_read_mirrors(route.route)),
     )
+
+
+def _read_mirrors(action: components.RouteAction) -> Iterator[tuple[Split, float]]:
+    for policy in action.request_mirror_policies:
+        fraction = policy.runtime_fraction.default_value
+        share = fraction.numerator / _DENOMINATORS[fraction.denominator]
+        backend = _read_split(policy.cluster, None, (), "canary")
+        yield backend, share if policy.HasField("runtime_fraction") else 1.0
 
 
 def _read_retries(policy: components.RetryPolicy) -> int:

@@ -40,6 +40,21 @@ def read(rule: Mapping[str, Any], ref: Ref, *, reads: Reads) -> Iterator[Split |
         yield Refused(split, INVALID_BACKEND_STATUS, reason) if reason else split
 
 
+def read_mirrors(
+    rule: Mapping[str, Any], ref: Ref, *, reads: Reads
+) -> Iterator[tuple[Split, float]]:
+    """Yield each valid mirror backend with the fraction of requests that it receives."""
+    for item in rule.get("filters") or ():
+        mirror = item.get("requestMirror") or {}
+        if not mirror.get("backendRef"):
+            continue
+        (backend,) = read({"backendRefs": [mirror["backendRef"]]}, ref, reads=reads)
+        fraction = mirror.get("fraction") or {"numerator": mirror.get("percent")}
+        numerator, denominator = fraction.get("numerator"), fraction.get("denominator") or 100
+        if isinstance(backend, Split):
+            yield backend, 1.0 if numerator is None else numerator / denominator
+
+
 def _read_headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     return tuple(
         (str(header.get("name")), str(header.get("value")))

@@ -69,6 +69,10 @@ def _build_rule(rule: Rule, namespace: str, regex_paths: bool) -> dict[str, Any]
         "filters": _build_filters(rule),
         "backendRefs": [_build_backend_ref(split, namespace) for split in rule.splits],
     }
+    if rule.pinned:  # more gateways support filters on a rule than on a backend
+        body["filters"] += body["backendRefs"][0].pop("filters", ())
+    for mirror in rule.mirrors:
+        body["filters"].append(_build_mirror_filter(mirror, namespace))
     if rule.timeout:
         body["timeouts"] = {"request": rule.timeout}
     return body
@@ -136,7 +140,26 @@ def _build_backend_ref(split: Split, namespace: str) -> dict[str, Any]:
     body["port"] = split.port
     if split.weight is not None:
         body["weight"] = split.weight
+    if split.response_headers or split.cookie:
+        body["filters"] = [_build_response_filter(split)]
     return body
+
+
+def _build_response_filter(split: Split) -> dict[str, Any]:
+    modifier = {}
+    if split.response_headers:
+        modifier["set"] = [{"name": name, "value": value} for name, value in split.response_headers]
+    if split.cookie:
+        modifier["add"] = [{"name": "Set-Cookie", "value": split.cookie}]
+    return {"type": "ResponseHeaderModifier", "responseHeaderModifier": modifier}
+
+
+def _build_mirror_filter(mirror: Split, namespace: str) -> dict[str, Any]:
+    backend = _build_backend_ref(Split(mirror.target, mirror.port), namespace)
+    body: dict[str, Any] = {"backendRef": {"group": "", **backend}}
+    if mirror.weight not in (None, 100):  # older CRDs lack the field
+        body["percent"] = mirror.weight
+    return {"type": "RequestMirror", "requestMirror": body}
 
 
 def get_backend_name(split: Split, namespace: str) -> tuple[str, str]:

@@ -12,6 +12,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import (
     EVERYTHING,
+    EXTENDED,
     Capability,
     Emission,
     Traits,
@@ -22,7 +23,7 @@ from ingressctl.core.ports import (
 )
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.gateway_api import backends, emit, read, status
+from ingressctl.providers.gateway_api import backends, emit, overflow, read, status
 
 HTTP_ROUTE: Kind = ("gateway.networking.k8s.io", "HTTPRoute")
 
@@ -39,7 +40,7 @@ class GatewayAPI:
         gateway_kinds=(GATEWAY,),
         check_requires=GATEWAY,
     )
-    capabilities: frozenset[Capability] = EVERYTHING - {
+    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
         "regex-rewrite",
         "retries-off",
         "mesh",
@@ -57,7 +58,7 @@ class GatewayAPI:
         objects = tuple(
             emit.build_http_route(route, group, regex_paths=route.regex_paths)
             for route in lowered
-            for group in route.groups
+            for group in overflow.iter_groups(route)
         )
         for obj in objects:
             if violation := next(route_limits.find_http_route_violations(obj), ""):
@@ -76,7 +77,7 @@ class GatewayAPI:
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
         """Return the first problem in the status of the route's HTTPRoutes, or ready."""
-        for group in route.groups:
+        for group in overflow.iter_groups(route):
             verdict = status.check_readiness(route, emit.get_object_name(route, group), reads=reads)
             if verdict.ready is not True:
                 return verdict

@@ -163,6 +163,7 @@ def _read_rules(obj: Raw, builder: _TableBuilder) -> Iterator[TableRule]:
                 direct_status=0 if served else backends.INVALID_BACKEND_STATUS,
                 refused=refused,
                 note=", ".join(_iter_unevaluated_features(rule)),
+                mirrors=tuple(backends.read_mirrors(rule, ref, reads=builder.reads)),
             )
 
 
@@ -236,7 +237,13 @@ def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
 
 
 _KNOWN_FILTERS = frozenset(
-    {"RequestHeaderModifier", "ResponseHeaderModifier", "URLRewrite", "RequestRedirect"}
+    {
+        "RequestHeaderModifier",
+        "ResponseHeaderModifier",
+        "URLRewrite",
+        "RequestRedirect",
+        "RequestMirror",
+    }
 )
 
 

@@ -71,11 +71,17 @@ def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str
             for match in rule.matches
             for entry in _build_matches(group, host, match, reads)
         ],
-        "route": [_build_destination(split, reads) for split in rule.splits],
+        "route": [_build_destination(split, reads, pinned=rule.pinned) for split in rule.splits],
     }
     headers = _build_headers(rule)
     if headers:
         http["headers"] = {"request": {"set": headers}}
+    if rule.pinned:
+        http["name"] = rule.name
+        if response := _build_response_headers(rule.splits[0]):
+            http.setdefault("headers", {})["response"] = response
+    if rule.mirrors:
+        http["mirrors"] = [_build_mirror(mirror, reads) for mirror in rule.mirrors]
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
         http["rewrite"] = _build_rewrite(rewrite)
@@ -139,7 +145,7 @@ def _build_headers(rule: Rule) -> dict[str, str]:
     return values
 
 
-def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
+def _build_destination(split: Split, reads: Reads, *, pinned: bool = False) -> dict[str, Any]:
     target = split.target
     host = (
         target.host
@@ -150,4 +156,20 @@ def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
     body["weight"] = 100 if split.weight is None else split.weight
     if split.headers:
         body["headers"] = {"request": {"set": dict(split.headers)}}
+    if (split.response_headers or split.cookie) and not pinned:
+        body.setdefault("headers", {})["response"] = _build_response_headers(split)
     return body
+
+
+def _build_response_headers(split: Split) -> dict[str, Any]:
+    operations = {}
+    if split.response_headers:
+        operations["set"] = dict(split.response_headers)
+    if split.cookie:
+        operations["add"] = {"Set-Cookie": split.cookie}
+    return operations
+
+
+def _build_mirror(mirror: Split, reads: Reads) -> dict[str, Any]:
+    backend = _build_destination(mirror, reads)
+    return {"destination": backend["destination"], "percentage": {"value": backend["weight"]}}

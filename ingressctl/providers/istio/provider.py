@@ -10,6 +10,7 @@ from ingressctl.core.kinds import ISTIO_GATEWAY
 from ingressctl.core.model import Route
 from ingressctl.core.ports import (
     EVERYTHING,
+    EXTENDED,
     Capability,
     Emission,
     Traits,
@@ -34,7 +35,7 @@ class Istio:
         check_routes=True,
         gateway_kinds=(ISTIO_GATEWAY,),
     )
-    capabilities: frozenset[Capability] = EVERYTHING
+    capabilities: frozenset[Capability] = EVERYTHING | EXTENDED
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
         """Return each route's VirtualService and, if it has an alias, its Service."""

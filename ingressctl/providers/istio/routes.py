@@ -29,7 +29,7 @@ DEFAULT_RETRIES = 2
 """Istio's default number of retries."""
 
 _KINDS = ("exact", "prefix", "regex")
-_NOT_EVALUATED = ("fault", "mirror", "mirrors", "corsPolicy")
+_NOT_EVALUATED = ("fault", "mirror", "corsPolicy")
 
 Findings = dict[Finding, None]
 
@@ -52,6 +52,7 @@ def _read_route(
 ) -> Iterator[TableRule]:
     splits = tuple(_read_splits(route, ref, reads, findings))
     filters = tuple(_read_filters(route))
+    mirrors = tuple(_read_mirrors(route, ref, reads, findings))
     retries = route.get("retries")
     matches = route.get("match") or [{}]
     for index, raw in enumerate(matches):
@@ -70,6 +71,7 @@ def _read_route(
             retries=DEFAULT_RETRIES if retries is None else int(retries.get("attempts") or 0),
             direct_status=int((route.get("directResponse") or {}).get("status") or 0),
             note=", ".join(key for key in _NOT_EVALUATED if route.get(key)),
+            mirrors=mirrors,
         )
 
 
@@ -181,6 +183,16 @@ def _read_splits(
             None if single else int(weight or 0),
             _read_header_pairs(request.get("set")),
         )
+
+
+def _read_mirrors(
+    route: Mapping[str, Any], ref: Ref, reads: Reads, findings: Findings
+) -> Iterator[tuple[Split, float]]:
+    for mirror in route.get("mirrors") or ():
+        backend = {"destination": mirror.get("destination")}
+        (split,) = _read_splits({"route": [backend]}, ref, reads, findings)
+        percentage = mirror.get("percentage")
+        yield split, 1.0 if percentage is None else (percentage.get("value") or 0) / 100
 
 
 def _resolve_target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Target:

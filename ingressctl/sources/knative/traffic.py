@@ -200,6 +200,7 @@ def _build_rule(
         filters=(header_filter,) if header_filter else (),
         retries=Retries(0),
         reason=f"traffic of {ref}",
+        tag=found[0].tag if role == "tag" else "",
     )
 
 

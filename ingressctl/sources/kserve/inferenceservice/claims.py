@@ -25,7 +25,7 @@ from ingressctl.sources.kserve.common import (
 from ingressctl.sources.kserve.inferenceservice import views
 from ingressctl.sources.kserve.inferenceservice.reconcile import should_skip_update
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
+from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, tag_hosts
 
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
@@ -76,6 +76,7 @@ def _iter_standard_hosts(
     for component, _ in service.components:
         name = component_hosts.get_template_name(service, component, provider, reads)
         yield domain_templates.render_host(service, name, ingress, reads)
+    yield from tag_hosts.render(service, ingress, reads).by_tag.values()
 
 
 def _iter_knative_hosts(

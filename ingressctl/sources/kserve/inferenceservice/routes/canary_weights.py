@@ -8,6 +8,7 @@ from ingressctl.core.model import Rule, Service, Split
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
 
 
 def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
@@ -29,8 +30,35 @@ def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rul
     """Split each rule's traffic between its backend and the ready canaries.
 
     KServe splits every rule of the predictor and top-level routes. A compatibility switch limits
-    this to rules whose backend is the predictor.
+    this to rules whose backend is the predictor. Those rules also get the service's tag headers,
+    sticky cookie and mirrors.
     """
+    weighted = _split_rules(rules, context)
+    options = variant_options.parse(context.service, context.reads)
+    if options is variant_options.UNSET:
+        return weighted
+    expanded: list[Rule] = []
+    for rule in weighted:
+        expanded += variant_rules.expand(rule, _name_splits(rule, context), options, context)
+    return tuple(expanded)
+
+
+def list_variants(rule: Rule, context: RoutingContext) -> dict[str, Split]:
+    """Return the ready backends for an unweighted rule of the predictor, by variant name."""
+    return _name_splits(_split_rule(rule, context), context)
+
+
+def _name_splits(rule: Rule, context: RoutingContext) -> dict[str, Split]:
+    if not rule.splits or rule.splits[0].role != "stable":
+        return {}
+    variants = {variant_options.STABLE: rule.splits[0]}
+    for canary, split in zip(list_ready_canaries(context), rule.splits[1:], strict=True):
+        # A removed canary that is still serving may be named "stable".
+        variants.setdefault(str(canary.predictor.name), split)
+    return variants
+
+
+def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     if not (context.service.canaries or context.draft.leaving):
         return rules
     only_predictor = context.reads.differs(Switch.SPLIT_PREDICTOR_ONLY)

@@ -10,7 +10,12 @@ from ingressctl.core.outcome import Fault, Finding, Keep
 from ingressctl.sources.kserve.common import domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
-from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, knative_routes
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    component_hosts,
+    knative_routes,
+    variant_options,
+    variant_rules,
+)
 
 
 def reconcile_routes(context: RoutingContext) -> RoutingResult:
@@ -32,7 +37,9 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
         _publish(context, exposure, waiting)
         return RoutingResult((knative_routes.build_alias(context),), Keep(everything=True))
     _publish(context, exposure, waiting)
-    return RoutingResult((knative_routes.build_route(context, exposure),))
+    options = variant_options.parse(service, context.reads)
+    unsupported = tuple(variant_rules.report_unsupported(options, context)) if options.tags else ()
+    return RoutingResult((knative_routes.build_route(context, exposure),), findings=unsupported)
 
 
 def _check_components(context: RoutingContext) -> str:

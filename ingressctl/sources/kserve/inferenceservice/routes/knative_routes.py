@@ -32,7 +32,7 @@ from ingressctl.core.model import (
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import configuration, domain_templates, metadata
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import patterns
+from ingressctl.sources.kserve.inferenceservice.routes import knative_tags, patterns
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,46 +155,32 @@ def _list_additional_hosts(context: RoutingContext, host: str) -> tuple[Host, ..
 
 
 def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:
-    rules = [_build_rule(context, "predict", context.service.entry, ANY)]
-    if context.service.spec.explainer is not None:
-        rules.insert(
-            0,
-            _build_rule(
-                context, "explain", "explainer", patterns.build_explain_matches(context.reads)
-            ),
-        )
-    return tuple(rules)
+    rules = _build_rules(context, "predict", context.service.entry, ANY)
+    if context.service.spec.explainer is None:
+        return rules
+    matches = patterns.build_explain_matches(context.reads)
+    return (*_build_rules(context, "explain", "explainer", matches), *rules)
 
 
 def _build_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:
     prefix_match = (Match(PathMatch("prefix", path)),)
-    rules = [
-        _build_rule(
-            context, "path-predict", context.service.entry, prefix_match, RewritePath("prefix", "/")
-        )
-    ]
-    if context.service.spec.explainer is not None:
-        pattern = patterns.build_path_explain_regex(path, context.reads)
-        rules.insert(
-            0,
-            _build_rule(
-                context,
-                "path-explain",
-                "explainer",
-                (Match(PathMatch("regex", pattern)),),
-                RewritePath("regex", r"\1", pattern),
-            ),
-        )
-    return tuple(rules)
+    rules = _build_rules(
+        context, "path-predict", context.service.entry, prefix_match, RewritePath("prefix", "/")
+    )
+    if context.service.spec.explainer is None:
+        return rules
+    pattern = patterns.build_path_explain_regex(path, context.reads)
+    matches, rewrite = (Match(PathMatch("regex", pattern)),), RewritePath("regex", r"\1", pattern)
+    return (*_build_rules(context, "path-explain", "explainer", matches, rewrite), *rules)
 
 
-def _build_rule(
+def _build_rules(
     context: RoutingContext,
     name: str,
     component: str,
     matches: tuple[Match, ...],
     rewrite: RewritePath | None = None,
-) -> Rule:
+) -> tuple[Rule, ...]:
     service, reads = context.service, context.reads
     backend = domain_templates.format_internal_host(service, service.object_name(component), reads)
     target = External(context.ingress.knativeLocalGatewayService, context.ingress.localGateway)
@@ -203,7 +189,7 @@ def _build_rule(
         RewriteHost(backend),
         patterns.build_service_headers(service.name, service.namespace),
     )
-    return Rule(
+    rule = Rule(
         name=name,
         matches=matches,
         splits=(Split(target, 80, 100, role="gateway"),),
@@ -211,6 +197,7 @@ def _build_rule(
         retries=Retries(0) if reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"{component} of {service.namespace}/{service.name} by Knative's local gateway",
     )
+    return knative_tags.expand(rule, component, context)
 
 
 def render_path(context: RoutingContext) -> str:

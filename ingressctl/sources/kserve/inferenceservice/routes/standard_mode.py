@@ -8,10 +8,17 @@ from ingressctl.core import naming
 from ingressctl.core.conditions import Status
 from ingressctl.core.model import Group, Route
 from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
-from ingressctl.sources.kserve.inferenceservice.routes import compat_ingress, standard_routes
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    compat_ingress,
+    standard_routes,
+    tag_hosts,
+    variant_options,
+    variant_rules,
+)
 
 TOP_LEVEL = "InferenceService"
 
@@ -23,10 +30,20 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
         return _publish_without_routes(context)
     try:
         if context.provider == "ingress":
-            return _reconcile_ingress(context)
-        return _reconcile_per_component(context)
+            return _add_variant_findings(_reconcile_ingress(context), context)
+        return _add_variant_findings(_reconcile_per_component(context), context)
     except naming.NameFault as error:
         return _fail_invalid_host(context, error)
+
+
+def _add_variant_findings(result: RoutingResult, context: RoutingContext) -> RoutingResult:
+    """Report tags without a host, and canary features that the provider lacks."""
+    options = variant_options.parse(context.service, context.reads)
+    if options is variant_options.UNSET:
+        return result
+    hosts = tag_hosts.render(context.service, context.ingress, context.reads)
+    unsupported = variant_rules.report_unsupported(options, context)
+    return replace(result, findings=(*result.findings, *hosts.findings, *unsupported))
 
 
 def _publish_without_routes(context: RoutingContext) -> RoutingResult:

@@ -35,6 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     canary_weights,
     component_hosts,
     patterns,
+    tag_hosts,
 )
 
 ROLES: dict[str, Role] = {
@@ -52,12 +53,14 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
     )
     host = domain_templates.render_host(context.service, name, context.ingress, context.reads)
     rules = build_protocol_rules(context, component)
+    tagged: tuple[Group, ...] = ()
     if component == "predictor":
+        tagged = tuple(tag_hosts.build_groups(rules, context))
         rules = canary_weights.apply_weights(rules, context)
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_former_hosts(context, stored.get("url"), (host,)))
     group = Group(names, gateways.select_gateways(context.ingress, context.provider), rules)
-    return _build_route(context, f"{context.service.name}-{component}", (group,))
+    return _build_route(context, f"{context.service.name}-{component}", (group, *tagged))
 
 
 def _list_former_hosts(

@@ -1,0 +1,83 @@
+"""Give each variant of a Standard-mode service its own host."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.model import Group, Host, Rule
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import domain_templates, gateways, visibility
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    canary_weights,
+    variant_options,
+    variant_rules,
+)
+
+
+class TagHosts(NamedTuple):
+    """The public host of each tag, and a finding for each tag that cannot have one."""
+
+    by_tag: dict[str, str]
+    findings: list[Finding]
+
+
+def render(service: InferenceService, ingress: IngressConfig, reads: Reads) -> TagHosts:
+    """Return the hosts of all variants in the spec, ready or not. A private service has none."""
+    hosts = TagHosts({}, [])
+    if (
+        not variant_options.has_tag_routing(service.annotations, reads)
+        or ingress.disableIngressCreation
+        or visibility.is_local_in_standard_mode(service, ingress, reads)
+    ):
+        return hosts
+    canaries = (str(canary.predictor.name) for canary in service.canaries)
+    for tag in (variant_options.STABLE, *canaries):
+        try:
+            hosts.by_tag[tag] = _render_host(service, tag, ingress, reads)
+        except naming.NameFault as error:
+            hosts.findings.append(_report_invalid_host(service, tag, str(error), reads))
+    return hosts
+
+
+def build_groups(rules: tuple[Rule, ...], context: RoutingContext) -> Iterator[Group]:
+    """Yield a host group for each ready variant, given the predictor's unweighted rules."""
+    hosts = render(context.service, context.ingress, context.reads).by_tag
+    if not hosts:
+        return
+    entries = gateways.select_gateways(context.ingress, context.provider)
+    variants = [canary_weights.list_variants(rule, context) for rule in rules]
+    for tag, host in hosts.items():
+        tagged = tuple(
+            variant_rules.build_tag_rule(rule, tag, splits[tag], context)
+            for rule, splits in zip(rules, variants, strict=True)
+            if tag in splits
+        )
+        if tagged:
+            yield Group((Host(host, origin="tag"),), entries, tagged, f"tag-{tag}")
+
+
+def _render_host(service: InferenceService, tag: str, ingress: IngressConfig, reads: Reads) -> str:
+    name = f"{service.name}-predictor"
+    host = domain_templates.render_host(service, f"{tag}-{name}", ingress, reads)
+    if host == domain_templates.render_host(service, name, ingress, reads):
+        raise naming.NameFault("domainTemplate does not use {{ .Name }}")
+    return host
+
+
+def _report_invalid_host(service: InferenceService, tag: str, text: str, reads: Reads) -> Finding:
+    return Finding.of(
+        "IC3222",
+        service.ref,
+        path=variant_options.format_path(TAG_ANNOTATION),
+        difference=Switch.TAG_ROUTING,
+        tag=tag,
+        text=text,
+        header=variant_options.parse(service, reads).header,
+    )

@@ -1,0 +1,131 @@
+"""Add tag headers, sticky cookies and mirrors to a rule that splits traffic between variants.
+
+A derived rule is the original plus one header match, and is placed directly before it. It thus wins
+both where the first match applies and where the most specific one does (Gateway API).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from ingressctl.core.model import VARIANT_HEADER, HeaderMatch, Rule, Split
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import Capability
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
+from ingressctl.sources.kserve.inferenceservice.routes.variant_options import VariantOptions
+
+_STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers")
+
+
+def expand(
+    rule: Rule, variants: Mapping[str, Split], options: VariantOptions, context: RoutingContext
+) -> Iterator[Rule]:
+    """Yield the tag rules, the sticky rules and the split itself, in order of precedence."""
+    if options.tags:
+        yield from build_header_rules(rule, variants, options.header, context)
+    if options.mirrors and _is_supported(context, "mirror"):
+        mirrors = tuple(
+            replace(variants[name], weight=percent)
+            for name, percent in options.mirrors
+            if name in variants
+        )
+        rule = replace(rule, mirrors=mirrors)
+    labeled = {split: _add_variant_header(split, name, context) for name, split in variants.items()}
+    for name, split in _select_sticky(variants, options, context).items():
+        yield _build_sticky_rule(rule, name, labeled[split], options.cookie)
+        labeled[split] = replace(labeled[split], cookie=_format_cookie(rule, name, options))
+    if options.tags or options.cookie:
+        rule = replace(rule, splits=tuple(labeled.get(split, split) for split in rule.splits))
+    yield rule
+
+
+def build_header_rules(
+    rule: Rule, variants: Mapping[str, Split], header: str, context: RoutingContext
+) -> Iterator[Rule]:
+    """Yield a copy of the rule for each variant, matching requests with its tag in `header`."""
+    if _is_supported(context, "header-match"):
+        for tag, split in variants.items():
+            tagged = build_tag_rule(rule, tag, split, context)
+            yield _require_header(tagged, HeaderMatch(header, "exact", tag))
+
+
+def build_tag_rule(rule: Rule, tag: str, split: Split, context: RoutingContext) -> Rule:
+    """Return a copy of the rule that sends all its requests to one variant."""
+    return replace(
+        rule,
+        name=f"tag-{tag}-{rule.name}",
+        splits=(_add_variant_header(replace(split, weight=None), tag, context),),
+        reason=f"tag {tag} of {rule.reason}",
+        pinned=True,
+        tag=tag,
+    )
+
+
+def report_unsupported(options: VariantOptions, context: RoutingContext) -> Iterator[Finding]:
+    """Yield a finding for each requested feature that the provider lacks."""
+    features: tuple[tuple[bool, tuple[Capability, ...], str], ...] = (
+        (options.tags, ("header-match",), f"tag routing by the header {options.header}"),
+        (options.tags, ("response-headers",), f"the response header {VARIANT_HEADER}"),
+        (bool(options.mirrors), ("mirror",), "shadow traffic"),
+        (bool(options.cookie), _STICKY, "sticky canaries"),
+    )
+    for requested, capabilities, what in features:
+        if requested and not _is_supported(context, *capabilities):
+            yield Finding.of(
+                "IC4001",
+                context.service.ref,
+                provider=context.provider,
+                what=what,
+                remedy="use the istio, gateway_api or envoy provider",
+            )
+
+
+def _is_supported(context: RoutingContext, *capabilities: Capability) -> bool:
+    available = context.reads.providers[context.provider].capabilities
+    return all(capability in available for capability in capabilities)
+
+
+def _add_variant_header(split: Split, name: str, context: RoutingContext) -> Split:
+    if not _is_supported(context, "response-headers"):
+        return split
+    return replace(split, response_headers=((VARIANT_HEADER, name),))
+
+
+def _require_header(rule: Rule, header: HeaderMatch) -> Rule:
+    matches = tuple(replace(match, headers=(*match.headers, header)) for match in rule.matches)
+    return replace(rule, matches=matches)
+
+
+def _select_sticky(
+    variants: Mapping[str, Split], options: VariantOptions, context: RoutingContext
+) -> Mapping[str, Split]:
+    """Return the variants that a cookie can select.
+
+    A variant at 0% must lose its clients. While one variant has all traffic, no cookie is set, or
+    every client would be pinned to it before the next canary starts.
+    """
+    if not (options.cookie and _is_supported(context, *_STICKY)):
+        return {}
+    active = {name: split for name, split in variants.items() if split.weight}
+    return active if len(active) > 1 else {}
+
+
+def _build_sticky_rule(rule: Rule, name: str, split: Split, cookie: str) -> Rule:
+    # Gateways join repeated HTTP/1.1 Cookie headers with a comma.
+    pattern = f"^(.*[;,] *)?{cookie}={re.escape(name)}([;,].*)?$"
+    return replace(
+        _require_header(rule, HeaderMatch("cookie", "regex", pattern)),
+        name=f"sticky-{name}-{rule.name}",
+        splits=(replace(split, weight=None),),
+        mirrors=tuple(mirror for mirror in rule.mirrors if mirror.target != split.target),
+        pinned=True,
+    )
+
+
+def _format_cookie(rule: Rule, name: str, options: VariantOptions) -> str:
+    """Limit the cookie to the rule's path prefix, because services may share a host."""
+    path = rule.matches[0].path
+    scope = path.value if path is not None and path.kind == "prefix" else "/"
+    return f"{options.cookie}={name}; Path={scope}; Max-Age={options.cookie_seconds}; HttpOnly"

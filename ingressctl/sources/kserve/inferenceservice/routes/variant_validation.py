@@ -1,0 +1,72 @@
+"""Validate tag routing, shadow traffic and sticky canaries before anything is applied."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.switches import Switch
+from ingressctl.core import control_annotations, findings
+from ingressctl.core.passes import ownership
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.inferenceservice.routes import tag_hosts, variant_options
+
+
+def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
+    """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
+    options = variant_options.parse(service, reads)
+    if options is variant_options.UNSET:
+        return ()
+    errors = list(options.errors)
+    if options.cookie:
+        errors += _check_sticky(service, mode)
+    if options.tags or options.cookie or options.mirrors:
+        errors += _check_reserved_name(service)
+    if options.tags and mode == "Standard":
+        errors += _check_host_conflicts(service, reads)
+    return tuple(errors)
+
+
+def _check_sticky(service: InferenceService, mode: str) -> Iterator[Refusal]:
+    path = variant_options.format_path(variant_options.STICKY_COOKIE)
+    if mode != "Standard":
+        yield Refusal(
+            f"sticky canaries are not available in {mode} mode",
+            path,
+            "remove the annotation, or use spec.canary in Standard mode",
+        )
+    elif control_annotations.is_external(service.raw):
+        yield Refusal(
+            "sticky canaries cannot be combined with external weights: clients would stay on a "
+            "canary that another controller has set to 0%",
+            path,
+            f"remove this annotation or {control_annotations.WEIGHTS}",
+        )
+
+
+def _check_reserved_name(service: InferenceService) -> Iterator[Refusal]:
+    for index, canary in enumerate(service.canaries):
+        if canary.predictor.name == variant_options.STABLE:
+            yield Refusal(
+                'a canary cannot be named "stable": that tag is reserved for the stable predictor',
+                f"spec.canary[{index}].predictor.name",
+                "rename the canary",
+            )
+
+
+def _check_host_conflicts(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+    hosts = tag_hosts.render(service, configuration.load_ingress(reads), reads)
+    paths = {
+        canary.predictor.name: f"spec.canary[{index}].predictor.name"
+        for index, canary in enumerate(service.canaries)
+    }
+    for tag, host in hosts.by_tag.items():
+        if conflict := ownership.loss(host, service.ref, reads):
+            yield Refusal(
+                f"tag {tag}: {findings.format_message(conflict)}",
+                paths.get(tag) or variant_options.format_path(TAG_ANNOTATION),
+                f"rename the {'canary' if tag in paths else 'service'}, or disable tag routing",
+                Switch.TAG_ROUTING,
+            )

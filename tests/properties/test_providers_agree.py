@@ -108,7 +108,8 @@ def told(answer: Hop | NoRoute) -> Any:
         if share:
             shares[_backend(split)] = round(share, 6)
     ours = {key: value for key, value in answer.headers.items() if key.startswith("kserve-")}
-    return (shares, answer.host, answer.path, ours)
+    mirrors = {_backend(split): share for split, share in answer.rule.mirrors}
+    return (shares, answer.host, answer.path, ours, mirrors)
 
 
 def _backend(split: Split) -> tuple[str, int]:
@@ -166,6 +167,47 @@ def test_what_an_ingress_answers_is_never_wrong_only_less(seed: int) -> None:
             assert told(wanted) == told(got), f"seed {seed}: {request}"
         if isinstance(got, Hop):
             assert isinstance(wanted, Hop), f"seed {seed}: {request}: only the Ingress takes it"
+
+
+@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
+def test_every_tag_and_mirror_reaches_its_variant(provider: str) -> None:
+    """Compare the routes with the manifests, since all providers could agree on a mistake."""
+    tags = mirrors = 0
+    for seed in range(30):
+        result = output(worlds.generate(seed, modes=("Standard",)), provider)
+        for obj in result.world.list(("serving.kserve.io", "InferenceService")):
+            meta, status = obj["metadata"], obj["status"]
+            if worlds.DOMAIN not in status.get("url", ""):
+                continue
+            host = status["components"]["predictor"]["url"].partition("://")[2]
+            ready = [item["name"] for item in status.get("canaryStatuses", ()) if item["ready"]]
+            services = {name: f"{meta['name']}-{name}-predictor" for name in ready}
+            services["stable"] = f"{meta['name']}-predictor"
+            name, _, percent = meta["annotations"].get("ingressctl.dev/mirror", "").partition("=")
+            share = int(percent or 100) / 100 if name in ready else 0
+            copies = result.ask(Request("POST", host, "/")).rule.mirrors
+            assert [(split.target.name, part) for split, part in copies] == (
+                [(services[name], share)] if share else []
+            )
+            mirrors += len(copies)
+            if "serving.kserve.io/enable-tag-routing" in meta["annotations"]:
+                _check_tags(result, host, services)
+                tags += len(ready)
+    assert min(tags, mirrors) >= 3
+
+
+def _check_tags(result: Output, host: str, services: dict[str, str]) -> None:
+    for tag, service in services.items():
+        for content_type in ("application/json", "application/grpc"):
+            for name, header in ((host, tag), (f"{tag}-{host}", "v2")):
+                headers = {
+                    "content-type": content_type,
+                    "cookie": "variant=v3",
+                    "knative-serving-tag": header,
+                }
+                rule = result.ask(Request("POST", name, "/", headers)).rule
+                assert [split.target.name for split in rule.splits] == [service]
+                assert not rule.mirrors
 
 
 def test_the_worlds_are_worth_asking() -> None:

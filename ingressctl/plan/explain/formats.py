@@ -61,6 +61,8 @@ def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
     for name, value in hop.headers.items():
         if request.headers.get(name) != value:
             yield f"header   {name}: {value}"
+    for backend, share in attempt.mirrors:
+        yield f"mirror   {_format_percent(share)} to {backend}; its responses are dropped"
     if rule.status:
         yield f"returns  {rule.status}"
     elif attempt.limit is not None:
@@ -146,6 +148,8 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
             "limitSeconds": attempt.limit.seconds if attempt.limit else None,
             "backends": [_branch_to_json(branch) for branch in attempt.branches],
         }
+    if attempt.mirrors:
+        body["mirrors"] = [{"backend": name, "share": share} for name, share in attempt.mirrors]
     return body
 
 

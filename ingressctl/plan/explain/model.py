@@ -52,6 +52,8 @@ class Attempt:
     limit: HopTimeout | None = None
     branches: tuple[Branch, ...] = ()
     also: tuple[str, ...] = ()
+    mirrors: tuple[tuple[str, float], ...] = ()
+    """Each backend that gets copies of requests, with the fraction that is copied."""
 
     @property
     def status(self) -> int:

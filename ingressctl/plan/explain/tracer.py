@@ -119,7 +119,10 @@ def _trace_gateway(
     if answer.rule.status:
         return Attempt(table.provider, request.entry, request, answer, limit)
     branches = tuple(_trace_branches(table, request, answer, trace, seen))
-    return Attempt(table.provider, request.entry, request, answer, limit, branches)
+    mirrors = tuple(
+        (backend_name(split, trace.reads), share) for split, share in answer.rule.mirrors
+    )
+    return Attempt(table.provider, request.entry, request, answer, limit, branches, mirrors=mirrors)
 
 
 def _trace_branches(

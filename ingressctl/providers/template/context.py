@@ -102,6 +102,8 @@ def _convert_rule(rule: Rule, index: int) -> dict[str, Any]:
         "name": rule.name,
         "matches": [_convert_match(match) for match in rule.matches],
         "splits": [_convert_split(split) for split in rule.splits],
+        "mirrors": [_convert_split(mirror) for mirror in rule.mirrors],
+        "tag": rule.tag,
         "timeout": rule.timeout,
         "retries": None if rule.retries is None else rule.retries.attempts,
         "reason": rule.reason,
@@ -168,4 +170,13 @@ def _convert_split(split: Split) -> dict[str, Any]:
         backend = {"service": name, "namespace": rest.partition(".")[0], "external": True}
     else:
         backend = {"service": target.name, "namespace": target.namespace, "external": False}
-    return {**backend, "port": split.port, "weight": split.weight, "role": split.role}
+    return {
+        **backend,
+        "port": split.port,
+        "weight": split.weight,
+        "role": split.role,
+        "responseHeaders": [
+            {"name": name, "value": value} for name, value in split.response_headers
+        ],
+        "cookie": split.cookie,
+    }

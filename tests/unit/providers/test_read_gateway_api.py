@@ -403,7 +403,7 @@ def test_what_is_not_evaluated_is_said() -> None:
     filters = [{"type": "RequestMirror", "requestMirror": {}}, {"type": "ExtensionRef"}]
     answer = go("shop.example.com/", rule("m", filters=filters, sessionPersistence={"type": "x"}))
     assert isinstance(answer, Hop)
-    assert answer.rule.note == "ExtensionRef, RequestMirror, sessionPersistence"
+    assert answer.rule.note == "ExtensionRef, sessionPersistence"
     parent = {"kind": "Service", "group": ""}
     table = read(provider, gateway(), route(rule("m"), parent=parent))
     assert [item.code for item in table.findings] == ["IC3304"]

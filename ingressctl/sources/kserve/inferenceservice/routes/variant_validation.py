@@ -13,6 +13,9 @@ from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice.routes import tag_hosts, variant_options
 
+MAX_COOKIE_LENGTH = 60
+"""Keeps the regex that matches NAME=VARIANT within Envoy's default RE2 program size of 100."""
+
 
 def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
@@ -21,7 +24,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
         return ()
     errors = list(options.errors)
     if options.cookie:
-        errors += _check_sticky(service, mode)
+        errors += _check_sticky(service, mode, options.cookie)
     if options.tags or options.cookie or options.mirrors:
         errors += _check_reserved_name(service)
     if options.tags and mode == "Standard":
@@ -29,7 +32,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     return tuple(errors)
 
 
-def _check_sticky(service: InferenceService, mode: str) -> Iterator[Refusal]:
+def _check_sticky(service: InferenceService, mode: str, cookie: str) -> Iterator[Refusal]:
     path = variant_options.format_path(variant_options.STICKY_COOKIE)
     if mode != "Standard":
         yield Refusal(
@@ -44,6 +47,13 @@ def _check_sticky(service: InferenceService, mode: str) -> Iterator[Refusal]:
             path,
             f"remove this annotation or {control_annotations.WEIGHTS}",
         )
+    for name in (variant_options.STABLE, *(canary.predictor.name for canary in service.canaries)):
+        if len(pair := f"{cookie}={name}") > MAX_COOKIE_LENGTH:
+            yield Refusal(
+                f"cookie {pair} has {len(pair)} characters; the limit is {MAX_COOKIE_LENGTH}",
+                path,
+                "shorten the name of the cookie or the canary",
+            )
 
 
 def _check_reserved_name(service: InferenceService) -> Iterator[Refusal]:

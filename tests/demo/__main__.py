@@ -1,8 +1,9 @@
 """Serve InferenceServices with canaries on this machine (``make demo``).
 
 Starts `up` on the sample manifests, sends 1,000 requests through Envoy and compares the observed
-traffic split with the configured one. Then runs `explain` and previews a canary increase. Exits
-with 0 if every share is within five standard deviations.
+traffic split with the configured one. Then calls a canary at 0% by tag, runs `explain` and previews
+a canary increase. Exits with 0 if every share is within five standard deviations and every tagged
+request reaches its variant.
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from rich.table import Table
 
 ROOT = Path(__file__).resolve().parents[2]
 FILES = Path("examples/demo")
+TAGGED = Path("examples/tag-routing.yaml")
 PROGRAM = [sys.executable, "-m", "ingressctl"]
 REQUESTS = 1000
 START_SECONDS = 30
@@ -53,7 +55,18 @@ def run(*args: str, expect: int) -> str:
 @contextlib.contextmanager
 def run_gateway(port: int) -> Iterator[None]:
     """Run `ingressctl up` in the background and stop it with SIGINT."""
-    args = echo_command("up", "-f", str(FILES), "--assume", "ready", "--stub", "--port", str(port))
+    args = echo_command(
+        "up",
+        "-f",
+        str(FILES),
+        "-f",
+        str(TAGGED),
+        "--assume",
+        "ready",
+        "--stub",
+        "--port",
+        str(port),
+    )
     process = subprocess.Popen(args, cwd=ROOT)
     try:
         wait_for(port, process)
@@ -133,6 +146,30 @@ def compare(port: int) -> bool:
     return ok
 
 
+def call_canary_by_tag(port: int) -> None:
+    """Show that only tagged requests reach a canary at 0%."""
+    print(f"\nThe canary blue in {TAGGED} is at 0%. Only tagged requests reach it:")
+    path, host = "/v1/models/wine:predict", "wine-demo.example.com"
+    for headers, expected in (
+        ({"Host": host}, "wine-predictor"),
+        ({"Host": host, "Knative-Serving-Tag": "blue"}, "wine-blue-predictor"),
+        ({"Host": "blue-wine-predictor-demo.example.com"}, "wine-blue-predictor"),
+    ):
+        flags = " ".join(f"-H '{name}: {value}'" for name, value in headers.items())
+        print(f"\n$ curl -i -d '{{}}' {flags} http://127.0.0.1:{port}{path}")
+        with contextlib.closing(
+            http.client.HTTPConnection("127.0.0.1", port, timeout=10)
+        ) as client:
+            client.request("POST", path, b"{}", headers)
+            response = client.getresponse()
+            served_by = (
+                json.load(response)["service"] if response.status == 200 else response.status
+            )
+        print(f"X-Ingressctl-Variant: {response.headers['X-Ingressctl-Variant']} ({served_by})")
+        if served_by != expected:
+            sys.exit(f"demo: expected a response from {expected}")
+
+
 def preview_canary_increase() -> None:
     """Preview raising the first canary to 50%."""
     with tempfile.TemporaryDirectory(prefix="ingressctl-demo-") as folder:
@@ -160,6 +197,7 @@ def main() -> None:
     port = free_port()
     with run_gateway(port):
         ok = compare(port)
+        call_canary_by_tag(port)
         url = "http://iris-demo.example.com/v1/models/iris:predict"
         args = ("explain", url, "-X", "POST", "-f", str(FILES), "--assume", "ready", "-q")
         print(run(*args, expect=0))

@@ -11,7 +11,7 @@ import asyncio
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import aiohttp
@@ -37,6 +37,7 @@ from e2e.worlds.deployed_world import (
 from e2e.worlds.verification import ObservedResponse, Prediction
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.table import Request
+from tests import variants, worlds
 
 REQUESTS = 12
 SECONDS = 60
@@ -89,7 +90,7 @@ class Cluster:
             ]
             await self._store(map(_namespace, spaces))
             await self._store(obj for world in placed for obj in self._reached(world.written))
-            shared = await self._read_back(placed)
+            shared = await self.read_back(placed)
         with timing.measure(f"make and store the routes of {len(placed)} worlds"):
             routes = [obj for world in placed for obj in world.routes(shared)]
             await self._store(self._reached(build_revision_services(routes)))
@@ -97,7 +98,7 @@ class Cluster:
 
     async def questions(self, placed: list[DeployedWorld]) -> list[Question]:
         """What explain says of the requests, from what is stored now."""
-        shared = await self._read_back(placed)
+        shared = await self.read_back(placed)
         with timing.measure("explain"):
             return [
                 Question(
@@ -109,6 +110,11 @@ class Cluster:
                 for world in placed
                 for way, request in world.questions(REQUESTS)
             ]
+
+    def count_received(self, service: str, path: str) -> int:
+        """Count the requests for a path that the stub of a Service has received."""
+        addresses = (key for key, name in self.services.items() if name.startswith(f"{service}."))
+        return sum(self._stubs.received[address, path] for address in addresses)
 
     def stop(self) -> None:
         self._stubs.stop()
@@ -129,7 +135,7 @@ class Cluster:
             found += isolation.attach_stub(obj, address, self._stubs.ports)
         return found
 
-    async def _read_back(self, placed: list[DeployedWorld]) -> list[Raw]:
+    async def read_back(self, placed: list[DeployedWorld]) -> list[Raw]:
         """Each world gets its objects; those of no world are given back."""
         by_space = {
             space: world for world in placed for space in isolation.list_namespaces(world.made.seed)
@@ -142,7 +148,10 @@ class Cluster:
             for obj in await bulk_api.list_objects(self._client, kind):
                 ref = ref_of(obj)
                 owner = by_space.get(ref.namespace) or grants.get(ref.name)
-                (owner.stored if owner else shared).append(obj)
+                if owner:
+                    owner.stored.append(obj)
+                elif not ref.namespace.startswith(worlds.NAMESPACES):  # another test's world
+                    shared.append(obj)
         return shared
 
 
@@ -183,6 +192,35 @@ async def test_requests_arrive_where_explain_says(
         count = sum(question.way is way for question in questions)
         reached = min(found[way] for _, found in rounds)
         assert reached > count // 4, f"{way.name}: {reached} of {count} reach a model"
+
+
+async def test_tags_mirrors_and_sticky_cookies(
+    bed: Bed, cluster: Cluster, client: aiohttp.ClientSession
+) -> None:
+    """The same requests as through the envoy provider, for VirtualService and HTTPRoute."""
+    seed = 1_000_000
+    namespace, domain = isolation.list_namespaces(seed)[0], "variants.example.com"
+    world = DeployedWorld(replace(variants.build_cluster(namespace, domain), seed=seed))
+    await cluster.fill([world])
+    shared = await cluster.read_back([world])
+    for way in (VIRTUAL_SERVICES, HTTP_ROUTES):
+        gateway = variants.Gateway(
+            client,
+            f"http://{bed.gateway.reached}:{bed.gateway.ports[way.listener]}",
+            namespace,
+            domain,
+            explain=lambda request, way=way: world.explained(request, way, shared),
+            identify=lambda seen: cluster.services[seen["address"]].partition(".")[0],
+            count_received=cluster.count_received,
+        )
+        questions = [
+            Question(seed, way, request, verification.list_predictions(gateway.explain(request)))
+            for request, _, _ in gateway.list_tagged_requests()
+        ]
+        await _settled(bed, client, cluster, questions)
+        await gateway.check_tags()
+        await gateway.check_split_and_mirror()
+        await gateway.check_sticky_cookie()
 
 
 async def _settled(

@@ -24,6 +24,12 @@ LOCAL_GATEWAY = "knative-serving/knative-local-gateway"
 KSERVE_GATEWAY = "kserve/kserve-ingress-gateway"
 LOCAL_SERVICE = "knative-local-gateway.istio-system.svc.cluster.local"
 CLASS = "nginx"
+VARIANT_SELECTORS: tuple[dict[str, str], ...] = (
+    *({},) * 4,
+    *({"knative-serving-tag": tag} for tag in ("stable", "v2", "v3", "latest", "prev")),
+    {"cookie": "a=b; variant=v2"},
+    {"cookie": "variant=stable", "knative-serving-tag": "v3"},
+)
 
 
 @dataclass
@@ -68,7 +74,7 @@ class GeneratedCluster:
             )
         )
         method = rng.choice(("POST", "POST", "GET"))
-        return Request(method, host, path, headers)
+        return Request(method, host, path, headers | rng.choice(VARIANT_SELECTORS))
 
 
 def generate(
@@ -307,6 +313,7 @@ def _add_inference_service(
         _add_knative_workloads(generated, name, namespace, components, status, labels, rng)
     else:
         _add_standard_workloads(generated, name, namespace, components, spec, status, rng)
+    annotations = _generate_variant_annotations(spec, random.Random(f"{generated.seed} {index}"))
     generated.objects.append(
         _object(
             "serving.kserve.io/v1beta1",
@@ -314,7 +321,7 @@ def _add_inference_service(
             name,
             namespace,
             labels=labels,
-            annotations={"serving.kserve.io/deploymentMode": mode},
+            annotations={"serving.kserve.io/deploymentMode": mode, **annotations},
             uid=f"uid-{namespace}-{name}",
             created=index,
             spec=spec,
@@ -322,6 +329,18 @@ def _add_inference_service(
         )
     )
     _add_request_targets(generated, ingress, name, namespace, components)
+
+
+def _generate_variant_annotations(spec: dict[str, Any], rng: random.Random) -> dict[str, str]:
+    annotations = {}
+    if rng.random() < 0.5:
+        annotations["serving.kserve.io/enable-tag-routing"] = "true"
+    if "canary" in spec and rng.random() < 0.5:
+        name = rng.choice(spec["canary"])["predictor"]["name"]
+        annotations["ingressctl.dev/mirror"] = name + rng.choice(("", "=0", "=30"))
+    if "canary" in spec and rng.random() < 0.5:
+        annotations["ingressctl.dev/sticky-cookie"] = "variant"
+    return annotations
 
 
 def _add_knative_workloads(
@@ -342,6 +361,7 @@ def _add_knative_workloads(
         generated.objects.append(_knative_service(full, namespace, labels, split))
         generated.local += [f"{full}.{namespace}.svc.cluster.local"]
         if split:
+            status["components"][component]["traffic"] = generated.objects[-1]["spec"]["traffic"]
             generated.local += [f"prev-{full}.{namespace}.svc.cluster.local"]
             generated.public += [] if local else [f"prev-{full}.{namespace}.{domain}"]
         generated.public += [] if local else [f"{full}.{namespace}.{domain}"]
@@ -400,6 +420,8 @@ def _add_request_targets(
         for domain in (DOMAIN, EXTRA):
             generated.public.append(f"{part}{dash}{namespace}.{domain}")
             generated.likely += [(generated.public[-1], path) for path in own]
+    for tag in ("stable", "v2"):
+        generated.public.append(f"{tag}-{name}-predictor{dash}{namespace}.{DOMAIN}")
     generated.local += [f"{name}.{namespace}{end}" for end in ("", ".svc", ".svc.cluster.local")]
     generated.paths += [f"/v1/models/{name}:predict", f"/v1/models/{name}:explain"]
     generated.paths += ["/v1/models/other.name:explain", f"/v1/models/{name}:explain/more"]

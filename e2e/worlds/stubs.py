@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
@@ -31,14 +32,17 @@ class Stubs:
 
     def __init__(self) -> None:
         self.ports: dict[int, int] = {}
+        self.received: Counter[tuple[str, str]] = Counter()
+        """HTTP/1.1 requests by stub address and path."""
         self._servers: list[asyncio.Server] = []
         self._open: set[asyncio.Transport] = set()
 
     async def start(self, numbers: Iterable[int]) -> None:
         """Start a listener for each Service port."""
         loop = asyncio.get_running_loop()
+        http1 = functools.partial(_create_http1_handler, self.received)
         for number in numbers:
-            inner = echo_h2.create_protocol if number in H2_PORTS else _create_http1_handler
+            inner = echo_h2.create_protocol if number in H2_PORTS else http1
             make = functools.partial(_Dispatcher, number, inner, self._open)
             server = await loop.create_server(make, "0.0.0.0", 0)
             self.ports[number] = server.sockets[0].getsockname()[1]
@@ -72,9 +76,12 @@ class _Dispatcher(asyncio.Protocol):
         inner.connection_made(transport)
 
 
-def _create_http1_handler(identity: Identity) -> asyncio.Protocol:
+def _create_http1_handler(
+    received: Counter[tuple[str, str]], identity: Identity
+) -> asyncio.Protocol:
     async def handle(request: web.BaseRequest) -> web.StreamResponse:
         await request.read()
+        received[identity["address"], request.path] += 1
         headers = {name.lower(): ",".join(request.headers.getall(name)) for name in request.headers}
         seen = {"host": request.headers.get("Host", ""), "path": request.raw_path}
         return web.json_response({**identity, **seen, "headers": headers})

@@ -376,6 +376,12 @@ TABLE: tuple[Difference, ...] = (
         "Knative would stop reconciling the whole Route.",
     ),
     Difference(
+        (Switch.TAG_ROUTING,),
+        "`enable-tag-routing` only adds a host for the latest revision in Knative mode.",
+        "It also adds a host per canary in Standard mode, and a tag header in both modes.",
+        "A canary can be tested before it receives traffic.",
+    ),
+    Difference(
         (Switch.DISABLE_DEFAULT_RETRIES,),
         "Istio's default policy retries inference requests.",
         "Retries are disabled unless they are configured.",

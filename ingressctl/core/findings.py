@@ -343,7 +343,7 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "warning",
         "tag routing ignored",
         "annotation {annotation} has no effect in Standard mode",
-        "use Knative mode for tagged hosts",
+        "enable the compatibility switch tag-routing, or use Knative mode",
         ("F28",),
     ),
     FindingDefinition(
@@ -361,6 +361,13 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "canaryTrafficPercent {percent} has no effect yet: {service} has no known rolled-out "
         "revision, so the first revision receives all traffic",
         "roll out a first revision, then set the percentage together with the new model",
+    ),
+    FindingDefinition(
+        "IC3222",
+        "warning",
+        "tag has no host",
+        "tag {tag} has no host of its own: {text}",
+        "send the header '{header}: {tag}' instead, or shorten the names or change domainTemplate",
     ),
     FindingDefinition(
         "IC3210",

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Owner, ref_of
+from ingressctl.core.model import VARIANT_HEADER
 from ingressctl.core.world import Reads
 
 
@@ -34,6 +35,16 @@ def has_service_reference(value: Any, name: str) -> bool:
     return any(has_service_reference(part, name) for part in _get_children(value))
 
 
+def is_pinned_rule(rule: Mapping[str, Any]) -> bool:
+    """Return whether a VirtualService or HTTPRoute rule selects one variant by tag or cookie.
+
+    Such a rule sets the variant header itself, whereas a split sets it on each backend.
+    """
+    return repr(VARIANT_HEADER) in repr((rule.get("headers"), rule.get("filters"))) and (
+        "route" in rule or "backendRefs" in rule
+    )
+
+
 def _list_route_specs(owner: Owner, reads: Reads) -> list[Any]:
     kinds = {kind for provider in reads.providers.values() for kind in provider.kinds} - {
         ("", "Service")
@@ -42,6 +53,8 @@ def _list_route_specs(owner: Owner, reads: Reads) -> list[Any]:
 
 
 def _iter_weights(value: Any, service: str) -> Iterator[int]:
+    if isinstance(value, Mapping) and is_pinned_rule(value):
+        return
     own = value.get("weight") if isinstance(value, Mapping) else None
     if isinstance(own, int) and has_service_reference(value, service):
         yield own

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ingressctl.core import differences, findings
-from ingressctl.core.ports import EVERYTHING, Provider
+from ingressctl.core.ports import EVERYTHING, EXTENDED, Provider
 from ingressctl.core.source.permissions import READ, PolicyRule
 from ingressctl.plan import rbac
 
@@ -15,7 +15,9 @@ CAPABILITIES: Mapping[str, str] = {
     "exact-path": "exact paths (`:explain` of one model)",
     "regex-path": "regex paths (`:explain` of any model)",
     "regex-rewrite": "regex rewrites",
-    "header-match": "header matches (gRPC alongside REST)",
+    "header-match": "header matches (gRPC alongside REST, tag header)",
+    "response-headers": "response headers (variant name, sticky cookie)",
+    "mirror": "shadow traffic",
     "method-match": "method matches",
     "grpc": "gRPC to the backend",
     "set-headers": "setting request headers",
@@ -125,4 +127,4 @@ def _format_row(cells: Iterable[str]) -> str:
 
 def find_undescribed() -> frozenset[str]:
     """Return the capabilities that are missing from `CAPABILITIES`."""
-    return EVERYTHING - set(CAPABILITIES)
+    return (EVERYTHING | EXTENDED) - set(CAPABILITIES)

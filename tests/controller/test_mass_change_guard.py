@@ -271,3 +271,25 @@ async def test_change_within_the_limits_is_applied(cluster, server, guard):
         await cluster.serves(OLD)
         cluster.configure(disableIngressCreation=True)
         await cluster.serves(OLD, [])
+
+
+async def test_tag_hosts_are_protected_only_from_configuration_changes(cluster):
+    key = "serving.kserve.io/enable-tag-routing"
+
+    def count_tag_hosts():
+        specs = str([route["spec"] for route in cluster.routes()])
+        return len(re.findall(rf"stable-m\d-predictor-team-a\.{OLD}", specs))
+
+    async with cluster.run():
+        await cluster.deploy(lambda name: builders.service(name, annotations={key: "true"}))
+        cluster.configure(ingressDomain=TYPO)
+        await cluster.held()
+        await cluster.serves(TYPO)
+        assert count_tag_hosts() == len(NAMES)
+        cluster.configure()
+        await cluster.serves(TYPO, [])
+    for name in NAMES:
+        patch = {"metadata": {"annotations": {key: None}}}
+        cluster.server.patch("InferenceService", name, patch, namespace="team-a")
+    async with cluster.run():
+        await eventually("no tag hosts", lambda: not count_tag_hosts())

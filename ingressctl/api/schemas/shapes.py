@@ -416,10 +416,21 @@ class RouteFilter(_Shape):
     type: Text = None
     requestHeaderModifier: HeaderModifier | None = None
     responseHeaderModifier: HeaderModifier | None = None
+    requestMirror: RequestMirror | None = None
     urlRewrite: UrlRewrite | None = None
     requestRedirect: RequestRedirect | None = None
-    requestMirror: JsonObject | None = None
     extensionRef: JsonObject | None = None
+
+
+class Fraction(_Shape):
+    numerator: Number = None
+    denominator: Number = None
+
+
+class RequestMirror(_Shape):
+    backendRef: BackendRef | None = None
+    percent: Number = None
+    fraction: Fraction | None = None
 
 
 class BackendRef(_Shape):
@@ -613,10 +624,20 @@ class DirectResponse(_Shape):
     status: Number = None
 
 
+class Percentage(_Shape):
+    value: float | None = None
+
+
+class HTTPMirror(_Shape):
+    destination: Destination | None = None
+    percentage: Percentage | None = None
+
+
 class HTTPRule(_Shape):
     name: Text = None
     match: list[HTTPMatch] | None = None
     route: list[HTTPDestination] | None = None
+    mirrors: list[HTTPMirror] | None = None
     rewrite: HTTPRewrite | None = None
     redirect: HTTPRedirect | None = None
     directResponse: DirectResponse | None = None

@@ -246,7 +246,7 @@ def _compute_target_weights(route: Route) -> Mapping[str, int]:
     weights: dict[str, int] = {}
     for group in route.groups:
         for rule in group.rules:
-            for split in rule.splits:
+            for split in () if rule.pinned else rule.splits:
                 target = split.target
                 name = target.name if isinstance(target, Service) else target.host
                 weight = 100 if split.weight is None else split.weight

@@ -72,6 +72,7 @@ class Protector:
         if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, served, old):
             return self._protect_private(step, old, served, removed)
         removed -= _find_hosts_of_dropped_components(obj, removed)
+        removed -= _find_dropped_tag_hosts(step, served, removed)
         unexplained = removed & self._reader.find_removed(served, old) if old else removed
         held = step
         if old and (unexplained != removed or self._keeps_unknown_routes(old)):
@@ -177,6 +178,19 @@ def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:
     spec, service = obj.get("spec") or {}, ref_of(obj).name
     dropped = [f"{service}-{part}" for part in ("transformer", "explainer") if not spec.get(part)]
     return {name for name in names if any(component in name for component in dropped)}
+
+
+def _find_dropped_tag_hosts(step: ReconcileResult, served: Served, names: set[str]) -> set[str]:
+    """Tag hosts follow their canaries, so they are protected only with the predictor's host."""
+    predictor = f"{step.ref.name}-predictor"
+    kept = hosts.list_hosts(served.xds).union(*served.objects.values()) - names
+    affixes = [host.partition(predictor) for host in kept if predictor in host]
+    return {
+        name
+        for name in names
+        for prefix, _, suffix in affixes
+        if name.startswith(prefix) and name.endswith(f"-{predictor}{suffix}")
+    }
 
 
 def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) -> ReconcileResult:

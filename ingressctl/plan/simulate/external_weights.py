@@ -18,6 +18,7 @@ from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_external
 from ingressctl.core.ports import Emission
+from ingressctl.core.stored_routes import is_pinned_rule
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources import registry
@@ -56,9 +57,13 @@ def _preserve_weights(desired: Raw, canaries: Collection[str], reads: Reads) -> 
     live = [
         {identity(item): item.get("weight") for item in rule.get(backends) or ()}
         for rule in (stored.get("spec") or {}).get(field) or ()
+        if not is_pinned_rule(rule)
     ]
     saved, to_save, rules = _load_saved_weights(stored), [], []
     for rule in desired["spec"].get(field) or ():
+        if is_pinned_rule(rule):
+            rules.append(rule)
+            continue
         names = [identity(item) for item in rule.get(backends) or ()]
         if names and reads.differs(Switch.UPDATE_UNREADY_WEIGHTS):
             weights, rule_to_save = _resolve_weights(

@@ -320,6 +320,12 @@ EXAMPLES = (
         "IC3205",
         (standard(annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
         (knative(annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
+        compat="kserve",
+    ),
+    Example(
+        "IC3222",
+        (standard("m" * 40, annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
+        (standard("m" * 39, annotations={"serving.kserve.io/enable-tag-routing": "true"}),),
     ),
     Example(
         "IC3210", (knative(predictor={"timeout": 601}),), (knative(predictor={"timeout": 600}),)

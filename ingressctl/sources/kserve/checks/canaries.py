@@ -23,20 +23,21 @@ def check(context: KServeContext) -> Iterator[Finding]:
     """Report ineffective canary settings for each InferenceService."""
     for service in context.services:
         if context.get_mode(service) == "Standard":
-            yield from _check_standard_mode(service)
+            yield from _check_standard_mode(service, context)
         elif context.get_mode(service) == "Knative":
             yield from _check_knative_mode(service)
             yield from _check_percentages(service, context)
 
 
-def _check_standard_mode(service: InferenceService) -> Iterator[Finding]:
+def _check_standard_mode(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
     for component, spec in service.components:
         if spec.canaryTrafficPercent is not None:
             path = f"spec.{component}.canaryTrafficPercent"
             yield Finding.of(
                 "IC3202", service.ref, path=path, difference=Switch.VALIDATE_CANARY_PERCENT
             )
-    if service.annotations.get(TAG_ANNOTATION, "").lower() == "true":
+    has_tags = service.annotations.get(TAG_ANNOTATION, "").lower() == "true"
+    if has_tags and not context.settings.compat.differs(Switch.TAG_ROUTING):
         yield Finding.of("IC3205", service.ref, annotation=TAG_ANNOTATION)
     if not service.canaries:
         return

@@ -1,0 +1,66 @@
+"""The progress of a progressive rollout, which is stored in ``status.annotations``."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Annotated, Any, Literal
+
+import msgspec
+
+from ingressctl.api.refs import MAPPINGS, Raw
+
+PLAN_ANNOTATION = "ingressctl.dev/rollout"
+PROGRESS_ANNOTATION = "ingressctl.dev/rollout-progress"
+
+Phase = Literal["Progressing", "Succeeded", "RolledBack"]
+_Time = Annotated[datetime, msgspec.Meta(tz=True)]
+
+
+class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
+    """The state of a rollout. `step` starts at 1. In Knative mode, `canary` is a component."""
+
+    canary: str
+    phase: Phase
+    step: Annotated[int, msgspec.Meta(ge=1)]
+    steps: int
+    weight: Annotated[int, msgspec.Meta(ge=0, le=100)]
+    message: str = ""
+    revision: str = ""
+    """A hash of the canary's spec. The progress applies only to that spec."""
+    serving_since: _Time | None = None
+    """The start of the pause; None while the canary is unready or its weight is not routed."""
+    checked_at: _Time | None = None
+    """The time of this step's latest gate check."""
+    failures: int = 0
+    """The number of this step's checks in which a gate failed."""
+    inconclusive: int = 0
+    """The number of consecutive checks after the pause in which a gate had no usable result."""
+
+
+def read_progress(obj: Raw) -> Progress | None:
+    """Return the object's stored progress, or None if it is missing or malformed."""
+    text = _get_annotations(obj.get("status")).get(PROGRESS_ANNOTATION)
+    if not isinstance(text, str):
+        return None
+    try:
+        return msgspec.json.decode(text, type=Progress)
+    except (ValueError, RecursionError):
+        return None
+
+
+def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mapping[str, Any]:
+    """Return the status with its progress replaced, or removed if `progress` is None."""
+    current = _get_annotations(status)
+    if progress is None and PROGRESS_ANNOTATION not in current:
+        return status
+    annotations = {key: text for key, text in current.items() if key != PROGRESS_ANNOTATION}
+    if progress is not None:
+        annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(progress).decode()
+    rest = {key: value for key, value in status.items() if key != "annotations"}
+    return {**rest, "annotations": annotations} if annotations else rest
+
+
+def _get_annotations(status: object) -> Mapping[str, Any]:
+    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
+    return annotations if isinstance(annotations, MAPPINGS) else {}

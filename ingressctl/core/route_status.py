@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import MAPPINGS, Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.core import conditions
@@ -72,8 +73,9 @@ def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
 
 
 def encode(obj: Raw, desired: Status) -> Status:
-    """Return the object's stored status with the route part of `desired` in its annotations."""
+    """Return the stored status, annotated with the route part and rollout of `desired`."""
     stored, types = obj.get("status") or {}, _TYPES[obj["kind"]]
+    stored = rollouts.with_progress(stored, rollouts.read_progress({"status": desired}))
     ready = conditions.get_status(desired, types.route)
     if not ready:
         return _with_annotations(stored, {})

@@ -66,6 +66,10 @@ compat: better
 # deleting old backends. Null uses the controller's default.
 settleSeconds: null
 
+# -- Prometheus server that evaluates the gates of progressive rollouts, such as
+# `http://prometheus.monitoring:9090`.
+prometheusUrl: ""
+
 massChangeGuard:
   # -- Require approval before a configuration change, flag change or upgrade removes served hosts
   # from many services.

@@ -8,6 +8,7 @@ from typing import Annotated, Any, Literal
 
 import msgspec
 
+from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.refs import MAPPINGS, Raw
 
 PLAN_ANNOTATION = "ingressctl.dev/rollout"
@@ -27,7 +28,10 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     weight: Annotated[int, msgspec.Meta(ge=0, le=100)]
     message: str = ""
     revision: str = ""
-    """A hash of the canary's spec. The progress applies only to that spec."""
+    """A hash of the canary's model. The progress applies only to that model."""
+    held: bool = False
+    """Whether the weight stays at 0 until the pods of a rolled-back model are replaced."""
+    waiting_since: _Time | None = None
     serving_since: _Time | None = None
     """The start of the pause; None while the canary is unready or its weight is not routed."""
     checked_at: _Time | None = None
@@ -35,7 +39,26 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     failures: int = 0
     """The number of this step's checks in which a gate failed."""
     inconclusive: int = 0
-    """The number of consecutive checks after the pause in which a gate had no usable result."""
+    """The number of checks after the pause in which a gate had no usable result."""
+
+
+class RolloutState(msgspec.Struct, frozen=True):
+    """What a reconcile observed about a rollout."""
+
+    plan: Plan
+    progress: Progress
+    names: Mapping[str, str]
+    """The values of the placeholders in gate queries."""
+    is_updated: bool
+    """Whether the canary runs no earlier model."""
+    waiting_for: str
+    """What must happen before the pause counts, or "" if the canary is serving its weight."""
+
+
+def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:
+    """Return the progress at the start of a step."""
+    weight = plan.steps[step - 1].weight
+    return Progress(canary, "Progressing", step, len(plan.steps), weight, revision=revision)
 
 
 def read_progress(obj: Raw) -> Progress | None:

@@ -185,6 +185,14 @@ class ProcessFlags:
     ] = 90.0
     log_format: options.LogFormat = "json"
     log_level: options.LogLevel = "info"
+    prometheus_url: Annotated[
+        str,
+        typer.Option(
+            "--prometheus-url",
+            metavar="URL",
+            help="Prometheus server that evaluates the gates of progressive rollouts.",
+        ),
+    ] = ""
 
 
 @options.command
@@ -239,6 +247,7 @@ def _build_config(
             workers=process.workers,
             dry_run=process.dry_run,
             probes=_parse_probes(process.probe_gateway),
+            prometheus_url=_check_prometheus_url(process.prometheus_url),
             guard=GuardOptions(
                 enabled=process.mass_change_guard,
                 percent=process.mass_change_percent,
@@ -319,6 +328,17 @@ def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kin
 def _get_controller_name(kind: Kind) -> str:
     """Return a kind's name for --controllers, prefixing Knative's ambiguous kinds."""
     return f"knative{kind[1]}".lower() if kind in engine.SECOND_HOPS else kind[1].lower()
+
+
+def _check_prometheus_url(url: str) -> str:
+    from ingressctl.cluster.client import prometheus
+
+    if url:
+        try:
+            prometheus.parse_url(url)
+        except prometheus.PrometheusError as error:
+            raise CommandError.of("invalid --prometheus-url", str(error)) from None
+    return url
 
 
 def _parse_probes(texts: list[str]) -> dict[str, str]:

@@ -20,6 +20,7 @@ from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
+from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import NotLeaderError, PlanWriter, WriteResult
@@ -33,7 +34,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Lookup
 from ingressctl.plan import registry
-from ingressctl.plan.apply import gateway_probes, planner, served_hosts
+from ingressctl.plan.apply import gateway_probes, planner, propagation, served_hosts
 from ingressctl.plan.apply.write_conflicts import ConflictTracker
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import ReconcileResult
@@ -57,7 +58,8 @@ class ControllerOptions:
     """Tuning options for the reconcile loop.
 
     `settle` is the time in seconds that a route change is given to reach the gateway. `probes`
-    holds the addresses of gateways to probe before reporting Ready.
+    holds the addresses of gateways to probe before reporting Ready. `prometheus_url` is the server
+    that evaluates rollout gates.
     """
 
     settle: float = 5.0
@@ -65,6 +67,7 @@ class ControllerOptions:
     dry_run: bool = False
     probes: Mapping[str, str] = field(default_factory=dict)
     guard: GuardOptions = field(default_factory=GuardOptions)
+    prometheus_url: str = field(default="", repr=False)
 
 
 class Controller:
@@ -125,6 +128,7 @@ class Controller:
         self._now = client.now
         self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue)
+        self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
@@ -149,6 +153,7 @@ class Controller:
                 )
         finally:
             await self._prober.stop()
+            await self._rollouts.stop()
 
     def requeue(self, ref: Ref) -> None:
         """Requeue an object because something it was waiting for has happened."""
@@ -175,6 +180,7 @@ class Controller:
     def abort_writes(self) -> None:
         """Abort all in-flight writes, because another replica may become the leader."""
         self._writer.abort_writes()
+        self._rollouts.cancel_checks()
 
     async def close(self, seconds: float) -> None:
         """Reject new writes and wait up to `seconds` for in-flight ones."""
@@ -243,6 +249,7 @@ class Controller:
             context=self._build_apply_context(result),
             now=self._now(),
         )
+        plan = self._advance_rollout(obj, result, plan)
         self.cache.store.release_caches()
         if self._should_defer_status(ref, plan):
             plan = plan.without_status()
@@ -254,6 +261,19 @@ class Controller:
         if self._options.probes and not self._options.dry_run and self._may_write():
             self._probe(result, plan)
         return plan, write_result
+
+    def _advance_rollout(
+        self, obj: Raw, result: ReconcileResult, plan: planner.WritePlan
+    ) -> planner.WritePlan:
+        """Only the leader advances a rollout. Other replicas follow the stored progress."""
+        if result.outcome.rollout is None or not self._may_write():
+            self._rollouts.forget(result.ref)
+            return plan
+        context, now = self._build_apply_context(result), self._now()
+        delay = propagation.compute_delay(
+            obj, result, self.cache.store, context, now, routed=plan.routed
+        )
+        return self._rollouts.advance(obj, result, plan, delay=delay, now=now)
 
     def _should_defer_status(self, ref: Ref, plan: planner.WritePlan) -> bool:
         """Return whether to hold back the status while gateways process a bulk update."""
@@ -343,6 +363,7 @@ class Controller:
         self.queue.forget(ref)
         self._reporter.forget(ref)
         self._prober.forget(ref)
+        self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)
 

@@ -38,6 +38,8 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     RoutingResult,
     StatusDraft,
 )
+from ingressctl.sources.kserve.inferenceservice.rollout import phase as rollout_phase
+from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.routes import knative_mode, standard_mode
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
@@ -67,7 +69,9 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         if deployment_mode == "Knative" and not initial_scale.is_valid(service, reads):
             service = service.without_annotation(initial_scale.ANNOTATION)
         scope = ServiceScope(service, config, deployment_mode, draft, reads)
-        return _build_outcome(scope, _reconcile_components(scope, now))
+        return rollout_phase.reconcile(
+            scope, lambda weighted: _build_outcome(weighted, _reconcile_components(weighted, now))
+        )
     except FieldTypeError as error:
         return rejection.reject_malformed(obj, error, reads)
     except configmaps.ConfigError as error:
@@ -80,6 +84,7 @@ def reconcile_routes(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         service = views.get_view(obj, reads.world)
         config = configuration.load(reads)
         deployment_mode = deployment_modes.resolve(service, config, reads)
+        service = rollout_target.with_stored_weight(service, deployment_mode)
         draft = StatusDraft.of(service, reads)
         routing, provider = run_routing_phase(service, config, deployment_mode, {}, draft, reads)
     except FieldTypeError as error:
@@ -105,6 +110,7 @@ def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         service = views.get_view(obj, reads.world)
         config = configuration.load(reads)
         deployment_mode = deployment_modes.resolve(service, config, reads)
+        service = rollout_target.with_stored_weight(service, deployment_mode)
         draft = StatusDraft.of(service, reads)
         components_phase.observe(ServiceScope(service, config, deployment_mode, draft, reads))
     except FieldTypeError as error:
@@ -205,6 +211,7 @@ def _keep_existing(
         return Outcome(keep=keep)
     if name not in reads.providers or reads.providers[name].kinds:
         return Outcome(keep=keep)
+    service = rollout_target.with_stored_weight(service, deployment_mode)
     draft = StatusDraft.of(service, reads)
     draft.leaving = handover.list_stored_leaving_canaries(
         ServiceScope(service, config, deployment_mode, draft, reads)

@@ -17,6 +17,7 @@ from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration, deployment_modes, visibility
+from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 
 _MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", *FRAMEWORKS))
 """Older KServe releases admitted these fields. They have no effect, so deployed services may keep
@@ -31,7 +32,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     if errors and service.status.get("components"):
         errors = tuple(error for error in errors if error.path not in _MODEL_NAME_PATHS)
     check_split = _check_backend_count if mode == "Standard" else _check_revision_split
-    return errors or tuple(check_split(service, reads))
+    return errors or (*check_split(service, reads), *rollout_target.find_errors(service, mode))
 
 
 def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[Refusal, ...]:

@@ -73,6 +73,9 @@ spec:
         {{- if not (kindIs "invalid" .Values.settleSeconds) }}
         - --settle-seconds={{ .Values.settleSeconds }}
         {{- end }}
+        {{- with .Values.prometheusUrl }}
+        - {{ printf "--prometheus-url=%s" . | quote }}
+        {{- end }}
         {{- if hasKey .Values "massChangeGuard" }}
         - --{{ if not .Values.massChangeGuard.enabled }}no-{{ end }}mass-change-guard
         - --mass-change-percent={{ int .Values.massChangeGuard.percent }}

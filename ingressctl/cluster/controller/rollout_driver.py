@@ -1,0 +1,100 @@
+"""Advance rollouts on the leader. Gates are queried in background tasks, never by a worker."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Mapping
+from datetime import datetime
+from typing import NamedTuple
+
+from ingressctl.api.formats import promql
+from ingressctl.api.kserve.rollout_plans import Gate
+from ingressctl.api.kserve.rollouts import RolloutState
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.client import prometheus
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.values import replace
+from ingressctl.plan.apply import rollout_steps, rollout_writes
+from ingressctl.plan.apply.planner import WritePlan
+from ingressctl.plan.apply.rollout_steps import GateCheck, GateResult
+from ingressctl.plan.simulate.engine import ReconcileResult
+
+QUERY_TIMEOUT_SECONDS = 10.0
+MAX_CONCURRENT_QUERIES = 16
+MAX_ERROR_LENGTH = 300
+
+
+class _PendingCheck(NamedTuple):
+    state: RolloutState
+    task: asyncio.Task[GateCheck]
+
+
+class RolloutDriver:
+    """Adds rollout progress to write plans. `requeue` is called when a gate check finishes."""
+
+    def __init__(self, prometheus_url: str, requeue: Callable[[Ref], None]) -> None:
+        self._url = prometheus_url
+        self._requeue = requeue
+        self._checks: dict[Ref, _PendingCheck] = {}
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT_QUERIES)
+
+    def advance(
+        self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, delay: float, now: datetime
+    ) -> WritePlan:
+        """Return the plan with the next progress. Routes need `delay` more seconds to propagate."""
+        ref, state = result.ref, result.outcome.rollout
+        if state is None or is_paused(obj):
+            self.forget(ref)
+            return plan
+        state = rollout_writes.wait_for_routes(state, result, delay)
+        decision = rollout_steps.decide(state, self._take_check(ref, state), now)
+        if decision.needs_check and ref not in self._checks:
+            task = asyncio.create_task(self._check_gates(state, now))
+            task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
+            self._checks[ref] = _PendingCheck(state, task)
+        remaining = (decision.due - now).total_seconds() if decision.due else None
+        again = min(filter(None, (plan.again, delay, remaining)), default=None)
+        return replace(rollout_writes.add_progress(plan, obj, decision.progress), again=again)
+
+    def forget(self, ref: Ref) -> None:
+        """Cancel an object's gate check and discard its result."""
+        if pending := self._checks.pop(ref, None):
+            pending.task.cancel()
+
+    def cancel_checks(self) -> None:
+        """Cancel all gate checks."""
+        for ref in tuple(self._checks):
+            self.forget(ref)
+
+    async def stop(self) -> None:
+        """Cancel all gate checks and wait for their connections to close."""
+        tasks = [pending.task for pending in self._checks.values()]
+        self.cancel_checks()
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+    def _take_check(self, ref: Ref, state: RolloutState) -> GateCheck | None:
+        """Return a finished check once, unless the rollout has changed since it started."""
+        pending = self._checks.get(ref)
+        if pending is None or pending.state != state:
+            self.forget(ref)
+            return None
+        return self._checks.pop(ref).task.result() if pending.task.done() else None
+
+    async def _check_gates(self, state: RolloutState, now: datetime) -> GateCheck:
+        queries = (self._check_gate(gate, state.names) for gate in state.plan.gates)
+        return GateCheck(now, tuple(await asyncio.gather(*queries)))
+
+    async def _check_gate(self, gate: Gate, names: Mapping[str, str]) -> GateResult:
+        try:
+            samples = await self._query(promql.substitute(gate.query, names))
+        except prometheus.PrometheusError as error:
+            return GateResult("inconclusive", f"gate {gate.name}: {error}"[:MAX_ERROR_LENGTH])
+        return rollout_steps.evaluate_gate(gate, [sample.value for sample in samples])
+
+    async def _query(self, expression: str) -> list[prometheus.Sample]:
+        if not self._url:
+            raise prometheus.PrometheusError(
+                "Prometheus is not configured; set --prometheus-url or the chart's prometheusUrl"
+            )
+        async with self._slots:
+            return await prometheus.query(self._url, expression, timeout=QUERY_TIMEOUT_SECONDS)

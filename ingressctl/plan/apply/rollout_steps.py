@@ -1,0 +1,111 @@
+"""Decide whether a rollout waits, checks its gates, advances or rolls back."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Literal, NamedTuple
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_plans import Gate, Plan
+from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.core.values import replace
+
+
+class GateResult(NamedTuple):
+    """The verdict on one gate, and the reason unless it passed."""
+
+    verdict: Literal["passed", "failed", "inconclusive"]
+    message: str = ""
+
+
+class GateCheck(NamedTuple):
+    """The results of all gates, and the time at which they were requested."""
+
+    time: datetime
+    results: tuple[GateResult, ...]
+
+
+class Decision(NamedTuple):
+    """The progress to store, when to decide again, and whether to query the gates now."""
+
+    progress: Progress
+    due: datetime | None = None
+    needs_check: bool = False
+
+
+def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
+    """Pass only if there are values and all of them are finite and within the bounds."""
+    for value in values:
+        if value > gate.max:
+            return GateResult("failed", f"gate {gate.name}: {value:g} is above {gate.max:g}")
+        if value < gate.min:
+            return GateResult("failed", f"gate {gate.name}: {value:g} is below {gate.min:g}")
+    if values and all(map(math.isfinite, values)):
+        return GateResult("passed")
+    returned = "NaN or infinity" if values else "no data"
+    return GateResult("inconclusive", f"gate {gate.name}: the query returned {returned}")
+
+
+def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Return the next progress. `check` is the response to an earlier `needs_check`."""
+    plan, progress = state.plan, state.progress
+    if progress.phase != "Progressing":
+        return Decision(progress)
+    if progress.held and state.is_updated:
+        return Decision(rollouts.start_step(plan, 1, progress.canary, progress.revision))
+    if state.waiting_for:
+        return _wait(state, now)
+    since = progress.serving_since or now
+    pause = plan.steps[progress.step - 1].pause
+    end = since + (max(pause, plan.interval) if plan.gates else pause)
+    pausing = f"pausing until {end:%Y-%m-%dT%H:%M:%SZ}"
+    if progress.serving_since is None or not plan.gates:
+        progress = replace(progress, serving_since=since, waiting_since=None, message=pausing)
+    if not plan.gates:
+        return Decision(_advance(plan, progress)) if now >= end else Decision(progress, end)
+    if check is not None:
+        return Decision(_apply_check(plan, replace(progress, message=pausing), check, end))
+    last = max(since, progress.checked_at or since)
+    due = min(last + plan.interval, end) if last < end else last + plan.interval
+    return Decision(progress, needs_check=True) if now >= due else Decision(progress, due)
+
+
+def _wait(state: RolloutState, now: datetime) -> Decision:
+    """Reset the pause, and roll back once the wait exceeds the plan's timeout."""
+    since, timeout = state.progress.waiting_since or now, state.plan.ready_timeout
+    message = f"waiting for {state.waiting_for}"
+    if timeout and now >= since + timeout:
+        return Decision(_roll_back(state.progress, f"timed out {message}"))
+    progress = replace(state.progress, serving_since=None, waiting_since=since, message=message)
+    return Decision(progress, since + timeout if timeout else None)
+
+
+def _apply_check(plan: Plan, progress: Progress, check: GateCheck, end: datetime) -> Progress:
+    """Count a check. Missing data is expected early in a step, so it counts only after `end`."""
+    is_final = check.time >= end
+    progress = replace(progress, checked_at=check.time)
+    problems = [result for result in check.results if result.verdict != "passed"]
+    if not problems:
+        return _advance(plan, progress) if is_final else progress
+    message = "; ".join(result.message for result in problems)
+    if any(result.verdict == "failed" for result in problems):
+        progress = replace(progress, failures=progress.failures + 1)
+        message += f" (failed check {progress.failures} of {plan.failure_limit})"
+    elif is_final:
+        progress = replace(progress, inconclusive=progress.inconclusive + 1)
+        message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
+    if progress.failures >= plan.failure_limit or progress.inconclusive >= plan.inconclusive_limit:
+        return _roll_back(progress, message)
+    return replace(progress, message=message)
+
+
+def _advance(plan: Plan, progress: Progress) -> Progress:
+    if progress.step < len(plan.steps):
+        return rollouts.start_step(plan, progress.step + 1, progress.canary, progress.revision)
+    return replace(progress, phase="Succeeded", message="all steps completed")
+
+
+def _roll_back(progress: Progress, message: str) -> Progress:
+    return replace(progress, phase="RolledBack", weight=0, message=message)

@@ -1,0 +1,1 @@
+"""Apply a progressive rollout to a service. `plan.apply.rollout_steps` advances it."""

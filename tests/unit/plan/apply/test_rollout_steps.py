@@ -1,0 +1,57 @@
+"""The step decision, driven by a simulated clock."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.plan.apply.rollout_steps import GateCheck, GateResult, decide
+
+START = datetime(2030, 1, 1, tzinfo=UTC)
+STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"
+GATED = STEPS + "gates: [{name: errors, query: up, max: 1e-3}]\n"
+
+
+def simulate(text, verdict=lambda _: "passed", unready=()):
+    """Return the final phase and the second at which each weight was set."""
+    plan = rollout_plans.parse(text)
+    progress, weights = rollouts.start_step(plan, 1, "blue", "a"), {}
+    for second in range(600):
+        now = START + timedelta(seconds=second)
+        state = rollouts.RolloutState(plan, progress, {}, True, "pods" * (second in unready))
+        decision = decide(state, None, now)
+        if decision.needs_check:
+            results = (GateResult("passed"), GateResult(verdict(second)))
+            decision = decide(state, GateCheck(now, results), now)
+        assert decision.due is None or decision.due > now
+        progress = rollouts.read_progress({"status": rollouts.with_progress({}, decision.progress)})
+        weights.setdefault(progress.weight, second)
+    return progress.phase, weights
+
+
+@pytest.mark.parametrize("text", [STEPS, GATED])
+def test_pause_counts_only_while_serving(text):
+    assert simulate(text) == ("Succeeded", {10: 0, 100: 100})
+    assert simulate(text, unready=range(50, 200)) == ("Succeeded", {10: 0, 100: 300})
+    assert simulate(text, unready=range(600)) == ("Progressing", {10: 0})
+
+
+@pytest.mark.parametrize(
+    ("verdict", "seconds", "expected"),
+    [
+        ("failed", range(91), ("RolledBack", {10: 0, 0: 90})),
+        ("failed", range(61), ("Succeeded", {10: 0, 100: 100})),
+        ("failed", [100], ("Succeeded", {10: 0, 100: 130})),
+        ("failed", range(101, 600), ("RolledBack", {10: 0, 100: 100, 0: 191})),
+        ("inconclusive", range(95, 150), ("Succeeded", {10: 0, 100: 160})),
+        ("inconclusive", range(600), ("RolledBack", {10: 0, 0: 370})),
+    ],
+)
+def test_gates(verdict, seconds, expected):
+    assert simulate(GATED, lambda second: verdict if second in seconds else "passed") == expected
+
+
+def test_ready_timeout():
+    text = STEPS + "readyTimeout: 1m"
+    assert simulate(text, unready=range(20, 600)) == ("RolledBack", {10: 0, 0: 80})
+    assert simulate(text, unready={*range(50), *range(60, 110)})[0] == "Succeeded"

@@ -1,0 +1,138 @@
+"""How the reconciler applies a rollout plan and its stored progress."""
+
+import pytest
+
+from ingressctl.api import admission
+from ingressctl.api.kserve import rollouts
+from ingressctl.core.values import replace
+from tests.unit.plan.simulate.simulation import Simulation, canaries, service
+
+PLAN = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
+NEW_MODEL = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/new"}}
+
+
+def annotate(cluster, value, key=rollouts.PLAN_ANNOTATION):
+    cluster.patch({"metadata": {"annotations": {key: value}}})
+
+
+def progress(cluster):
+    return rollouts.read_progress(cluster.world.get(cluster.ref))
+
+
+def store(cluster, **changes):
+    cluster.patch({"status": rollouts.with_progress({}, replace(progress(cluster), **changes))})
+
+
+def edit_canary(cluster, **fields):
+    (canary,) = canaries(0)
+    cluster.patch({"spec": {"canary": [{**canary, "predictor": canary["predictor"] | fields}]}})
+
+
+def start(provider="istio"):
+    cluster = Simulation(service(canary=canaries(0)), provider)
+    annotate(cluster, PLAN)
+    return cluster
+
+
+@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
+def test_step_renders_like_a_fixed_weight(provider):
+    cluster = start(provider)
+    store(cluster, step=2, weight=50)
+    fixed = Simulation(service(canary=canaries(50)), provider)
+    assert (cluster.specs, cluster.xds) == (fixed.specs, fixed.xds)
+    annotate(cluster, "steps: [")
+    cluster.restart()
+    assert (cluster.specs, cluster.xds) == (fixed.specs, fixed.xds)
+    annotate(cluster, None)
+    assert cluster.status["canaryStatuses"][0]["trafficPercent"] == 0
+    assert "annotations" not in cluster.status
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("", "not a mapping"),
+        ("steps: [", "line 1: invalid YAML"),
+        ("steps: &a [*a]", "invalid YAML"),
+        ("steps: []", "one or more steps"),
+        ("steps: [{weight: 101}]", "steps[0].weight"),
+        ("steps: [{weight: 1.5}]", "whole number"),
+        ("steps: [{weight: 50}, {weight: 10}]", "lower than the previous"),
+        ("steps: [{weight: 1, pause: 5}]", "steps[0].pause"),
+        ("steps: [{weight: 1, pause: 99999999999h}]", "one year"),
+        (PLAN + PLAN, "duplicate key 'steps'"),
+        (PLAN + "prometheus: http://example.com", "unknown field `prometheus`"),
+        (PLAN + "interval: 1ms", "1s or more"),
+        (PLAN + "gates: [{name: a, query: up}]", "no threshold"),
+        (PLAN + "gates: [{name: a, query: up, min: nan, max: 1}]", "between min and max"),
+        (PLAN + "gates: [{name: a, query: '${name}', max: 1}]", "must be inside"),
+        (PLAN + """gates: [{name: a, query: '"${x}"', max: 1}]""", "unknown placeholder"),
+        (PLAN, "several canaries"),
+        (PLAN + "canary: c7", "unknown canary 'c7' (use one of: c0, c1)"),
+        (PLAN + "canary: c0", "use at most 80"),
+    ],
+)
+def test_invalid_plan_changes_nothing(text, message):
+    cluster = Simulation(service(canary=canaries(5, 20)))
+    before = cluster.specs
+    annotate(cluster, text)
+    assert cluster.ready["reason"] == "InvalidSpec"
+    assert message in cluster.ready["message"]
+    assert cluster.specs == before
+
+
+def test_external_weights_conflict_with_a_plan():
+    cluster = start()
+    annotate(cluster, "external", "ingressctl.dev/weights")
+    assert "another controller" in cluster.ready["message"]
+
+
+@pytest.mark.parametrize(
+    "restart", [lambda c: edit_canary(c, **NEW_MODEL), lambda c: annotate(c, PLAN + "attempt: 2")]
+)
+def test_rollback_lasts_until_the_model_or_attempt_changes(restart):
+    cluster, uris = start(), [{"uri": "gs://models/a"}]
+    edit_canary(cluster, model=None, sklearn={}, storageUris=uris)
+    store(cluster, phase="RolledBack", weight=0)
+    edit_canary(cluster, model=None, sklearn={}, storageUris=uris, minReplicas=1)
+    cluster.patch(admission.default(cluster.world.get(cluster.ref), config={}, differs=bool))
+    annotate(cluster, "steps: [{weight: 30}]")
+    annotate(cluster, "true", "serving.kserve.io/stop")
+    annotate(cluster, None, "serving.kserve.io/stop")
+    assert (progress(cluster).phase, cluster.ready["status"]) == ("RolledBack", "True")
+    annotate(cluster, PLAN)
+    restart(cluster)
+    assert (progress(cluster).phase, progress(cluster).weight) == ("Progressing", 10)
+
+
+def test_editing_steps_keeps_the_position():
+    cluster = start()
+    store(cluster, step=2, weight=50)
+    annotate(cluster, "steps: [{weight: 50}, {weight: 80}]")
+    assert (progress(cluster).step, progress(cluster).weight) == (1, 50)
+    store(cluster, phase="Succeeded", step=2, weight=80)
+    annotate(cluster, PLAN)
+    assert (progress(cluster).phase, progress(cluster).weight) == ("Progressing", 100)
+
+
+def test_plan_may_stay_after_promotion():
+    cluster = start()
+    cluster.patch({"spec": {"canary": None}})
+    assert (progress(cluster), cluster.ready["status"]) == (None, "True")
+
+
+def test_knative_rolls_out_only_new_revisions():
+    def shares():
+        traffic = cluster.status["components"]["predictor"]["traffic"]
+        return {int(item["revisionName"][-5:]): item["percent"] for item in traffic}
+
+    cluster = Simulation(service("Knative"))
+    cluster.patch({"spec": {"predictor": NEW_MODEL}})
+    annotate(cluster, PLAN)
+    assert (progress(cluster).phase, shares()) == ("Succeeded", {2: 100})
+    cluster.patch({"spec": {"predictor": {"model": {"storageUri": "gs://models/3"}}}})
+    assert shares() == {3: 10, 2: 90}
+    store(cluster, step=3, weight=100)
+    assert shares() == {3: 100}
+    store(cluster, phase="RolledBack", weight=0)
+    assert shares() == {3: 0, 2: 100}

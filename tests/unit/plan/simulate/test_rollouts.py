@@ -4,8 +4,10 @@ import pytest
 
 from ingressctl.api import admission
 from ingressctl.api.kserve import rollouts
+from ingressctl.core import findings
 from ingressctl.core.values import replace
-from tests.unit.plan.simulate.simulation import Simulation, canaries, service
+from ingressctl.plan.simulate import engine
+from tests.unit.plan.simulate.simulation import NOW, Simulation, canaries, service
 
 PLAN = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
 NEW_MODEL = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/new"}}
@@ -136,3 +138,16 @@ def test_knative_rolls_out_only_new_revisions():
     assert shares() == {3: 100}
     store(cluster, phase="RolledBack", weight=0)
     assert shares() == {3: 0, 2: 100}
+
+
+def test_knative_plan_needs_managed_workloads():
+    def warnings():
+        (step,) = engine.run(cluster.world, cluster.settings, now=NOW).steps
+        return [findings.format_message(item) for item in step.findings if item.code == "IC7201"]
+
+    cluster = Simulation(service("Knative"))
+    annotate(cluster, PLAN)
+    assert warnings() == []
+    cluster.restart(write=frozenset({"routes"}))
+    assert "in Knative mode" in warnings()[0]
+    assert progress(cluster) is None

@@ -69,7 +69,7 @@ class RolloutRunner:
         self._bed.apply(yaml.safe_dump(service.build_config(domains[0])))
         proxy = CrashProxy(self._bed, should_crash, before=before, on_write=scenario.observe_write)
         try:
-            with self._supervise(proxy, name) as supervisor:
+            with self.supervise(proxy, name) as supervisor:
                 self._traffic_path.begin()
                 report = scenario.run(supervisor, proxy)
         finally:
@@ -78,14 +78,16 @@ class RolloutRunner:
         return report
 
     @contextmanager
-    def _supervise(self, proxy: CrashProxy, name: str) -> Iterator[ControllerSupervisor]:
+    def supervise(
+        self, proxy: CrashProxy, name: str, *flags: str
+    ) -> Iterator[ControllerSupervisor]:
         """Keep a controller running behind the crash proxy."""
         self._loop.run(proxy.__aenter__())
         try:
             supervisor = ControllerSupervisor(
                 self._bed,
                 proxy,
-                self._build_flags(),
+                (*self._build_flags(), *flags),
                 kubeconfig=proxy.kubeconfig(self._account, self._bed.folder / f"{name}.kubeconfig"),
                 name=name,
             )

@@ -32,6 +32,7 @@ class TrafficPath:
     begin: Callable[[], None] = _do_nothing
     drains: bool = False
     """Whether the proxy reports in-flight requests, so that backends are kept until they finish."""
+    metrics_address: str = ""
 
 
 def create_istio_path(bed: Bed, provider: str) -> TrafficPath:
@@ -62,7 +63,15 @@ def create_envoy_path(bed: Bed) -> TrafficPath:
         f"--gateway-port={gateway_port}",
         "--gateway-address=127.0.0.1",
     )
-    return TrafficPath("envoy", f"127.0.0.1:{gateway_port}", values, flags, begin, drains=True)
+    return TrafficPath(
+        "envoy",
+        f"127.0.0.1:{gateway_port}",
+        values,
+        flags,
+        begin,
+        drains=True,
+        metrics_address=f"127.0.0.1:{envoy.health}",
+    )
 
 
 def _build_values(provider: str) -> dict[str, Any]:

@@ -720,6 +720,14 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "the API server rejected {object}: {text}",
         "fix the reported problem; the write is retried automatically",
     ),
+    FindingDefinition(
+        "IC7201",
+        "warning",
+        "rollout plan ignored",
+        "the rollout plan has no effect, because another controller splits the traffic in {mode} "
+        "mode",
+        "use Standard mode, or Knative mode with --write routes,workloads",
+    ),
 )
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.values import Value, replace
@@ -162,6 +163,8 @@ class Outcome(Value, frozen=True):
     keep: Keep = Keep()
     answers_for: str = ""
     serving: tuple[str, ...] = ()
+    rollout: RolloutState | None = None
+    """The progressive rollout for the controller to advance."""
 
 
 def unreadable(fault: FieldTypeError, keep: Keep) -> Outcome:

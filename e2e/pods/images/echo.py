@@ -3,7 +3,7 @@
 One port serves HTTP/1.1, WebSockets, server-sent events, cleartext HTTP/2 and gRPC, detected from a
 connection's first bytes. After SIGTERM it fails its readiness probe but keeps serving until DRAIN
 seconds have passed and no request is in flight. It is configured by the environment variables PORT,
-GRPC_PORT (an identical second port), DRAIN and READY_AFTER.
+GRPC_PORT (an identical second port), DRAIN, READY_AFTER and STATUS (of HTTP/1.1 echo responses).
 """
 
 from __future__ import annotations
@@ -35,6 +35,7 @@ class Echo:
         self.version = os.environ.get("VERSION", "")
         self._ready_at = time.monotonic() + float(os.environ.get("READY_AFTER", "0"))
         self._drain = float(os.environ.get("DRAIN", "1"))
+        self._status = int(os.environ.get("STATUS", "200"))
         self._failing = False
         self._busy = 0
         self._calls: set[asyncio.Transport] = set()
@@ -106,6 +107,7 @@ class Echo:
                 "headers": {name.lower(): value for name, value in request.headers.items()},
                 "body": body.decode(errors="replace"),
             },
+            status=self._status,
             headers={"X-Pod": self.name},
         )
 

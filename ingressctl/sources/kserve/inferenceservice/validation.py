@@ -18,6 +18,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration, deployment_modes, visibility
 from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
+from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 
 _MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", *FRAMEWORKS))
 """Older KServe releases admitted these fields. They have no effect, so deployed services may keep
@@ -35,6 +36,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     return (
         errors
         or tuple(check_split(service, reads))
+        or tuple(rollout_target.find_errors(service, mode))
         or variant_validation.find_errors(service, mode, reads)
     )
 

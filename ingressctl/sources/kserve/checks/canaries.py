@@ -38,10 +38,6 @@ def _check_standard_mode(service: InferenceService) -> Iterator[Finding]:
             )
     if service.annotations.get(TAG_ANNOTATION, "").lower() == "true":
         yield Finding.of("IC3205", service.ref, annotation=TAG_ANNOTATION)
-    if not service.canaries:
-        return
-    if service.spec.transformer is not None:
-        yield Finding.of("IC3204", service.ref, path="spec.canary")
 
 
 def _check_knative_mode(service: InferenceService) -> Iterator[Finding]:

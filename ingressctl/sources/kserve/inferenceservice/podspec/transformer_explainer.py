@@ -1,6 +1,6 @@
 """Build the pods of transformers and explainers.
 
-They use no serving runtime, get KServe's default arguments and always call the stable predictor.
+They use no serving runtime and get KServe's default arguments, including the predictor's host.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import art_explainer, pods
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ISVC_NAME, MAIN, ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -19,9 +20,10 @@ def build_pod(component: str, raw: Raw, typed: Component, scope: ServiceScope) -
     """Return the pod of a transformer or explainer. Raises ConfigError."""
     service, reads = scope.service, scope.reads
     containers = tuple(raw.get("containers") or ()) or ({},)
-    default_args = _build_default_args(
-        typed, service, scope.draft.former or service.object_name("predictor")
-    )
+    predictor = scope.draft.former or service.object_name("predictor")
+    if component == "transformer" and scope.is_standard:
+        predictor = in_cluster.resolve_service_name(service, predictor, reads)
+    default_args = _build_default_args(typed, service, predictor)
     if raw.get("art"):
         first = art_explainer.build_container(raw["art"], default_args, reads=reads)
     else:

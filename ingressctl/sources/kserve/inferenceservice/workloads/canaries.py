@@ -20,6 +20,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
     strategic_merge,
 )
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 NOT_INHERITED = frozenset(
     (
@@ -115,12 +116,22 @@ def compute_canary_replicas(canary: Canary, service: InferenceService, *, reads:
 def compute_stable_replicas(
     service: InferenceService, ready: Iterable[Canary], *, reads: Reads
 ) -> int | None:
-    """Return minReplicas minus the ready canaries' replicas (at least 1), or None."""
+    """Return minReplicas minus the ready canaries' replicas (at least 1), or None.
+
+    Nothing is subtracted if traffic bypasses the split. Raises ConfigError.
+    """
     min_replicas = service.spec.predictor.minReplicas
     if min_replicas is None:
         return None
     canary_replicas = sum(_count_canary_replicas(canary, service, reads) for canary in ready)
-    return max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
+    remaining = max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
+    if (
+        remaining < min_replicas
+        and reads.differs(Switch.GRADUAL_STABLE_SCALE_DOWN)
+        and split_bypass.is_bypassed(service, reads)
+    ):
+        return min_replicas
+    return remaining
 
 
 def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Reads) -> int:

@@ -1,0 +1,44 @@
+"""HTTPRoutes whose parent is a Service, which a service mesh applies to calls to that Service."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import naming
+from ingressctl.core.model import Group
+from ingressctl.core.world import Reads
+
+
+def build_parent_ref(group: Group) -> dict[str, Any]:
+    """Return the parentRef of a group that is bound to a Service port."""
+    return {"group": "", "kind": "Service", "name": get_name(group), "port": group.mesh_port}
+
+
+def get_name(group: Group) -> str:
+    """Return the name of the Service that a group is bound to."""
+    return group.hosts[0].name.partition(".")[0]
+
+
+def is_producer(parent: Raw, route: Ref) -> bool:
+    """Return whether the parent is a Service in the route's namespace.
+
+    A route in another namespace applies only to the clients in that namespace.
+    """
+    is_service = parent.get("group") in ("", "core") and parent.get("kind") == "Service"
+    return is_service and (parent.get("namespace") or route.namespace) == route.namespace
+
+
+def list_hosts(service: Ref, reads: Reads) -> tuple[str, ...]:
+    """Return the Service's DNS names. A mesh ignores the route's own hostnames."""
+    domain = reads.settings.cluster_domain
+    return naming.with_short_forms(
+        naming.internal_host(service.name, service.namespace, domain), domain
+    )
+
+
+def resolve_port(parent: Raw, service: Ref, reads: Reads) -> int:
+    """Return the port that the parent selects by number or name, or 0 for all ports."""
+    ports = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
+    by_name = {port["name"]: port.get("port") for port in ports if port.get("name")}
+    return int(parent.get("port") or by_name.get(parent.get("sectionName")) or 0)

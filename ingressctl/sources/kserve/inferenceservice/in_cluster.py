@@ -1,0 +1,116 @@
+"""Decide whether and how in-cluster requests to the predictor are split between its canaries.
+
+A mesh intercepts requests to the predictor's own Service. Without a mesh, callers need another
+name: an alias Service that resolves to the gateway's internal listener.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.ports import InClusterSplit, Provider, get_traits
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration, deployment_modes
+
+ANNOTATION = "ingressctl.dev/split-in-cluster"
+ANNOTATION_PATH = f"metadata.annotations[{ANNOTATION}]"
+
+
+class Obstacle(NamedTuple):
+    """The reason why traffic is not split, and its fix."""
+
+    reason: str
+    remedy: str
+
+
+def is_requested(service: InferenceService) -> bool:
+    """Return whether the service opts in."""
+    return service.annotations.get(ANNOTATION, "").lower() == "true"
+
+
+def find_errors(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+    """Reject an annotation value other than true or false."""
+    value = service.annotations.get(ANNOTATION, "false")
+    if value.lower() not in ("true", "false") and reads.differs(Switch.PRUNE_STALE_ROUTES):
+        message = f"annotation {ANNOTATION} has the invalid value {value!r}"
+        yield Refusal(message, ANNOTATION_PATH, 'set it to "true" or "false"')
+
+
+def get_route_name(service: InferenceService) -> str:
+    """Return the name of the route and its alias. It is no longer than the predictor's name."""
+    return f"{service.name}-incluster"
+
+
+def get_alias_ref(service: InferenceService) -> Ref:
+    """Return the Service that resolves to the gateway's internal listener."""
+    return Ref("", "Service", service.namespace, get_route_name(service))
+
+
+def find_provider(reads: Reads) -> Provider | None:
+    """Return the provider of Standard mode if it is enabled. Raises ConfigError."""
+    ingress = configuration.load_ingress(reads)
+    return reads.providers.get(deployment_modes.select_provider("Standard", ingress, reads))
+
+
+def select_mechanism(service: InferenceService, reads: Reads) -> InClusterSplit:
+    """Return what splits a Standard-mode service's in-cluster traffic, or "" if nothing does."""
+    if not is_requested(service) or find_obstacle(service, reads):
+        return ""
+    return get_traits(find_provider(reads)).in_cluster_split
+
+
+def resolve_service_name(service: InferenceService, predictor: str, reads: Reads) -> str:
+    """Return the Service that in-cluster callers of the `predictor` Service should use."""
+    return get_route_name(service) if select_mechanism(service, reads) == "gateway" else predictor
+
+
+def find_obstacle(service: InferenceService, reads: Reads) -> Obstacle | None:
+    """Return what would make the annotation ineffective in Standard mode. Raises ConfigError."""
+    if not reads.differs(Switch.PRUNE_STALE_ROUTES):  # the route would outlive the annotation
+        return Obstacle("KServe compatibility is on", "use --compat better")
+    if configuration.load_ingress(reads).disableIngressCreation:
+        return Obstacle("route creation is disabled", "unset ingress.disableIngressCreation")
+    mechanism = get_traits(find_provider(reads)).in_cluster_split
+    if not mechanism:
+        return Obstacle(
+            "the provider cannot route in-cluster traffic",
+            "use the istio, gateway_api or envoy provider",
+        )
+    if mechanism == "gateway":
+        return _check_alias(service, reads)
+    if configuration.is_headless(reads):
+        return Obstacle(
+            "callers of a headless Service connect directly to its pods",
+            "set service.serviceClusterIPNone to false",
+        )
+    return None
+
+
+def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
+    """Callers must not be sent to a name that resolves to anything but the gateway."""
+    if not _has_internal_gateway(reads):
+        return Obstacle(
+            "the gateway's internal Service is not configured",
+            "set ingress.localGateway, and set ingress.localGatewayService to the DNS name of "
+            "the gateway's internal Service",
+        )
+    ref = get_alias_ref(service)
+    stored = reads.get(ref)
+    if stored is not None and not service.owner.controls(stored):
+        return Obstacle(f"{ref} has another owner", f"rename or delete {ref}")
+    return None
+
+
+def _has_internal_gateway(reads: Reads) -> bool:
+    """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
+    ingress = configuration.load_ingress(reads)
+    if ingress.localGatewayService == configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"]:
+        namespace = reads.settings.config_namespace
+        return not reads.exists(Ref("", "ConfigMap", namespace, configuration.NAME))
+    return bool(ingress.localGateway and ingress.localGatewayService)

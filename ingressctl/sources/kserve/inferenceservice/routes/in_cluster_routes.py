@@ -1,0 +1,125 @@
+"""Build the route that gives in-cluster callers the predictor's canary split."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import naming, stored_routes
+from ingressctl.core.conditions import Status
+from ingressctl.core.model import ANY, MESH, Entry, Group, Host, Route, Rule
+from ingressctl.core.ports import InClusterSplit, get_traits
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.common import domain_templates
+from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
+from ingressctl.sources.kserve.inferenceservice.routes import canary_weights, standard_routes
+
+_GRPC_SUFFIX = "grpc"
+
+
+def add_route(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
+    """Add the in-cluster route, if the service has one, and include it in IngressReady."""
+    mechanism = in_cluster.select_mechanism(context.service, context.reads)
+    if not mechanism and _should_keep_alias(context):
+        mechanism = "gateway"
+    if not mechanism or routing.faults:
+        return routing
+    if _should_wait_for_predictor(context):
+        name = in_cluster.get_route_name(context.service)
+        names = routing.keep.names | {name, f"{name}-{_GRPC_SUFFIX}"}
+        return replace(routing, keep=replace(routing.keep, names=names))
+    route = _build_route(context, mechanism)
+    again = _check_readiness(route, context) or routing.again
+    return replace(routing, routes=(*routing.routes, route), again=again)
+
+
+def _should_wait_for_predictor(context: RoutingContext) -> bool:
+    """A renamed predictor gets no traffic until it is ready, but weights must always change."""
+    return not (
+        context.service.knows_canaries
+        or context.draft.former
+        or readiness.is_ready("predictor", context.draft.conditions)
+    )
+
+
+def _build_route(context: RoutingContext, mechanism: InClusterSplit) -> Route:
+    name = in_cluster.get_route_name(context.service)
+    if mechanism == "mesh":
+        route = standard_routes.build_route(context, name, tuple(_build_mesh_groups(context)))
+        return replace(route, regex_paths=False)
+    route = standard_routes.build_route(context, name, (_build_alias_group(context, name),))
+    return replace(route, alias=context.ingress.localGatewayService)
+
+
+def _build_mesh_groups(context: RoutingContext) -> Iterator[Group]:
+    """Yield a group for the REST port and one for the gRPC port. Other ports are not split."""
+    service, backend = context.service, context.get_backend_name("predictor")
+    host = domain_templates.format_internal_host(service, backend, context.reads)
+    ports = service_ports.get_ports(service.namespace, backend, context.reads)
+    for rule in standard_routes.build_protocol_rules(context, "predictor"):
+        port = rule.splits[0].port
+        yield Group(
+            (Host(host, reach="local", origin="internal"),),
+            (replace(MESH, port=port),),
+            _split_rules((replace(rule, matches=ANY),), context),
+            _GRPC_SUFFIX if ports.dual and port == ports.grpc else "",
+        )
+
+
+def _build_alias_group(context: RoutingContext, name: str) -> Group:
+    full, *short = naming.with_short_forms(
+        domain_templates.format_internal_host(context.service, name, context.reads),
+        context.reads.settings.cluster_domain,
+    )
+    hosts = (
+        Host(full, "exact", "local", "internal"),
+        *(Host(host, "short", "local", "internal") for host in short),
+    )
+    rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
+    return Group(hosts, (Entry("gateway", context.ingress.localGateway, reach="local"),), rules)
+
+
+def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
+    if context.service.spec.predictor.timeout is None:  # direct calls have no default timeout
+        rules = tuple(replace(rule, timeout="") for rule in rules)
+    return canary_weights.apply_weights(rules, context)
+
+
+def _check_readiness(route: Route, context: RoutingContext) -> float | None:
+    """Report a route that is not accepted in IngressReady, and return the requeue delay."""
+    conditions = context.draft.conditions
+    verdict = context.reads.providers[context.provider].readiness(route, reads=context.reads)
+    if verdict.ready or not conditions.is_true("IngressReady"):
+        return None
+    status: Status = "Unknown" if verdict.ready is None else "False"
+    message = f"the service mesh has not accepted route {route.ref.name}: {verdict.message}"
+    conditions.set("IngressReady", status, verdict.reason, message)
+    return verdict.again or 1.0
+
+
+def _should_keep_alias(context: RoutingContext) -> bool:
+    """Keep an existing alias until the annotation is removed and the transformer has moved."""
+    service, reads = context.service, context.reads
+    is_annotated = in_cluster.ANNOTATION in service.annotations
+    if not is_annotated and service.spec.transformer is None:
+        return False
+    if get_traits(reads.providers[context.provider]).in_cluster_split != "gateway":
+        return False
+    alias = in_cluster.get_alias_ref(service)
+    if reads.get(alias) is None or in_cluster.find_obstacle(service, reads):
+        return False
+    transformer = Ref("apps", "Deployment", service.namespace, service.object_name("transformer"))
+    return is_annotated or _may_call(reads.get(transformer), alias.name)
+
+
+def _may_call(deployment: Raw | None, name: str) -> bool:
+    """Return whether the Deployment refers to the Service, or has old pods that might."""
+    if deployment is None:
+        return False
+    status = deployment.get("status") or {}
+    return (
+        stored_routes.has_service_reference(deployment.get("spec"), name)
+        or (status.get("observedGeneration") or 0) < (deployment["metadata"].get("generation") or 0)
+        or (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
+    )

@@ -1,0 +1,61 @@
+"""A simulated service with five replicas and a 20% canary, seen from inside the cluster."""
+
+from urllib.parse import urlsplit
+
+from ingressctl.api.refs import Ref
+from ingressctl.cli import plugins
+from ingressctl.core.table import Request
+from ingressctl.plan.checks import runner
+from ingressctl.plan.explain import tracer
+from ingressctl.plan.simulate import engine
+from ingressctl.providers.envoy import snapshot, table_reader
+from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
+from tests.envoy.test_explain_accuracy import ends
+from tests.unit.plan.simulate.simulation import MODEL, Simulation, canaries, service
+from tests.unit.sources.kserve.inferencegraph.builders import NOW
+
+GATEWAY = "ingressctl-gateway-internal.ingressctl.svc.cluster.local"
+STABLE, CANARY = "iris-predictor:80", "iris-c0-predictor:80"
+SPLIT = {STABLE: 0.8, CANARY: 0.2}
+
+
+class InCluster(Simulation):
+    def __init__(self, provider, *, split="true", private=True, compat="better", **spec):
+        obj = service(**{"predictor": {**MODEL, "minReplicas": 5}, "canary": canaries(20), **spec})
+        if split:
+            obj["metadata"]["annotations"][ANNOTATION] = split
+        if private:
+            obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
+        super().__init__(obj, provider, compat, localGatewayService=GATEWAY)
+
+    def add(self, obj):
+        self.world = self.world.overlay([obj])
+        self.reconcile()
+
+    def annotate(self, value, key=ANNOTATION):
+        self.patch({"metadata": {"annotations": {key: value}}})
+
+    @property
+    def replicas(self):
+        ref = Ref("autoscaling", "HorizontalPodAutoscaler", "team-a", "iris-predictor")
+        return self.specs[ref]["minReplicas"]
+
+    @property
+    def findings(self):
+        result = engine.run(self.world, self.settings, now=NOW, providers=plugins.load_providers())
+        found = runner.collect_findings(result, base=self.world, settings=self.settings)
+        return {finding.code: finding for finding in found}
+
+    def shares(self, url=None, headers=None):
+        """Return what `explain --via mesh` predicts, by default for status.address."""
+        parts = urlsplit(url or self.status["address"]["url"])
+        request = Request("GET", parts.netloc, "/", headers or {}, port=parts.port or 0)
+        tables = (table_reader.read_resources(snapshot.build_resources(self.xds)),)
+        answer = tracer.explain(
+            request, self.world, self.settings, via="mesh", carried=tables if self.xds else ()
+        )
+        (attempt,) = answer.attempts
+        return {
+            branch.backend.replace(".team-a.svc.cluster.local", ""): branch.share
+            for branch, _ in ends(attempt)
+        }

@@ -3,6 +3,7 @@
 import pytest
 
 from ingressctl.api.refs import Ref, ref_of
+from ingressctl.plan.preview import redaction
 from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
 from tests.unit.plan.simulate.simulation import MODEL, canaries
 from tests.unit.sources.kserve.inferencegraph.builders import config, graph, parse_graph_argument
@@ -146,6 +147,13 @@ def test_invalid_value_changes_nothing(provider):
     assert "invalid value 'yes'" in cluster.ready["message"]
     assert any(ANNOTATION in finding.path for finding in cluster.findings.values())
     assert (cluster.specs, cluster.shares()) == (before, SPLIT)
+
+
+def test_preview_shows_the_group_of_a_service_parent():
+    shown = redaction.redact(InCluster("gateway_api").world.get(ROUTE))
+    assert shown["spec"]["parentRefs"] == [
+        {"group": "", "kind": "Service", "name": "iris-predictor", "port": 80}
+    ]
 
 
 def test_route_that_no_mesh_accepts_is_not_ready():

@@ -101,9 +101,9 @@ class Bed:
         if CONTROLLERS in parts:
             self._start_controllers()
         if ISTIOD in parts:
-            xds = self._start_istiod(envoy.xds, environment)
+            self.xds = self._start_istiod(envoy.xds, environment)
             if GATEWAY in parts:
-                self._start_gateway(envoy, xds)
+                self._start_gateway(envoy, self.xds)
 
     def _start_with_crds(self, api: apiserver.Settings) -> None:
         """Start the API server with all CRDs, from a cached etcd snapshot if there is one."""

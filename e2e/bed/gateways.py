@@ -92,25 +92,26 @@ def start(
     _register(kubectl, settings, ports)
     socket = folder / "admin.sock"
     config = folder / "bootstrap.json"
-    config.write_text(json.dumps(_build_bootstrap(socket, xds, settings), indent=1))
+    config.write_text(json.dumps(build_bootstrap(socket, xds, settings), indent=1))
     process = Process(
         "gateway",
-        (_find_envoy(), "--config-path", config, "--disable-hot-restart", "--concurrency", "2"),
+        (find_envoy(), "--config-path", config, "--disable-hot-restart", "--concurrency", "2"),
         log=log,
         prefix=settings.prefix,
     )
-    process.start(_build_readiness_check(socket))
+    process.start(build_readiness_check(socket))
     return Gateway(process, settings.reached, ports, socket)
 
 
-def _find_envoy() -> str:
+def find_envoy() -> str:
+    """Return the path of the Envoy binary. Raises UnavailableError."""
     try:
         return envoy.find_binary()
     except envoy.EnvoyError as error:
         raise UnavailableError(error.text, error.remedy) from None
 
 
-def _build_readiness_check(socket: Path) -> Callable[[], bool]:
+def build_readiness_check(socket: Path) -> Callable[[], bool]:
     """Return a check that passes once Envoy has its first configuration from istiod."""
     return lambda: socket.exists() and http_checks.get_from_socket(socket, "/ready")[0] == 200
 
@@ -155,7 +156,8 @@ def _build_objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, A
     ]
 
 
-def _build_bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> dict[str, Any]:
+def build_bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> dict[str, Any]:
+    """Return a bootstrap configuration that fetches listeners and clusters from istiod."""
     source = {"resource_api_version": "V3", "ads": {}}
     ads = {
         "api_type": "GRPC",

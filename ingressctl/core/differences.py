@@ -287,7 +287,7 @@ TABLE: tuple[Difference, ...] = (
         "The stable predictor shrinks by a canary's full replica count as soon as one canary pod "
         "is available.",
         "The stable predictor shrinks by the available canary replicas, after the weights have "
-        "reached the gateway.",
+        "reached the gateway. It does not shrink if traffic bypasses the split.",
         "Pods must not be removed while they still receive traffic.",
     ),
     Difference(

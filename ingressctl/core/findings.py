@@ -335,7 +335,7 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "canary behind a transformer",
         "the transformer calls the stable predictor directly, so requests through the transformer "
         "never reach a canary",
-        "send requests to the predictor's host, or run a canary of the whole service",
+        "{remedy}",
         ("F46",),
     ),
     FindingDefinition(
@@ -377,6 +377,20 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "the revision",
         "raise {setting} in ConfigMap config-defaults, or lower the timeout",
         ("F5",),
+    ),
+    FindingDefinition(
+        "IC3230",
+        "warning",
+        "in-cluster traffic bypasses the canaries",
+        "requests from {caller} go directly to the stable predictor and never reach a canary",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC3231",
+        "warning",
+        "in-cluster split unavailable",
+        "annotation {annotation} has no effect: {reason}",
+        "{remedy}",
     ),
     FindingDefinition(
         "IC3401",

@@ -33,6 +33,8 @@ class Limits(Value, frozen=True):
     provider: str
     capabilities: frozenset[Capability]
     backends: int = 0
+    mesh_ports: bool = False
+    """Whether a route can attach to a Service port, even without the "mesh" capability."""
 
     def can(self, capability: Capability) -> bool:
         """Return whether the provider has the capability."""
@@ -41,7 +43,7 @@ class Limits(Value, frozen=True):
     def enters(self, entry: Entry) -> bool:
         """Return whether the provider can attach routes to this gateway or mesh."""
         if entry.kind == "mesh" and not self.can("mesh"):
-            return False
+            return self.mesh_ports and bool(entry.port)
         return entry.reach != "local" or self.can("local-entry")
 
     def matches(self, match: Match) -> bool:

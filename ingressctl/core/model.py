@@ -209,6 +209,12 @@ class Group(Value, frozen=True):
     suffix: str = ""
     dead: bool = False
 
+    @property
+    def mesh_port(self) -> int:
+        """The port if the group intercepts one port of its host's Service in a mesh, else 0."""
+        entries = self.entries
+        return entries[0].port if len(entries) == 1 and entries[0].kind == "mesh" else 0
+
 
 class Tls(Value, frozen=True):
     """A certificate for `hosts`, stored in a Secret in the route's namespace."""

@@ -95,6 +95,9 @@ def side_by_side(emissions: Iterable[Emission]) -> Emission:
     )
 
 
+InClusterSplit = Literal["", "mesh", "gateway"]
+
+
 class Traits(Value, frozen=True):
     """Facts about a gateway, which a provider may declare in an optional `traits` attribute."""
 
@@ -108,6 +111,9 @@ class Traits(Value, frozen=True):
     """The kinds that routes attach to."""
     check_requires: Kind | None = None
     """A kind without which no route can be rejected, so that the check is skipped."""
+    in_cluster_split: InClusterSplit = ""
+    """What can split in-cluster traffic: a "mesh" (groups with a `mesh_port`), or the "gateway"
+    (a cluster-local listener behind the route's alias)."""
 
 
 _DEFAULT_TRAITS = Traits()

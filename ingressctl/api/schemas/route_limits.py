@@ -18,7 +18,7 @@ def find_http_route_violations(route: Raw) -> Iterator[str]:
     """Yield a message for each field that the HTTPRoute CRD would reject."""
     spec = route["spec"]
     yield from _check_list_sizes(spec, _SPEC_LIMITS, "spec")
-    for index, host in enumerate(spec["hostnames"]):
+    for index, host in enumerate(spec.get("hostnames", ())):
         if len(host) > _MAX_HOSTNAME_LENGTH:
             yield _too_long(f"spec.hostnames[{index}]", host, _MAX_HOSTNAME_LENGTH)
     for index, rule in enumerate(spec["rules"]):
@@ -34,7 +34,7 @@ def _check_rule(rule: Raw, path: str) -> Iterator[str]:
 
 def _check_list_sizes(parent: Raw, limits: Mapping[str, int], path: str) -> Iterator[str]:
     for field, limit in limits.items():
-        if (size := len(parent[field])) > limit:
+        if (size := len(parent.get(field, ()))) > limit:
             yield f"{path}.{field} needs {size} items; the CRD allows at most {limit}"
 
 

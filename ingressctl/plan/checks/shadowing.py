@@ -134,6 +134,9 @@ def _list_http_route_matches(context: CheckContext) -> Iterator[RouteMatch]:
         spec = equality.normalize_spec(obj)
         for parent in spec.get("parentRefs") or ():
             gateway = f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
+            if parent.get("kind") == "Service":
+                port = parent.get("port") or parent.get("sectionName")
+                gateway = f"Service {gateway}:{port}" if port else f"Service {gateway}"
             for host in spec.get("hostnames") or ["*"]:
                 for rule in spec.get("rules") or ():
                     for match in rule.get("matches") or ():

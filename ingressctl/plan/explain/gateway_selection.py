@@ -113,6 +113,6 @@ def address_to_gateway(request: Request, entry: str, topology: GatewayTopology) 
 
     The port is ignored for a private gateway, whose Service port may differ from the listener's.
     """
-    if entry in topology.private:
+    if entry in topology.private and entry != gateway_topology.MESH:
         return replace(request, entry=entry, port=0)
     return replace(request, entry=entry, port=request.port or DEFAULT_PORTS[request.scheme])

@@ -23,7 +23,7 @@ from ingressctl.plan.guard import hosts, provisional
 from ingressctl.plan.guard.baseline import RoutingInputs
 from ingressctl.plan.guard.hosts import HostReader, Served
 from ingressctl.plan.guard.replay import Replay
-from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate import engine, sync_and_prune
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 
@@ -115,6 +115,7 @@ class Protector:
 
     def _select_public(self, step: ReconcileResult, names: set[str]) -> set[str]:
         domain = self._settings.cluster_domain
+        names = sync_and_prune.list_public_hosts({"spec": {"hosts": names}}, domain)
         return {name for name in names if not hosts.is_cluster_local(name, step.ref, domain)}
 
     def _has_public_hosts(

@@ -85,6 +85,8 @@ def _strip_route_defaults(spec: Mapping[str, Any]) -> dict[str, Any]:
         for rule in spec["rules"]
     ]
     cleaned: dict[str, Any] = _strip_empty(tidy)
+    if any(parent.get("group") == "" for parent in tidy["parentRefs"]):
+        cleaned["parentRefs"] = tidy["parentRefs"]  # "" is the core group, not the default
     return cleaned
 
 

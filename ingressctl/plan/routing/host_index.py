@@ -43,6 +43,8 @@ def list_host_patterns(obj: Raw, ref: Ref, cluster_domain: str) -> Iterator[str]
     for name in names:
         host = str(name).lower()
         yield from naming.with_short_forms(host, cluster_domain)
+        if host.endswith(".svc"):
+            yield from naming.with_short_forms(f"{host}.{cluster_domain}", cluster_domain)
         if "." not in host and host != ANY_HOST:
             full = naming.internal_host(host, ref.namespace, cluster_domain)
             yield from naming.with_short_forms(full, cluster_domain)
@@ -57,7 +59,14 @@ def _list_virtual_service_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _list_http_route_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
-    yield from spec.get("hostnames") or (ANY_HOST,)
+    parents: Iterable[Raw] = spec.get("parentRefs") or ({},)
+    for parent in parents:
+        if parent.get("kind") != "Service":
+            yield from spec.get("hostnames") or (ANY_HOST,)
+        elif namespace := parent.get("namespace"):
+            yield f"{parent.get('name')}.{namespace}.svc"
+        else:
+            yield str(parent.get("name"))
 
 
 def _list_ingress_hosts(spec: Mapping[str, Any]) -> Iterator[str]:

@@ -110,6 +110,9 @@ def is_exposed(obj: Raw, cluster_domain: str) -> bool:
 
     A route without hosts counts as exposed: it matches every host or lists them in another field.
     """
+    parents = (obj.get("spec") or {}).get("parentRefs")
+    if parents and all(parent.get("kind") == "Service" for parent in parents):
+        return False
     return bool(list_public_hosts(obj, cluster_domain)) if list_hosts(obj) else not is_alias(obj)
 
 

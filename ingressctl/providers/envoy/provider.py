@@ -38,7 +38,9 @@ class Envoy:
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
-    traits = Traits(extra_reads=(("discovery.k8s.io", "EndpointSlice"),))
+    traits = Traits(
+        extra_reads=(("discovery.k8s.io", "EndpointSlice"),), in_cluster_split="gateway"
+    )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:

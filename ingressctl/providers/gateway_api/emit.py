@@ -22,6 +22,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
+from ingressctl.providers.gateway_api import service_parents
 
 API_VERSION = "gateway.networking.k8s.io/v1"
 GROUP = "gateway.networking.k8s.io"
@@ -45,6 +46,9 @@ def build_http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[s
         "hostnames": [host.name for host in group.hosts if host.name != "*"],
         "rules": [_build_rule(rule, route.ref.namespace, regex_paths) for rule in group.rules],
     }
+    if group.mesh_port:
+        parents = [service_parents.build_parent_ref(group)]
+        obj["spec"] = {"parentRefs": parents, "rules": obj["spec"]["rules"]}
     return obj
 
 

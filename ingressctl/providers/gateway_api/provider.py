@@ -39,6 +39,7 @@ class GatewayAPI:
         check_routes=True,
         gateway_kinds=(GATEWAY,),
         check_requires=GATEWAY,
+        in_cluster_split="mesh",
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
         "regex-rewrite",
@@ -48,7 +49,7 @@ class GatewayAPI:
         "split-headers",
     }
 
-    _limits = lowering.Limits(name, capabilities)
+    _limits = lowering.Limits(name, capabilities, mesh_ports=True)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
         """Return one HTTPRoute per host group."""

@@ -14,6 +14,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
+    MESH,
     Filter,
     HeaderMatch,
     Match,
@@ -80,6 +81,8 @@ def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
 
 
 def _describe_listener(host_key: ListenerHostKey, builder: _TableBuilder) -> str:
+    if host_key[0] == MESH.name:
+        return "the mesh route"
     return f"listener {' and '.join(builder.listeners[host_key])} of Gateway {host_key[0]}"
 
 

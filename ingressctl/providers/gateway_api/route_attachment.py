@@ -12,9 +12,11 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.core.model import MESH
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Refusal, host_matches
 from ingressctl.core.world import Kind, Reads
+from ingressctl.providers.gateway_api import service_parents
 
 GROUP = "gateway.networking.k8s.io"
 GATEWAY: Kind = (GROUP, "Gateway")
@@ -49,6 +51,11 @@ def attach_route(route: Raw, *, reads: Reads) -> Iterator[AttachmentResult]:
     hostnames = tuple(str(host).lower() for host in spec.get("hostnames") or ())
     for parent in spec.get("parentRefs") or ():
         kind = (parent.get("group", GROUP), parent.get("kind") or "Gateway")
+        if service_parents.is_producer(parent, ref):
+            service = Ref("", "Service", ref.namespace, str(parent.get("name")))
+            port = service_parents.resolve_port(parent, service, reads)
+            yield Attachment(MESH.name, "", port, "", service_parents.list_hosts(service, reads))
+            continue
         if kind != GATEWAY:
             yield Finding.of("IC3304", ref, what=f"parent {kind[1]} {parent.get('name')}")
             continue

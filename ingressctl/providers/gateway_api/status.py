@@ -10,6 +10,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.model import Route
 from ingressctl.core.ports import Verdict
 from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api import service_parents
 
 NO_PARENT = Verdict(False, "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0)
 REQUIRED_CONDITIONS = ("Accepted", "ResolvedRefs")
@@ -39,13 +40,18 @@ def _check_any_false(conditions: Iterable[Mapping[str, Any]]) -> Verdict:
 
 
 def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Verdict:
-    """Require current Accepted and ResolvedRefs conditions from the route's Gateways."""
+    """Require current Accepted and ResolvedRefs conditions from the route's parents."""
     generation = (obj.get("metadata") or {}).get("generation")
     gateways = {
         entry.name for group in route.groups for entry in group.entries if entry.kind == "gateway"
     }
+    services = {
+        f"{route.ref.namespace}/{service_parents.get_name(group)}"
+        for group in route.groups
+        if group.mesh_port
+    }
     by_name = {_format_parent_name(parent, route): parent for parent in parents}
-    for name in sorted(gateways):
+    for name in sorted(gateways | services):
         if name not in by_name:
             return NO_PARENT
         found = _check_parent(by_name[name], generation)

@@ -94,7 +94,9 @@ def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str
 
 def _build_matches(group: Group, host: Host, match: Match, reads: Reads) -> list[dict[str, Any]]:
     base: dict[str, Any] = {"gateways": [format_gateway(entry) for entry in group.entries]}
-    if host.kind != "wildcard":
+    if group.mesh_port:  # no authority: callers may use any name of the Service, or its IP
+        base["port"] = group.mesh_port
+    elif host.kind != "wildcard":
         base["authority"] = {
             "regex": build_authority_regex(
                 host.name, any_case=reads.differs(Switch.SHORT_CLUSTER_HOSTS)

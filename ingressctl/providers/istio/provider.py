@@ -34,6 +34,7 @@ class Istio:
         unset_timeout="not set; Istio has no default timeout",
         check_routes=True,
         gateway_kinds=(ISTIO_GATEWAY,),
+        in_cluster_split="mesh",
     )
     capabilities: frozenset[Capability] = EVERYTHING | EXTENDED
 

@@ -208,7 +208,8 @@ def _build_virtual_host(
     """Return the virtual host on a port. Gateways move catch-all rules last."""
     rules, entries = builder.rules[gateway_port, host], tuple(builder.entries[gateway_port])
     if gateway_port == MESH_PORT:
-        return VirtualHost(entries, (host,), tuple(rules))
+        matched = tuple(dict.fromkeys(rule.matches[0].port for rule in rules))
+        return VirtualHost(entries, (host,), tuple(rules), matched if all(matched) else ())
     ordered = sorted(rules, key=is_catch_all)
     redirecting = builder.redirects.get((gateway_port, host))
     first = [_build_https_redirect(redirecting)] if redirecting else []

@@ -310,6 +310,19 @@ EXAMPLES = (
         ("VirtualService x/a", "VirtualService x/b"),
     ),
     Example("IC3202", (standard(predictor={"canaryTrafficPercent": 20}),), (SPLIT,)),
+    Example(
+        "IC3230",
+        (standard(spec=CANARY, labels={"networking.kserve.io/visibility": "cluster-local"}),),
+        (SPLIT,),
+    ),
+    Example(
+        "IC3231",
+        (
+            config(disableIngressCreation=True),
+            standard(annotations={"ingressctl.dev/split-in-cluster": "true"}),
+        ),
+        (config(disableIngressCreation=True), standard()),
+    ),
     Example("IC3203", (knative(spec=CANARY),), (SPLIT,)),
     Example(
         "IC3204",

@@ -404,7 +404,7 @@ def test_what_is_not_evaluated_is_said() -> None:
     answer = go("shop.example.com/", rule("m", filters=filters, sessionPersistence={"type": "x"}))
     assert isinstance(answer, Hop)
     assert answer.rule.note == "ExtensionRef, sessionPersistence"
-    parent = {"kind": "Service", "group": ""}
+    parent = {"kind": "Service", "group": "", "namespace": "elsewhere"}
     table = read(provider, gateway(), route(rule("m"), parent=parent))
     assert [item.code for item in table.findings] == ["IC3304"]
 

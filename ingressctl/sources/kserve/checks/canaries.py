@@ -39,10 +39,6 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
     has_tags = service.annotations.get(TAG_ANNOTATION, "").lower() == "true"
     if has_tags and not context.settings.compat.differs(Switch.TAG_ROUTING):
         yield Finding.of("IC3205", service.ref, annotation=TAG_ANNOTATION)
-    if not service.canaries:
-        return
-    if service.spec.transformer is not None:
-        yield Finding.of("IC3204", service.ref, path="spec.canary")
 
 
 def _check_knative_mode(service: InferenceService) -> Iterator[Finding]:

@@ -17,8 +17,9 @@ from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration, deployment_modes, visibility
-from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
+from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
+from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
 
 _MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", *FRAMEWORKS))
 """Older KServe releases admitted these fields. They have no effect, so deployed services may keep
@@ -29,7 +30,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
     if service.stopped:
         return ()
-    errors = _check_kserve_rules(service, mode)
+    errors = (*_check_kserve_rules(service, mode), *in_cluster.find_errors(service, reads))
     if errors and service.status.get("components"):
         errors = tuple(error for error in errors if error.path not in _MODEL_NAME_PATHS)
     check_split = _check_backend_count if mode == "Standard" else _check_revision_split
@@ -80,9 +81,8 @@ def _check_backend_count(service: InferenceService, reads: Reads) -> Iterator[Re
         service, ingress, reads
     )
     if (
-        not unrouted
-        and deployment_modes.select_provider("Standard", ingress, reads) == "gateway_api"
-    ):
+        not unrouted or in_cluster.select_mechanism(service, reads)
+    ) and deployment_modes.select_provider("Standard", ingress, reads) == "gateway_api":
         yield Refusal(
             f"{count} canaries and the predictor need {count + 1} backendRefs; "
             f"an HTTPRoute rule allows at most {limit}",

@@ -62,7 +62,8 @@ class Simulation:
     def reconcile(self):
         result = engine.run(self.world, self.settings, now=NOW, providers=plugins.load_providers())
         assert result.passes < engine.MAX_PASSES
-        self.world, (step,) = result.world, result.steps
+        self.world = result.world
+        (step,) = (step for step in result.steps if step.ref == self.ref)
         self.xds = step.outcome.keep.among(self.xds, step.emission.routes)
 
     @property

@@ -10,10 +10,11 @@ from ingressctl.core.model import Group, Route
 from ingressctl.core.outcome import Fault, Finding, Keep
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
-from ingressctl.sources.kserve.inferenceservice import readiness, service_ports
+from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import (
     compat_ingress,
+    in_cluster_routes,
     standard_routes,
     tag_hosts,
     variant_options,
@@ -25,6 +26,10 @@ TOP_LEVEL = "InferenceService"
 
 def reconcile_routes(context: RoutingContext) -> RoutingResult:
     """Return the service's routes, and set IngressReady, url and address in the draft."""
+    return in_cluster_routes.add_route(_reconcile_gateway_routes(context), context)
+
+
+def _reconcile_gateway_routes(context: RoutingContext) -> RoutingResult:
     local = visibility.is_local_in_standard_mode(context.service, context.ingress, context.reads)
     if local or context.ingress.disableIngressCreation:
         return _publish_without_routes(context)
@@ -216,8 +221,11 @@ def _publish(context: RoutingContext, *, private: bool = False) -> tuple[Fault, 
     """Set url, address and IngressReady, or return an error if the Service is missing."""
     service, reads = context.service, context.reads
     name = context.get_backend_name(service.entry)
+    if service.entry == "predictor":
+        name = in_cluster.resolve_service_name(service, name, reads)
     backend = reads.get(Ref("", "Service", service.namespace, name))
-    if backend is None and not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+    is_missing = backend is None and name == context.get_backend_name(service.entry)
+    if is_missing and not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
         return (Fault(f"failed to get entry point service: {name} not found", "routes"),)
     internal_host = domain_templates.format_internal_host(service, name, reads)
     address = f"http://{internal_host}{_format_headless_port(backend)}"

@@ -60,7 +60,7 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_former_hosts(context, stored.get("url"), (host,)))
     group = Group(names, gateways.select_gateways(context.ingress, context.provider), rules)
-    return _build_route(context, f"{context.service.name}-{component}", (group, *tagged))
+    return build_route(context, f"{context.service.name}-{component}", (group, *tagged))
 
 
 def _list_former_hosts(
@@ -96,7 +96,7 @@ def build_top_level_route(context: RoutingContext) -> Route:
         )
     elif path:
         groups = [_merge_shared_host(context, groups[0], path)]
-    return _build_route(context, service.name, tuple(groups))
+    return build_route(context, service.name, tuple(groups))
 
 
 def _merge_shared_host(context: RoutingContext, group: Group, path: str) -> Group:
@@ -279,7 +279,8 @@ def render_path(context: RoutingContext) -> str:
     return path.removesuffix("/") or "/"
 
 
-def _build_route(context: RoutingContext, name: str, groups: tuple[Group, ...]) -> Route:
+def build_route(context: RoutingContext, name: str, groups: tuple[Group, ...]) -> Route:
+    """Return a route with the service's owner, labels and annotations."""
     labels, annotations = metadata.build_route_metadata(
         context.service, context.config, context.labels, context.provider, context.reads
     )

@@ -33,6 +33,7 @@ SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
 soak: $(STAMP)
 	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 tests/fuzz tests/unit/api/formats/test_gjson.py
+	$(BIN)/python -m pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs e2e/test_chaos.py

@@ -22,7 +22,7 @@ settings.load_profile("shared")
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the command-line options of the test suites."""
-    parser.addoption("--truth-worlds", default=200, help="generated clusters to test on Envoy")
+    parser.addoption("--truth-worlds", default=80, help="generated clusters to test on Envoy")
 
 
 def pytest_configure() -> None:

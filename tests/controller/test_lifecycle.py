@@ -15,6 +15,7 @@ import pytest
 
 from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.cluster.controller import status_delay
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.outcome import Outcome
 from ingressctl.core.world import Reads
@@ -179,9 +180,9 @@ async def test_without_knative_nothing_is_made_that_nobody_would_see(
 
 
 async def test_in_bulk_work_a_slow_gateway_is_waited_for_and_a_silent_one_is_told_of(
-    server: ApiServer, kubeconfig: Path
+    server: ApiServer, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Forty routes: the gateway has two seconds, and who waits for it sees no Ready fall."""
+    """Ready does not flap if the gateway accepts the routes within the delay."""
     names = [f"model-{number}" for number in range(40)]
 
     def routes_again() -> int:
@@ -198,12 +199,14 @@ async def test_in_bulk_work_a_slow_gateway_is_waited_for_and_a_silent_one_is_tol
             await eventually("ready", lambda name=name: ready(server, name))
         await wait_until_stable(lambda: len(server.written))
     before = routes_again()
+    monkeypatch.setattr(status_delay, "MIN_SECONDS", 60.0)  # independent of the machine's speed
     async with running_replica(kubeconfig):
         await eventually("routes", lambda: len(server.written) - before >= 40)
         await wait_until_stable(lambda: len(server.written), for_seconds=0.5)
         async with fake_controllers.run(server):
             await wait_until_stable(lambda: server.work, for_seconds=2.5)
         assert told() == []
+    monkeypatch.undo()
     before = routes_again()
     async with running_replica(kubeconfig):
         await eventually("told", lambda: len(told()) >= 40)

@@ -4,6 +4,7 @@ import pytest
 
 from ingressctl.api import admission
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.values import replace
 from ingressctl.plan.simulate import engine
@@ -151,3 +152,16 @@ def test_knative_plan_needs_managed_workloads():
     cluster.restart(write=frozenset({"routes"}))
     assert "in Knative mode" in warnings()[0]
     assert progress(cluster) is None
+
+
+def test_the_stable_predictor_keeps_its_size_until_the_rollout_succeeds():
+    def stable_replicas():
+        ref = Ref("autoscaling", "HorizontalPodAutoscaler", "team-a", "iris-predictor")
+        return cluster.specs[ref]["minReplicas"]
+
+    cluster = start()
+    cluster.patch({"spec": {"predictor": {"minReplicas": 10}}})
+    store(cluster, step=3, weight=100)
+    assert stable_replicas() == 10
+    store(cluster, phase="Succeeded")
+    assert stable_replicas() < 10

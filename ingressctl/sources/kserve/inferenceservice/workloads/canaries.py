@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
@@ -118,11 +119,12 @@ def compute_stable_replicas(
 ) -> int | None:
     """Return minReplicas minus the ready canaries' replicas (at least 1), or None.
 
-    Nothing is subtracted if traffic bypasses the split. Raises ConfigError.
+    Nothing is subtracted if traffic bypasses the split, or while a rollout can still send all
+    traffic back at once. Raises ConfigError.
     """
     min_replicas = service.spec.predictor.minReplicas
-    if min_replicas is None:
-        return None
+    if min_replicas is None or _can_roll_back(service):
+        return min_replicas
     canary_replicas = sum(_count_canary_replicas(canary, service, reads) for canary in ready)
     remaining = max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
     if (
@@ -132,6 +134,13 @@ def compute_stable_replicas(
     ):
         return min_replicas
     return remaining
+
+
+def _can_roll_back(service: InferenceService) -> bool:
+    if rollouts.PLAN_ANNOTATION not in service.annotations:
+        return False
+    progress = rollouts.read_progress(service.raw)
+    return progress is None or progress.phase != "Succeeded"
 
 
 def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Reads) -> int:

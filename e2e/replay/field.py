@@ -31,7 +31,7 @@ from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.store import serialization
 from ingressctl.core.world import World
-from ingressctl.plan import kinds, rbac
+from ingressctl.plan import kinds
 from ingressctl.plan.simulate import engine
 from tests.cases import (
     admission_stage,
@@ -50,7 +50,13 @@ VALUES: Mapping[str, Any] = {
     "replicas": 1,
     "leaderElection": False,
 }
-FLAGS = ("--config-namespace=kserve", "--settle-seconds=0", "--no-leader-elect")
+FLAGS = (
+    "--config-namespace=kserve",
+    "--settle-seconds=0",
+    "--no-leader-elect",
+    "--no-mass-change-guard",
+)
+"""The cases change every host without approval, and allow no writes for a Lease or a baseline."""
 SECONDS = 180.0
 BLOCK_KEYS = frozenset("checks preview steps copies runs manual".split())
 STEP_KEYS = frozenset("name apply observe delete reconcile restart within checks preview".split())
@@ -235,7 +241,6 @@ class FieldCaseRunner:
         assert controller is not None
         requests = self._audit.since(baseline.mark, user)
         if metric == "writes":
-            self._drop_first_baseline_write(requests, user)
             return sum(
                 request.writes and subject in ("", _format_object(request)) for request in requests
             )
@@ -250,16 +255,6 @@ class FieldCaseRunner:
         if metric == "memoryMiB":
             return processes.read_peak_rss(controller.pid)
         raise LookupError(f"measure {metric} is not supported")
-
-    def _drop_first_baseline_write(self, requests: list[AuditEntry], user: str) -> None:
-        """Exempt the creation of the guard's ConfigMap: the cases' limits are per service.
-
-        It is written once per installation. Any further write to it counts.
-        """
-        history = self._audit.since(0, user)
-        writes = [entry for entry in history if entry.writes and entry.name == rbac.BASELINE]
-        if len(writes) == 1 and writes[0] in requests:
-            requests.remove(writes[0])
 
     async def _check_preview(self, expected: Mapping[str, Any]) -> list[str]:
         return self._preview.check(expected, await self._cluster.world()) if expected else []

@@ -1,0 +1,84 @@
+"""Parse YAML or JSON into nodes that record their position and style in the text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from ruamel.yaml import YAML, events
+
+
+@dataclass(slots=True)
+class Node:
+    """A value and its character range. An alias stays unresolved, with its name in `value`."""
+
+    kind: Literal["scalar", "alias", "mapping", "sequence"]
+    start: int
+    end: int
+    anchor: str = ""
+    value: str = ""
+    style: str = ""
+    is_flow: bool = False
+    entries: list[Entry] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A mapping entry or a sequence item. `start` is the position of its key or dash."""
+
+    key: str | None
+    start: int
+    node: Node
+
+
+def parse(text: str) -> list[Node]:
+    """Return the root node of each document. Raises ruamel.yaml's YAMLError."""
+    # Kubernetes accepts tabs between tokens, and this parser does not. Positions are unaffected.
+    stream = YAML(typ="safe", pure=True).parse(text.replace("\t", " "))
+    return [
+        _build_node(next(stream), stream, text)
+        for event in stream
+        if isinstance(event, events.DocumentStartEvent)
+    ]
+
+
+def find_line_start(text: str, position: int) -> int:
+    """Return the start of the line that contains `position`."""
+    return text.rfind("\n", 0, position) + 1
+
+
+def _build_node(event: Any, stream: Iterator[Any], text: str) -> Node:
+    start, anchor = event.start_mark.index, event.anchor or ""
+    end = start + len(text[start : event.end_mark.index].rstrip())
+    if isinstance(event, events.AliasEvent):
+        return Node("alias", start, end, value=anchor)
+    if isinstance(event, events.ScalarEvent):
+        if start == end:  # an omitted value is located at the next token
+            start = end = _skip_back_to_content(text, start)
+        return Node("scalar", start, end, anchor, event.value, event.style or "")
+    is_mapping = isinstance(event, events.MappingStartEvent)
+    node = Node("mapping" if is_mapping else "sequence", start, end, anchor)
+    node.is_flow = bool(event.flow_style)
+    while not isinstance(event := next(stream), events.CollectionEndEvent):
+        child = _build_node(event, stream, text)
+        if is_mapping:
+            entry = Entry(child.value, child.start, _build_node(next(stream), stream, text))
+        elif node.is_flow:
+            entry = Entry(None, child.start, child)
+        else:
+            entry = Entry(None, _skip_back_to_content(text, child.start) - 1, child)
+        node.entries.append(entry)
+    node.end = event.end_mark.index if node.is_flow else node.entries[-1].node.end
+    return node
+
+
+def _skip_back_to_content(text: str, position: int) -> int:
+    """Return the end of the dash or key before `position`, skipping comments and blank lines."""
+    while position > 0:
+        start = find_line_start(text, position)
+        content = f" {text[start:position]}".partition(" #")[0][1:].rstrip()
+        if content:
+            return start + len(content)
+        position = start - 1
+    return 0

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Annotated, Any
 
 import typer
 
 from ingressctl.api.formats.selectors import Selector
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cli import diagnostics, label_selector, name_completion, options, targets
 from ingressctl.cli.exit_status import CommandError
@@ -19,7 +21,7 @@ from ingressctl.cli.output.console import Printer, wrap_in_list
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan import kind_names, registry
-from ingressctl.plan.describe import route_rows
+from ingressctl.plan.describe import route_rows, tag_routes
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.explain import no_route_hints
 from ingressctl.plan.manifests.loader import Diagnostic
@@ -194,6 +196,9 @@ class _Query:
         )
         self.context = context
         self.state = state
+        self.reads = Reads(state.world, context.settings, providers=context.providers)
+        self.selector = selector
+        self.lists_all_routes = not requested_kinds
         self.namespace = namespace
         self.kinds = requested_kinds or routing
         self.are_routes = all(kind in routing for kind in self.kinds)
@@ -207,9 +212,18 @@ class _Query:
         )
         self.includes_proxy_routes = not requested_kinds and selector.selects({})
 
+    @cached_property
+    def tags(self) -> tuple[tag_routes.TagRoute, ...]:
+        """The tags of the selected services, if all kinds of routes are listed."""
+        refs = (
+            ref_of(obj)
+            for obj in self.state.world.list(inferenceservices.KIND, self.namespace or None)
+            if self.lists_all_routes and self.selector.selects(labels_of(obj))
+        )
+        return tag_routes.find_in_snapshot(refs, self.reads, now=self.context.now)
+
     def list_rows(self) -> tuple[RouteRow, ...]:
         """Return the route rows of the objects and of providers that create no objects."""
-        reads = Reads(self.state.world, self.context.settings, providers=self.context.providers)
         refs = {ref_of(obj) for obj in self.objects}
 
         def is_included(ref: Ref) -> bool:
@@ -218,9 +232,9 @@ class _Query:
             is_proxy_route = self.includes_proxy_routes and ref[:2] not in self.kinds
             return is_proxy_route and ref.namespace in ("", self.namespace or ref.namespace)
 
-        return route_rows.list_rows(
-            route_rows.build_tables(reads, self.state.extra_tables), reads, include=is_included
-        )
+        tables = route_rows.build_tables(self.reads, self.state.extra_tables)
+        rows = route_rows.list_rows(tables, self.reads, include=is_included)
+        return route_rows.add_tag_rows(rows, self.tags, self.reads)
 
 
 def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
@@ -243,6 +257,8 @@ def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
                     *table_format.format_lines(text_table, titles=not table.no_headers),
                 ]
             )
+        for line in tag_routes.format_sections(query.tags):  # stdout stays a plain table
+            printer.info(line)
     elif output_format == "name":
         printer.print_lines(map(_format_name, query.objects))
     else:

@@ -3,40 +3,22 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import diagnostics, exit_status, name_completion, options, targets
 from ingressctl.cli.exit_status import CommandError, Problem
-from ingressctl.cli.inputs import cluster_reader, command_context
+from ingressctl.cli.inputs import cluster_reader, cluster_watch, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.source import scaling
-from ingressctl.core.world import Kind, World
+from ingressctl.core.world import World
 from ingressctl.plan import kind_names
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing import effective_state
-from ingressctl.sources import registry
-
-if TYPE_CHECKING:
-    from ingressctl.cluster.client.lister import ListRequest
-    from ingressctl.cluster.client.watcher import WatchSnapshot
-
-WATCHED_KINDS: frozenset[Kind] = frozenset(
-    (
-        ("", "Service"),
-        ("apps", "Deployment"),
-        *registry.BY_KIND,
-        ("networking.istio.io", "VirtualService"),
-        ("gateway.networking.k8s.io", "HTTPRoute"),
-        ("networking.k8s.io", "Ingress"),
-        *(resource.identity for resource in kind_names.DESCENDANT_RESOURCES),
-    )
-)
-"""Kinds whose changes can make an object ready or explain why it is not."""
 
 
 @options.command
@@ -47,9 +29,9 @@ def command(
         str,
         typer.Option(
             "--for",
-            metavar="condition=TYPE[=STATUS]",
-            autocompletion=options.complete_from("condition=Ready"),
-            help="Condition to wait for.",
+            metavar="condition=TYPE[=STATUS]|rollout",
+            autocompletion=options.complete_from("condition=Ready", "rollout"),
+            help="Condition to wait for, or rollout for a traffic change to complete.",
         ),
     ] = "condition=Ready",
     timeout: Annotated[
@@ -70,12 +52,16 @@ def command(
     your action: an admission rejection, a missing CRD, an invalid ConfigMap, a name or host
     conflict, or an exceeded progress deadline. Files are checked only once.
 
+    --for rollout waits until an InferenceService's routes have the desired weights and its rollout
+    plan, if any, has succeeded. A rollback is a terminal failure.
+
     Exits with 0 when the condition is met, with 3 on a timeout or terminal failure, and with 2 if
     the object is not found or an input object is rejected.
 
     Examples:
       ingressctl wait isvc/model                                        # needs a kubeconfig
       ingressctl wait isvc/model --timeout 10m -q                       # needs a kubeconfig
+      ingressctl wait isvc/model --for rollout --timeout 1h             # needs a kubeconfig
       ingressctl wait deploy/model-predictor --for condition=Available  # needs a kubeconfig
     """
     with diagnostics.handle_errors(output_flags) as printer:
@@ -105,7 +91,7 @@ def _parse_condition(text: str) -> WaitCondition:
         return wait_conditions.parse(text)
     except wait_conditions.WaitConditionError as error:
         raise CommandError.of(
-            f"--for: {error}", "use --for condition=Ready or condition=TYPE=False"
+            f"--for: {error}", "use --for condition=Ready, condition=TYPE=False or rollout"
         ) from None
 
 
@@ -128,13 +114,9 @@ class _Waiter:
         self._started_at = time.monotonic()
         self._last = ""
         self._repeated = False
-        self._reported_denials: set[str] = set()
         self._status = WaitStatus(False)
         self._ref = Ref("", "", "", "")
         self._state = effective_state.EffectiveState(context.overlay.world, ())
-        self._followed = set(WATCHED_KINDS)
-        if "workloads" in context.settings.write:
-            self._followed |= {("", "ConfigMap"), *scaling.KINDS}
 
     @property
     def is_done(self) -> bool:
@@ -152,51 +134,20 @@ class _Waiter:
             self._target, context, self._state.world, namespace=self._namespace
         )
         self._ref = ref_of(obj)
+        if self._condition.is_rollout and self._ref[:2] != inferenceservices.KIND:
+            raise CommandError.of(f"{self._ref} has no rollout", "name an InferenceService")
         self._evaluate(obj, self._state.world)
         return failed
 
     def watch(self, base: options.BaselineFlags, seconds: float) -> None:
         """Watch the cluster until the wait is done or times out."""
-        from ingressctl.cluster.client import connection, watcher
-
-        remaining = seconds - (time.monotonic() - self._started_at)
-        try:
-            watcher.watch_until(
-                self._build_queries(),
-                cluster_reader.to_kubeconfig_selection(base),
-                self._handle_update,
-                seconds=max(remaining, 0.1),
-                default_namespace=self._ref.namespace,
-            )
-        except connection.ClusterAccessError as error:
-            raise CommandError.of(str(error), "check kubeconfig and network") from None
-
-    def _build_queries(self) -> tuple[ListRequest, ...]:
-        from ingressctl.cluster.client.lister import CURRENT_NAMESPACE, ListRequest
-
-        return tuple(
-            ListRequest(resource, (CURRENT_NAMESPACE,) if resource.namespaced else ())
-            for resource in kind_names.ALL_RESOURCES
-            if resource.identity in self._followed or resource.identity == self._ref[:2]
+        remaining = max(seconds - (time.monotonic() - self._started_at), 0.1)
+        cluster_watch.watch(
+            self._ref, self._context, base, self._printer, self._handle_update, seconds=remaining
         )
 
-    def _handle_update(self, update: WatchSnapshot) -> bool:
-        """Merge the watched objects into the snapshot. Return whether the wait is done."""
-        cluster_reader.report_forbidden(
-            (item for item in update.refused if self._is_new(f"{item}")), self._printer
-        )
-        forbidden = {item.resource.identity for item in update.refused if item.verb == "list"}
-        present = tuple(cluster_reader.filter_readable(update.objects))
-        refs = {ref_of(obj) for obj in present}
-        watched = {*self._followed, self._ref[:2]} - forbidden
-        before = self._context.overlay.world
-        deleted = [
-            ref
-            for kind in watched
-            for ref in map(ref_of, before.list(kind, self._ref.namespace))
-            if ref not in refs
-        ]
-        world = before.overlay(present, without=deleted)
+    def _handle_update(self, world: World) -> bool:
+        """Evaluate a new snapshot. Return whether the wait is done."""
         obj = world.get(self._ref)
         if obj is None:
             self._status = WaitStatus(
@@ -205,12 +156,6 @@ class _Waiter:
         else:
             self._evaluate(obj, world)
         return self.is_done
-
-    def _is_new(self, text: str) -> bool:
-        if text in self._reported_denials:
-            return False
-        self._reported_denials.add(text)
-        return True
 
     def _evaluate(self, obj: Raw, world: World) -> None:
         context = self._context
@@ -261,6 +206,8 @@ class _Waiter:
             if self._condition.is_ready
             else f"{self._condition.type}={self._condition.status}"
         )
+        if self._condition.is_rollout:
+            expected = "fully rolled out"
         if self._status.is_terminal:
             return f"will not become {expected}"
         if not self._context.on_cluster or self._context.overlay.inputs:

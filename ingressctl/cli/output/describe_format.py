@@ -6,9 +6,10 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli.output import printer_columns
-from ingressctl.plan.describe import ready_state, route_rows
+from ingressctl.plan.describe import ready_state, rollout_state, route_rows, tag_routes
 from ingressctl.plan.describe.inspector import Description, FieldManager
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -34,6 +35,7 @@ def format_lines(description: Description, *, now: datetime, origin: str = "") -
     )
     for item in description.splits:
         yield from _format_section(_format_split_title(item, description), _format_shares(item))
+    yield from _format_section("Tags", tag_routes.format_lines(description.tags))
     if description.rows and description.ref in {row.source for row in description.rows}:
         yield from _format_section("Rules", _format_rules(description))
     yield from _format_section(
@@ -70,6 +72,8 @@ def _format_summary(description: Description, now: datetime, origin: str) -> Ite
     mode = (description.obj.get("status") or {}).get("deploymentMode")
     if mode:
         rows.append(("Mode", str(mode)))
+    if description.rollout:
+        rows.append(("Rollout", rollout_state.format_progress(description.rollout)))
     if description.paused:
         rows.append(("Paused", f"ingressctl.dev/paused: {description.paused}"))
     created = (description.obj.get("metadata") or {}).get("creationTimestamp")
@@ -213,7 +217,26 @@ def to_json(description: Description, *, origin: str = "") -> dict[str, Any]:
             for name, state, _ in list_conditions(description.obj)
         ],
         "below": [_node_to_json(node) for node in description.node.children],
+        "tags": list(map(tag_to_json, description.tags)),
+        "rollout": rollout_to_json(description.rollout),
     }  # fmt: skip
+
+
+def tag_to_json(item: tag_routes.TagRoute) -> dict[str, Any]:
+    """Convert one way to reach a tag to JSON values."""
+    return {
+        "tag": item.tag,
+        "url": item.url + item.path,
+        "headers": {item.header: item.tag} if item.header else {},
+        "clusterLocal": item.is_local,
+        "command": item.format_command(),
+    }
+
+
+def rollout_to_json(progress: Progress | None) -> dict[str, Any] | None:
+    """Convert the progress of a rollout to JSON values."""
+    keys = ("canary", "phase", "step", "steps", "weight", "message")
+    return {key: getattr(progress, key) for key in keys} if progress else None
 
 
 def ref_to_json(ref: Ref) -> dict[str, str]:

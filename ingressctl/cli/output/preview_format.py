@@ -9,6 +9,7 @@ from ingressctl.cli.output.console import Colorizer, format_finding, pluralize
 from ingressctl.core import differences
 from ingressctl.core.outcome import Finding
 from ingressctl.plan.checks import finding_report
+from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import yaml_writer
 from ingressctl.plan.preview import diff
 from ingressctl.plan.preview.builder import Preview, Section
@@ -87,10 +88,12 @@ def format_switches(preview: Preview) -> Iterator[str]:
 
 
 def format_sample_requests(preview: Preview) -> Iterator[str]:
-    """Yield the sample requests, unless nothing changes."""
+    """Yield the sample requests and tags, unless nothing changes."""
     if preview.sample_requests and any(True for _ in preview.iter_changes()):
         yield "sample requests:"
         yield from (f"  {line}" for line in preview.sample_requests)
+    changed = {section.ref for section in preview.sections}
+    yield from tag_routes.format_sections(tag for tag in preview.tags if tag.service in changed)
 
 
 def _format_sections(preview: Preview, body: BodyFormatter, paint: Colorizer) -> Iterator[str]:

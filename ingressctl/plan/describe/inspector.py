@@ -12,6 +12,7 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core import route_status
@@ -24,12 +25,21 @@ from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.apply.safe_pruning import list_read_scopes
 from ingressctl.plan.checks import runner
-from ingressctl.plan.describe import owner_chain, ready_state, route_rows, traffic_splits
+from ingressctl.plan.describe import (
+    owner_chain,
+    ready_state,
+    rollout_state,
+    route_rows,
+    tag_routes,
+    traffic_splits,
+)
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
+from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
 from ingressctl.plan.manifests import overlay
+from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import admission_review, engine
 from ingressctl.plan.simulate.engine import ReconcileResult
 from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
@@ -91,6 +101,8 @@ class Description:
     paused: str
     step: ReconcileResult | None
     world: World
+    tags: tuple[TagRoute, ...] = ()
+    rollout: Progress | None = None
 
     @property
     def ref(self) -> Ref:
@@ -141,7 +153,16 @@ def describe(
     reported = _collect_findings(node, root, result, simulation, world, settings)
     if result and _has_forbidden_runtimes(result, forbidden):
         reported = tuple(item for item in reported if item.code != "IC3001")
-    rows = _list_routes(node, Reads(snapshot, settings, providers=providers), extra_tables)
+    reads = Reads(snapshot, settings, providers=providers)
+    if result and not extra_tables and rollout_state.is_acknowledged(root, result, settings):
+        # xDS routes are not stored in the cluster, so they are computed as the controller does.
+        extra_tables = proxy_routes.build_tables(simulation, settings, providers)
+    rows = _list_routes(node, reads, extra_tables)
+    tags = tag_routes.find(simulation, reads, now=now, only=(node.ref,))
+    progress = rollout_state.get_progress(obj, result)
+    untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
+    splits = traffic_splits.find(node, untagged, snapshot, progress)
+    node = traffic_splits.mark_starting_canaries(node, splits)
     return Description(
         obj,
         node,
@@ -150,13 +171,15 @@ def describe(
             node, reported, result if ref_of(root) == node.ref else None, is_partial=bool(forbidden)
         ),
         tuple(dict.fromkeys(_list_urls(obj, rows))),
-        traffic_splits.find(node, rows, snapshot),
+        splits,
         rows,
         reported,
         tuple(_list_managers(obj)),
         annotations_of(obj).get(PAUSED, ""),
         result,
         snapshot,
+        tags,
+        progress,
     )
 
 

@@ -13,6 +13,7 @@ from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
 from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.core.world import Reads
 from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing.host_tables import HostTables
 
 NONE = "<none>"
@@ -65,6 +66,28 @@ def list_rows(
             before = merged.get(key)
             merged[key] = row if before is None else _merge_rows(before, row)
     return tuple(sorted(merged.values(), key=lambda row: (row.source.namespace, row.host)))
+
+
+def add_tag_rows(
+    rows: tuple[RouteRow, ...], tags: Iterable[TagRoute], reads: Reads
+) -> tuple[RouteRow, ...]:
+    """Add the tag hosts that Knative serves, if no routing object in the snapshot lists them."""
+    hosts = {row.host for row in rows}
+    added = (
+        RouteRow(
+            tag.source,
+            tag.host,
+            "/*",
+            format_backend(tag.backend, tag.source),
+            1.0,
+            "knative",
+            _get_ready(tag.source, reads),
+            (),
+        )
+        for tag in tags
+        if tag.source != tag.service and not tag.header and tag.host not in hosts
+    )
+    return tuple(sorted((*rows, *added), key=lambda row: (row.source.namespace, row.host)))
 
 
 def _merge_rows(first: RouteRow, other: RouteRow) -> RouteRow:

@@ -8,14 +8,15 @@ a gateway accepted. In Knative mode, they come from each Knative Service's `spec
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.world import World
-from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
@@ -26,6 +27,11 @@ KNATIVE_SERVICE = (KNATIVE, "Service")
 REVISION = (KNATIVE, "Revision")
 DEPLOYMENT = ("apps", "Deployment")
 FULL_PERCENT = 100
+STARTING = ReadyState("Unknown", "Starting", "no pod is ready yet")
+_STARTUP_REASONS = frozenset(
+    ("MinimumReplicasUnavailable", "ContainersNotReady", "ContainersNotInitialized")
+)
+"""Reasons that Deployments and Pods report with status False during a normal start."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +49,10 @@ class Share:
     tag: str = ""
     url: str = ""
     note: str = ""
+    variant: str = ""
+    """The name that `ingressctl canary` uses, such as "stable", "blue" or "latest"."""
+    backend: str = ""
+    """The name of the Service or Revision."""
 
     @property
     def marker(self) -> str:
@@ -62,7 +72,9 @@ class TrafficSplit:
     shares: tuple[Share, ...]
 
 
-def find(node: OwnerNode, rows: Iterable[RouteRow], world: World) -> tuple[TrafficSplit, ...]:
+def find(
+    node: OwnerNode, rows: Iterable[RouteRow], world: World, progress: Progress | None = None
+) -> tuple[TrafficSplit, ...]:
     """Return the traffic splits of an object or of the Knative Services it owns."""
     knative_splits = tuple(
         TrafficSplit(item.ref, tuple(_list_knative_shares(item.obj, world)))
@@ -75,17 +87,21 @@ def find(node: OwnerNode, rows: Iterable[RouteRow], world: World) -> tuple[Traff
         service = InferenceService(node.obj)
     except FieldTypeError:
         return ()
-    shares = tuple(_list_status_shares(service)) or tuple(
-        _list_standard_shares(service, tuple(rows), world)
+    shares = tuple(_list_status_shares(service, progress)) or tuple(
+        _list_standard_shares(service, tuple(rows), world, progress)
     )
     return (TrafficSplit(node.ref, shares),)
 
 
 def _list_standard_shares(
-    service: InferenceService, rows: tuple[RouteRow, ...], world: World
+    service: InferenceService, rows: tuple[RouteRow, ...], world: World, progress: Progress | None
 ) -> Iterator[Share]:
     """Yield the shares of the stable predictor and its canaries."""
-    canaries = {service.canary_name(item): item.trafficPercent for item in service.canaries}
+    planned = {progress.canary: progress.weight} if progress else {}
+    canaries = {
+        service.canary_name(item): planned.get(item.predictor.name or "", item.trafficPercent)
+        for item in service.canaries
+    }
     stable = service.object_name("predictor")
     desired = {stable: FULL_PERCENT - sum(canaries.values()), **canaries}
     running = handover.iter_predictor_names(world.owned(service.owner))
@@ -98,27 +114,62 @@ def _list_standard_shares(
             ready_state.get_state(deployment) if deployment is not None else ready_state.UNREPORTED
         )
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
-        yield Share(name, percent, served.get(name), state, role)
+        if role == "canary" and deployment is not None and state.reason in _STARTUP_REASONS:
+            state = _find_failure(owner_chain.build_tree(deployment, world)) or STARTING
+        own_name = name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
+        variant = role if name == stable else own_name or role
+        yield Share(name, percent, served.get(name), state, role, variant=variant, backend=name)
+
+
+def _find_failure(deployment: OwnerNode) -> ReadyState | None:
+    """Return why an unavailable Deployment has failed, or None if it is only starting."""
+    for node in deployment.walk():
+        state = node.state
+        if state.status == "False" and state.reason not in (*_STARTUP_REASONS, "Terminating"):
+            return state
+    return None
+
+
+def mark_starting_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> OwnerNode:
+    """Show the Deployments and Pods of starting canaries as pending instead of failed."""
+    starting = {
+        Ref(*DEPLOYMENT, node.ref.namespace, share.name)
+        for split in splits
+        for share in split.shares
+        if share.state == STARTING
+    }
+    children = (_mark_starting(item) if item.ref in starting else item for item in node.children)
+    return replace(node, children=tuple(children))
+
+
+def _mark_starting(node: OwnerNode) -> OwnerNode:
+    state = STARTING if node.state.reason in _STARTUP_REASONS else node.state
+    return replace(node, state=state, children=tuple(map(_mark_starting, node.children)))
 
 
 def _compute_served_percents(
     names: tuple[str, ...], rows: tuple[RouteRow, ...]
 ) -> Mapping[str, float]:
-    """Return the percentages of the accepted rule that covers the most backends."""
+    """Return the percentages of the accepted rule that covers the most backends.
+
+    On a tie, rules that match a header come last, because tags and cookies bypass the split.
+    """
     rules: dict[tuple[Any, ...], dict[str, float]] = {}
     for row in rows:
         name = row.backend.partition(":")[0].partition(".")[0]
         if name in names and row.weight is not None and row.ready != "False":
             rule = rules.setdefault((row.source, row.host, row.rule), {})
             rule[name] = rule.get(name, 0) + row.weight * FULL_PERCENT
-    best = max(rules.values(), key=len, default=None)
-    return {} if best is None else {name: best.get(name, 0) for name in names}
+    best = max(rules, key=lambda key: (len(rules[key]), -key[2].count(",")), default=None)
+    return {} if best is None else {name: rules[best].get(name, 0) for name in names}
 
 
-def _list_status_shares(service: InferenceService) -> Iterator[Share]:
+def _list_status_shares(service: InferenceService, progress: Progress | None) -> Iterator[Share]:
     """Yield the shares in the predictor's status, for when no Knative Service is found."""
     component = (service.status.get("components") or {}).get("predictor") or {}
     canary = service.spec.predictor.canaryTrafficPercent
+    if progress and progress.canary == "predictor":
+        canary = progress.weight
     for entry in component.get("traffic") or ():
         latest = bool(entry.get("latestRevision"))
         desired = None if canary is None else canary if latest else FULL_PERCENT - canary
@@ -168,4 +219,5 @@ def _build_share(
     latest = bool(entry.get("latestRevision"))
     name = f"@latest ({revision or '<pending>'})" if latest else revision
     tag, url = str(entry.get("tag") or ""), str(entry.get("url") or "")
-    return Share(name, desired, served, state, tag=tag, url=url)
+    variant = tag or ("latest" if latest else revision)
+    return Share(name, desired, served, state, tag=tag, url=url, variant=variant, backend=revision)

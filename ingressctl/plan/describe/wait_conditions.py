@@ -17,7 +17,7 @@ from ingressctl.core import findings as table
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import kind_names
-from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe import ready_state, rollout_state
 from ingressctl.plan.describe.inspector import Description, RootCause
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -73,6 +73,8 @@ class WaitCondition:
 
     type: str = "Ready"
     status: str = "True"
+    is_rollout: bool = False
+    """Whether traffic must also have reached its final split."""
 
     @property
     def is_ready(self) -> bool:
@@ -81,7 +83,9 @@ class WaitCondition:
 
 
 def parse(text: str) -> WaitCondition:
-    """Parse ``condition=TYPE[=STATUS]``. Raises WaitConditionError."""
+    """Parse ``condition=TYPE[=STATUS]`` or ``rollout``. Raises WaitConditionError."""
+    if text.strip() == "rollout":
+        return WaitCondition(is_rollout=True)
     found = _FOR.fullmatch(text.strip())
     if found is None:
         raise WaitConditionError(f"{text!r} is not a valid condition")
@@ -99,6 +103,8 @@ class WaitStatus:
 
 def evaluate(description: Description, expected: WaitCondition, settings: Settings) -> WaitStatus:
     """Evaluate the wait condition against an object's description."""
+    if expected.is_rollout:
+        return _evaluate_rollout(description, settings)
     state = _read_condition(description, expected)
     if state.status == expected.status:
         return WaitStatus(True)
@@ -115,6 +121,30 @@ def evaluate(description: Description, expected: WaitCondition, settings: Settin
     return WaitStatus(
         False, description.cause or RootCause(description.ref, "", "no Ready condition is reported")
     )
+
+
+def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatus:
+    """Wait for readiness, the rollout plan, the variants and their weights."""
+    ref, progress = description.ref, description.rollout
+    plan = RootCause(ref, "", rollout_state.format_progress(progress)) if progress else None
+    if progress and progress.phase == "RolledBack":
+        return WaitStatus(False, plan, is_terminal=True)
+    ready = evaluate(description, WaitCondition(), settings)
+    if not ready.met:
+        return ready
+    for error in description.step.errors if description.step else ():
+        if error.where == "admission":  # the last valid spec is still being served
+            return WaitStatus(False, RootCause(ref, "", error.message), is_terminal=True)
+    shares = [share for split in description.splits for share in split.shares]
+    for share in shares:
+        if share.desired and share.state.is_unready:
+            cause = RootCause(ref, f"{share.variant} is not ready", share.state.text)
+            return WaitStatus(False, cause, share.state.reason in TERMINAL_REASONS)
+    if progress and progress.phase != "Succeeded":
+        return WaitStatus(False, plan)
+    pending = rollout_state.list_pending(description.node, shares, description.step)
+    reason = next(pending, "")
+    return WaitStatus(False, RootCause(ref, "", reason)) if reason else WaitStatus(True)
 
 
 def is_unsupported(description: Description, expected: WaitCondition) -> bool:

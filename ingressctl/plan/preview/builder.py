@@ -17,9 +17,10 @@ from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Fault, Finding, Origin
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import runner
+from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.preview import attribution, diff, sample_requests
@@ -67,6 +68,7 @@ class Preview:
     overlay: Overlay
     sample_requests: tuple[str, ...]
     """A working request for each input service, as lines of text."""
+    tags: tuple[tag_routes.TagRoute, ...] = ()
 
     @property
     def desired(self) -> tuple[Raw, ...]:
@@ -114,6 +116,7 @@ def build_preview(
         run.after,
         run.overlay,
         run.format_sample_requests(),
+        run.list_tags(),
     )
 
 
@@ -254,6 +257,11 @@ class _PreviewRun:
         return sample_requests.format_requests(
             self.after, settings=self.settings, providers=self.providers, only=input_refs
         )
+
+    def list_tags(self) -> tuple[tag_routes.TagRoute, ...]:
+        """Return the tags of the input services."""
+        reads = Reads(self.after.world, self.settings, providers=self.providers)
+        return tag_routes.find(self.after, reads, now=self.now, only=self.own)
 
     def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, Fault], ...]:
         """Return the owners' reconcile errors."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, labels_of, ref_of
+from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 
 CLUSTER_LOCAL = "cluster-local"
@@ -30,6 +31,12 @@ def format_change(before: Sequence[str], after: Sequence[str]) -> str:
 def format_host_count(hosts: Sequence[str]) -> str:
     """Return ``1 host`` or ``N hosts``."""
     return f"{len(hosts)} host{'' if len(hosts) == 1 else 's'}"
+
+
+def format_tag(tag: TagRoute, proxy: str) -> str:
+    """Return a tag's name and a command that calls it through the proxy at HOST:PORT."""
+    command = tag.format_command(proxy, body='{"instances": [[1]]}')
+    return f"tag {tag.tag} of {tag.service.name}: {command}"
 
 
 def format_losses_heading(provider: str) -> str:

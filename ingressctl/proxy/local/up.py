@@ -9,12 +9,14 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.outcome import Fault, Finding
+from ingressctl.core.world import Reads
+from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import host_bindings, names, snapshot
@@ -82,6 +84,7 @@ class UpRunner:
     _port: int = 0
     _reported: tuple[str, ...] = ()
     _input_rejected: bool = False
+    _tag_lines: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
         self.backend_manager = BackendManager(
@@ -146,7 +149,8 @@ class UpRunner:
             await gateway.start(self.resource_cache.resources)
             for line in await asyncio.to_thread(self.describe_losses, served):
                 self.warn(line)
-            self._announce(served, port)
+            self._announce(served)
+            await self._announce_tags(served)
             await self._serve(gateway, stop, seen)
         finally:
             # Stop the echo servers first, as they may hold all available file descriptors.
@@ -207,6 +211,7 @@ class UpRunner:
             self._input_rejected = False
         if changes:
             self.info(messages.format_change(before, self._list_public_hosts()))
+        await self._announce_tags(served)
         if before:
             self._warn_without_hosts(served)
 
@@ -223,11 +228,34 @@ class UpRunner:
         self.warn(f"Envoy rejected {resources}: {nack.message}")
         self.warn("still serving the last valid configuration")
 
-    def _announce(self, served: ServedRoutes, port: int) -> None:
+    @property
+    def _netloc(self) -> str:
+        address = self.options.address
+        return f"[{address}]:{self._port}" if ":" in address else f"{address}:{self._port}"
+
+    async def _announce_tags(self, served: ServedRoutes) -> None:
+        """Print a request for each public tag that is new since the previous reload."""
+        assert self._input is not None
+        settings = self._input.settings
+        fresh = settings.fresh | self._input.manifests.fresh
+        settings = replace(settings, provider="envoy", fresh=fresh)
+        reads = Reads(served.world, settings, providers=self._input.providers)
+        tags = await asyncio.to_thread(
+            tag_routes.find_in_snapshot, served.routes, reads, now=datetime.now(UTC)
+        )
+        hosts = set(self._list_public_hosts())
+        lines = [messages.format_tag(tag, self._netloc) for tag in tags if tag.host in hosts]
+        added = [line for line in lines if line not in self._tag_lines]
+        self._tag_lines = frozenset(lines)
+        for line in added[:MAX_LISTED]:
+            self.info(line)
+        if len(added) > MAX_LISTED:
+            self.info("more tags exist; see ingressctl canary NAME tags")
+
+    def _announce(self, served: ServedRoutes) -> None:
         self._report_findings(served)
         hosts = self._list_public_hosts()
-        address = self.options.address
-        netloc = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+        netloc = self._netloc
         # With --port 0 the user needs to learn the port, so print it even under --quiet.
         report = self.info if self.options.port else self.warn
         report(f"serving {messages.format_host_count(hosts)} at http://{netloc}")

@@ -153,7 +153,7 @@ def test_wanted_and_served_stand_side_by_side() -> None:
     assert shown[place + 1 : place + 4] == [
         "    90%  100% % m-predictor",
         "    10%    0% ! m-two-predictor (canary)",
-        "                Error: MinimumReplicasUnavailable",
+        "                Error: ImagePullBackOff: container storage-initializer: no such image",
     ]
     route["status"] = {"parents": [ready("False", "NoMatchingParent", kind="Accepted")]}
     refused = describe(objects[0], *objects[1:], route, gateway)

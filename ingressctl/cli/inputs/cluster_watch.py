@@ -1,0 +1,72 @@
+"""Keep a command's snapshot current by watching one object's namespace."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.cli import options
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.source import scaling
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import kind_names
+from ingressctl.sources import registry
+
+WATCHED_KINDS: frozenset[Kind] = frozenset(
+    (
+        ("", "Service"),
+        ("apps", "Deployment"),
+        *registry.BY_KIND,
+        ("networking.istio.io", "VirtualService"),
+        ("gateway.networking.k8s.io", "HTTPRoute"),
+        ("networking.k8s.io", "Ingress"),
+        *(resource.identity for resource in kind_names.DESCENDANT_RESOURCES),
+    )
+)
+"""Kinds whose changes can make an object ready or explain why it is not."""
+
+
+def watch(
+    ref: Ref,
+    context: CommandContext,
+    base: options.BaselineFlags,
+    printer: Printer,
+    handle: Callable[[World], bool],
+    *,
+    seconds: float,
+) -> None:
+    """Pass each new snapshot to `handle` until it returns True. Raises CommandError."""
+    from ingressctl.cluster.client import connection, watcher
+    from ingressctl.cluster.client.lister import CURRENT_NAMESPACE, ListRequest
+
+    kinds = {*WATCHED_KINDS, ref[:2]}
+    if "workloads" in context.settings.write:
+        kinds |= {("", "ConfigMap"), *scaling.KINDS}
+    reported: set[str] = set()
+
+    def handle_update(update: watcher.WatchSnapshot) -> bool:
+        denials = [item for item in update.refused if str(item) not in reported]
+        cluster_reader.report_forbidden(denials, printer)
+        reported.update(map(str, denials))
+        forbidden = {item.resource.identity for item in update.refused if item.verb == "list"}
+        present = {ref_of(obj): obj for obj in cluster_reader.filter_readable(update.objects)}
+        before = context.overlay.world
+        known = (obj for kind in kinds - forbidden for obj in before.list(kind, ref.namespace))
+        deleted = [item for item in map(ref_of, known) if item not in present]
+        return handle(before.overlay(present.values(), without=deleted))
+
+    queries = (
+        ListRequest(resource, (CURRENT_NAMESPACE,) if resource.namespaced else ())
+        for resource in kind_names.ALL_RESOURCES
+        if resource.identity in kinds
+    )
+    selection = cluster_reader.to_kubeconfig_selection(base)
+    try:
+        watcher.watch_until(
+            queries, selection, handle_update, seconds=seconds, default_namespace=ref.namespace
+        )
+    except connection.ClusterAccessError as error:
+        raise CommandError.of(str(error), "check kubeconfig and network") from None

@@ -1,0 +1,82 @@
+"""Report how far a traffic change has progressed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.core import conditions, control_annotations
+from ingressctl.core.settings import Settings
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.traffic_splits import DEPLOYMENT, KNATIVE_SERVICE, Share
+from ingressctl.plan.simulate.engine import ReconcileResult
+
+
+def get_progress(obj: Raw, result: ReconcileResult | None) -> Progress | None:
+    """Return the progress of the current spec. The stored one may be for an earlier model."""
+    if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
+        return None
+    computed = rollouts.read_progress({"status": result.status}) if result else None
+    return computed or rollouts.read_progress(obj)
+
+
+def format_progress(progress: Progress) -> str:
+    """Format ``Progressing, step 2 of 3, blue at 50%: message``."""
+    step = f"step {progress.step} of {progress.steps}"
+    text = f"{progress.phase}, {step}, {progress.canary} at {progress.weight}%"
+    return f"{text}: {progress.message}" if progress.message else text
+
+
+def is_acknowledged(obj: Raw, result: ReconcileResult, settings: Settings) -> bool:
+    """Return whether the stored status shows that the controller has applied the weights."""
+    if control_annotations.is_paused(obj):
+        return False
+    if settings.beside_kserve:  # KServe writes canaryStatuses
+        return True
+    stored, computed = obj.get("status") or {}, result.status or {}
+    return (stored.get("canaryStatuses") or []) == (computed.get("canaryStatuses") or [])
+
+
+def list_pending(
+    node: OwnerNode, shares: Sequence[Share], result: ReconcileResult | None
+) -> Iterator[str]:
+    """Yield the reasons why a ready service's traffic has not reached its final split."""
+    obj = node.obj or {}
+    if len(shares) > 1 and not control_annotations.is_external(obj):
+        yield from _compare_shares(shares)
+    idle = {share.backend for share in shares if share.desired == 0}
+    desired = {child.ref: child.body for child in result.outcome.children} if result else {}
+    for child in node.children:
+        if child.obj is None:
+            continue
+        if child.ref[:2] == DEPLOYMENT and child.ref.name not in idle and _is_updating(child):
+            yield f"{child.ref} is still replacing its pods"
+        if child.ref[:2] == KNATIVE_SERVICE and rollouts.read_progress(obj) is None:
+            expected = _list_percents(desired.get(child.ref, child.obj))
+            if expected != _list_percents(child.obj) or child.state.is_unready:
+                yield f"{child.ref} does not have the new traffic split yet"
+    settled = ready_state.get_condition(obj, conditions.TRAFFIC_SETTLED)
+    if settled.is_unready:
+        yield settled.text or "old backends are still draining"
+
+
+def _compare_shares(shares: Sequence[Share]) -> Iterator[str]:
+    for share in shares:
+        if share.served is None:
+            yield f"no accepted route has a weight for {share.variant} yet"
+        elif share.desired is not None and round(share.served) != share.desired:
+            yield f"{share.variant} has {share.served:g}% of the traffic, not {share.desired:g}%"
+
+
+def _is_updating(deployment: OwnerNode) -> bool:
+    status = (deployment.obj or {}).get("status") or {}
+    has_old_pods = (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
+    return has_old_pods or deployment.state.reason == "StatusOutdated"
+
+
+def _list_percents(knative_service: Raw) -> list[int]:
+    traffic = (knative_service.get("spec") or {}).get("traffic") or ({"percent": 100},)
+    return [target.get("percent") or 0 for target in traffic]

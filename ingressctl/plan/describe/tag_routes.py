@@ -1,0 +1,162 @@
+"""List the hosts and headers that select a service's tags, with a request for each."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Container, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from itertools import groupby
+from urllib.parse import urlsplit
+
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.refs import Ref, annotations_of, owner_of, ref_of
+from ingressctl.core.model import Group, Route, Rule, Split
+from ingressctl.core.world import Reads
+from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.sources import registry
+
+MAX_SERVICES = 20
+"""The number of services whose commands are printed."""
+
+
+@dataclass(frozen=True, slots=True)
+class TagRoute:
+    """One way to reach a tag: its own host, or an ordinary host with `header` set to the tag.
+
+    `source` is the service or, for a host that Knative serves, its Knative Service.
+    """
+
+    service: Ref
+    source: Ref
+    tag: str
+    host: str
+    header: str
+    backend: Split
+    is_local: bool
+    scheme: str
+    path: str
+    grpc_method: str
+
+    @property
+    def url(self) -> str:
+        """The URL without a path."""
+        return f"{self.scheme}://{self.host}"
+
+    def format_command(self, proxy: str = "", body: str = "@input.json") -> str:
+        """Return a shell command that calls the tag, through the proxy at HOST:PORT if given."""
+        headers = ["-H", f"{self.header}: {self.tag}"] if self.header else []
+        if self.grpc_method:
+            is_plain = bool(proxy) or self.scheme == "http"
+            words = ["grpcurl", *(["-plaintext"] if is_plain else []), "-authority", self.host]
+            address = proxy or f"{self.host}:{80 if is_plain else 443}"
+            call = shlex.join((*words, *headers, "-d", "@", address, self.grpc_method))
+            return f"{call} < input.json"
+        host = ["-H", f"Host: {self.host}"] if proxy else []
+        content = ["-H", "Content-Type: application/json", "-d", body]
+        url = f"http://{proxy}" if proxy else self.url
+        return shlex.join(("curl", "-i", url + self.path, *host, *headers, *content))
+
+
+def find(
+    simulation: Simulation, reads: Reads, *, now: datetime, only: Container[Ref] | None = None
+) -> tuple[TagRoute, ...]:
+    """Return the tags of the reconciled objects. `reads` provides their Knative Services."""
+    return tuple(
+        tag
+        for result in simulation.steps
+        if (only is None or result.ref in only) and _may_have_tags(result.ref, reads)
+        for tag in _list_tags(result, simulation, reads, now)
+    )
+
+
+def find_in_snapshot(refs: Iterable[Ref], reads: Reads, *, now: datetime) -> tuple[TagRoute, ...]:
+    """Reconcile those of the objects that may have tags, and return the tags."""
+    only = frozenset(ref for ref in refs if _may_have_tags(ref, reads))
+    if not only:
+        return ()
+    simulation = engine.run(
+        reads.world, reads.settings, now=now, providers=reads.providers, only=only, passes=1
+    )
+    return find(simulation, reads, now=now)
+
+
+def _may_have_tags(ref: Ref, reads: Reads) -> bool:
+    obj = reads.world.get(ref) or {}
+    components = (obj.get("status") or {}).get("components") or {}
+    return TAG_ANNOTATION in annotations_of(obj) or any(
+        target.get("tag") for item in components.values() for target in item.get("traffic") or ()
+    )
+
+
+def _list_tags(
+    result: ReconcileResult, simulation: Simulation, reads: Reads, now: datetime
+) -> Iterator[TagRoute]:
+    obj = simulation.world.get(result.ref)
+    if obj is None or result.emission.failure:
+        return
+    routes = list(result.outcome.routes)
+    for child in reads.world.owned(owner_of(obj)):
+        if reconcile := engine.SECOND_HOPS.get(ref_of(child)[:2]):
+            routes += reconcile(child, reads=reads, now=now).routes
+    url = urlsplit(str((result.outcome.status or {}).get("url") or ""))
+    get_sample = registry.BY_KIND[result.ref[:2]].get_sample_request
+    for (tag, header, source), (group, rule) in sorted(_select_rules(routes, url.netloc).items()):
+        path, method = get_sample(obj, simulation) if get_sample else ("/", "")
+        host = min(group.hosts, key=lambda item: (item.name != url.netloc, item.reach == "local"))
+        is_local = host.reach == "local"
+        yield TagRoute(
+            service=result.ref,
+            source=source,
+            tag=tag,
+            host=host.name,
+            header=header,
+            backend=rule.splits[0],
+            is_local=is_local,
+            scheme="https" if url.scheme == "https" and not is_local else "http",
+            path=(url.path.rstrip("/") if host.name == url.netloc else "") + path,
+            grpc_method=method,
+        )
+
+
+def _select_rules(
+    routes: Iterable[Route], main_host: str
+) -> Mapping[tuple[str, str, Ref], tuple[Group, Rule]]:
+    """Pick one rule by tag, header and source, preferring the main host and then public ones."""
+
+    def rank(group: Group) -> tuple[bool, bool, bool]:
+        return (
+            all(host.name != main_host for host in group.hosts),
+            all(host.reach == "local" for host in group.hosts),
+            all(host.origin == "shared" for host in group.hosts),
+        )
+
+    groups = ((route, group) for route in routes for group in route.groups if not group.dead)
+    selected: dict[tuple[str, str, Ref], tuple[Group, Rule]] = {}
+    for route, group in sorted(groups, key=lambda item: rank(item[1])):
+        for rule in reversed(group.rules):  # the most general rule comes last
+            if rule.tag and rule.splits and group.hosts:
+                names = (item.name for item in rule.matches[0].headers if item.value == rule.tag)
+                selected.setdefault((rule.tag, next(names, ""), route.owner.ref), (group, rule))
+    return selected
+
+
+def format_lines(tags: Iterable[TagRoute]) -> Iterator[str]:
+    """Yield each tag's name, followed by its commands on lines of their own."""
+    last = ""
+    for item in tags:
+        title = f"{item.tag}{' (in the cluster)' if item.is_local else ''}:"
+        if title != last:
+            yield (last := title)
+        yield f"  {item.format_command()}"
+
+
+def format_sections(tags: Iterable[TagRoute]) -> Iterator[str]:
+    """Yield the tags of several services under one heading each."""
+    for index, (service, items) in enumerate(groupby(tags, key=lambda item: item.service)):
+        if index == MAX_SERVICES:
+            yield "more services have tags; see ingressctl canary NAME tags"
+            return
+        yield f"tags of {service}:"
+        yield from (f"  {line}" for line in format_lines(items))

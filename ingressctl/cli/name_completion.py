@@ -33,6 +33,11 @@ def complete_objects(ctx: typer.Context, incomplete: str) -> list[str]:
     return [f"{word}/{name}" for name in sorted(found) if name.startswith(prefix)]
 
 
+def complete_services(ctx: typer.Context, incomplete: str) -> list[str]:
+    """Complete the name of an InferenceService."""
+    return [word.removeprefix("isvc/") for word in complete_objects(ctx, f"isvc/{incomplete}")]
+
+
 ObjectArgument = Annotated[
     str,
     typer.Argument(

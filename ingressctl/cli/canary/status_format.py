@@ -1,0 +1,91 @@
+"""Format the result of `canary status` as text or JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from ingressctl.cli.canary.metrics import Observation
+from ingressctl.cli.output import describe_format, table_format
+from ingressctl.cli.output.printer_columns import TextTable
+from ingressctl.core import control_annotations
+from ingressctl.plan.describe import rollout_state, tag_routes
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+
+_TITLES = ("VARIANT", "BACKEND", "DESIRED", "CONFIGURED", "OBSERVED", "STATE")
+_STATES = {"True": "Ready", "False": "Failed", "Unknown": "Starting", "": "-"}
+
+
+def format_status(description: Description, observation: Observation | None) -> Iterator[str]:
+    """Yield the readiness, a table of variants, notes and the tags."""
+    yield from (describe_format.format_headline(description), "")
+    rows = tuple(
+        _format_row(share, _compute_observed(share, split, observation))
+        for split in description.splits
+        for share in split.shares
+    )
+    yield from table_format.format_lines(TextTable(_TITLES, rows), titles=True)
+    if notes := list(_format_notes(description, observation)):
+        yield from ("", *notes)
+    if description.tags:
+        yield from ("", "Tags:")
+        yield from (f"  {line}" for line in tag_routes.format_lines(description.tags))
+
+
+def _format_row(share: Share, observed: float | None) -> tuple[str, ...]:
+    values = (share.desired, share.served, observed)
+    percents = ("-" if value is None else f"{value:g}%" for value in values)
+    reason = f" ({share.state.reason})" if share.state.status == "False" else ""
+    return (share.variant, share.backend or "-", *percents, _STATES[share.state.status] + reason)
+
+
+def _format_notes(description: Description, observation: Observation | None) -> Iterator[str]:
+    if description.rollout:
+        yield f"Rollout: {rollout_state.format_progress(description.rollout)}"
+    if control_annotations.is_external(description.obj):
+        yield "Weights: managed externally; the desired ones are not applied"
+    if control_annotations.is_paused(description.obj):
+        yield f"Paused: changes are not applied while {control_annotations.PAUSED} is set"
+    if observation and observation.error:
+        yield f"Observed: {observation.error}"
+    elif observation:
+        total = max((_count(split, observation) for split in description.splits), default=0)
+        yield f"Observed: {total:.0f} requests in {observation.seconds:g}s"
+
+
+def _count(split: TrafficSplit, observation: Observation) -> float:
+    return sum(observation.counts.get(name, 0) for name in {item.backend for item in split.shares})
+
+
+def _compute_observed(
+    share: Share, split: TrafficSplit, observation: Observation | None
+) -> float | None:
+    if observation is None or not (total := _count(split, observation)):
+        return None
+    return round(100 * observation.counts.get(share.backend, 0) / total, 1)
+
+
+def status_to_json(description: Description, observation: Observation | None) -> dict[str, Any]:
+    """Convert the status to JSON values. Unknown shares are null."""
+    return {
+        "object": describe_format.ref_to_json(description.ref),
+        "variants": [
+            {
+                "name": share.variant,
+                "backend": share.backend,
+                "desired": share.desired,
+                "configured": None if share.served is None else round(share.served, 4),
+                "observed": _compute_observed(share, split, observation),
+                "ready": share.state.status or None,
+                "reason": share.state.reason,
+            }
+            for split in description.splits
+            for share in split.shares
+        ],
+        "rollout": describe_format.rollout_to_json(description.rollout),
+        "externalWeights": control_annotations.is_external(description.obj),
+        "paused": control_annotations.is_paused(description.obj),
+        "metricsError": (observation and observation.error) or None,
+        "tags": list(map(describe_format.tag_to_json, description.tags)),
+    }

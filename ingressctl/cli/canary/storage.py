@@ -1,0 +1,104 @@
+"""Save an edited InferenceService to its file or to the cluster."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import errno
+import os
+import shutil
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cli import options
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.plan import kind_names
+from ingressctl.plan.manifests import yaml_editor
+
+FIELD_MANAGER = "ingressctl-canary"
+
+
+def save_to_file(ref: Ref, transform: Callable[[Raw], Raw], context: CommandContext) -> None:
+    """Edit the object in the file that defines it. Raises CommandError."""
+    name = _find_file(ref, context)
+
+    def transform_target(obj: Raw) -> Raw:
+        found = ref_of(obj)
+        is_kind = found[:2] == ref[:2] or not found.kind  # items of a typed List have no kind
+        is_named = (found.namespace or context.namespace, found.name) == ref[2:]
+        return transform(obj) if is_kind and is_named else obj
+
+    before = context.texts[name]
+    try:
+        _replace_file(Path(name), before, yaml_editor.edit_objects(before, transform_target))
+    except yaml_editor.YamlEditError as error:
+        remedy = "make the change that --dry-run shows in an editor"
+        raise CommandError.of(f"was not changed: {error}", remedy, name) from None
+    except OSError as error:
+        remedy = "check that the file and its directory are writable"
+        raise CommandError.of(f"cannot be written: {error.strerror}", remedy, name) from None
+
+
+def _find_file(ref: Ref, context: CommandContext) -> str:
+    origin = next((item.origin for item in context.overlay.inputs if item.ref == ref), None)
+    if origin is None or not Path(origin.file).is_file():
+        raise CommandError.of(
+            f"{ref} does not come from a file that can be edited",
+            "pass its manifest with -f FILE, or use --dry-run",
+        )
+    for duplicate in context.overlay.duplicates:
+        if ref in duplicate.refs:
+            cause = f"{ref} is also defined at {dict(duplicate.args)['earlier']}"
+            raise CommandError.of(cause, "pass only one definition", str(origin))
+    return origin.file
+
+
+def _replace_file(path: Path, before: bytes, after: bytes) -> None:
+    """Replace a file or a symlink's target atomically, keeping its mode and owner."""
+    target = path.resolve()
+    if not os.access(target, os.W_OK):  # a rename would ignore the file's own permissions
+        raise OSError(errno.EACCES, os.strerror(errno.EACCES))
+    descriptor, temporary = tempfile.mkstemp(prefix=".ingressctl-", dir=target.parent)
+    try:
+        with os.fdopen(descriptor, "wb") as stream:
+            stream.write(after)
+            stream.flush()
+            os.fsync(descriptor)
+        if hasattr(os, "chown"):
+            with contextlib.suppress(PermissionError):
+                os.chown(temporary, target.stat().st_uid, target.stat().st_gid)
+        shutil.copymode(target, temporary)
+        if target.read_bytes() != before:
+            raise CommandError.of("changed after it was read", "run the command again", str(path))
+        os.replace(temporary, target)
+    finally:
+        Path(temporary).unlink(missing_ok=True)
+
+
+def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.BaselineFlags) -> None:
+    """Apply `transform` to the object's current version. Raises CommandError."""
+    from ingressctl.cluster.client import api_errors, connection, object_patch, rest
+
+    resource = kind_names.BY_IDENTITY[ref[:2]]
+    path = f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}"
+    selection = cluster_reader.to_kubeconfig_selection(base)
+    seconds = cluster_reader.parse_duration(base.request_timeout) or 30.0
+
+    async def save() -> None:
+        async with rest.RestClient(selection, seconds=seconds) as client:
+            await object_patch.patch(client, path, transform, manager=FIELD_MANAGER)
+
+    try:
+        asyncio.run(save())
+    except api_errors.ApiStatusError as error:
+        remedy = "fix the cause and run the command again"
+        if error.status == api_errors.FORBIDDEN:
+            remedy = f"check that you may get and patch {resource.plural} in {ref.namespace}"
+        raise CommandError.of(f"cannot update {ref}: {error.message}", remedy) from None
+    except (rest.TransportError, connection.ClusterAccessError) as error:
+        remedy = f"check the network, then see ingressctl canary {ref.name} status"
+        raise CommandError.of(f"cannot update {ref}: {error}", remedy) from None

@@ -1,0 +1,74 @@
+"""Load and describe the InferenceService that `ingressctl canary` works on."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cli import diagnostics, options, targets
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
+from ingressctl.core import findings
+from ingressctl.core.table import Table
+from ingressctl.core.world import World
+from ingressctl.plan.describe import inspector
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.routing import effective_state
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    """The service as it is written, before defaulting, and the command's inputs."""
+
+    obj: Raw
+    context: CommandContext
+
+    @property
+    def ref(self) -> Ref:
+        """The service's identity."""
+        return ref_of(self.obj)
+
+    def reconcile(self, printer: Printer) -> Description:
+        """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""
+        context = self.context
+        state = effective_state.compute(
+            context.overlay, context.settings, now=context.now, providers=context.providers
+        )
+        diagnostics.report_failures(state, context, printer)
+        if any(self.ref in item.refs for item in (*state.rejections, *state.failures)):
+            raise CommandError.of(f"{self.ref} is invalid", "fix the errors reported above")
+        description = self.describe(state.world, state.extra_tables)
+        severe = filter(findings.is_warning_or_error, description.findings)
+        reported = diagnostics.prepare_findings(severe, context, options.ExitFlags())
+        printer.print_findings(reported, threshold="error")
+        return description
+
+    def describe(self, world: World, tables: tuple[Table, ...] = ()) -> Description:
+        """Describe the service in a snapshot. Raises CommandError."""
+        obj, context = world.get(self.ref), self.context
+        if obj is None:
+            raise CommandError.of(f"{self.ref} was deleted", "")
+        return inspector.describe(
+            obj,
+            world,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            extra_tables=tables,
+            forbidden=context.forbidden,
+        )
+
+
+def find(name: str, context: CommandContext, namespace: str) -> Target:
+    """Find the service named ``NAME`` or ``isvc/NAME``. Raises CommandError."""
+    text = name if "/" in name else f"isvc/{name}"
+    obj = targets.find_object(text, context, context.overlay.world, namespace=namespace)
+    if ref_of(obj)[:2] != inferenceservices.KIND:
+        raise CommandError.of(f"{ref_of(obj)} cannot have canaries", "name an InferenceService")
+    try:
+        inferenceservices.InferenceService(obj)
+    except inferenceservices.FieldTypeError as error:
+        raise CommandError.of(str(error), "correct the field's type") from None
+    return Target(obj, context)

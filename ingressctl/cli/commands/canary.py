@@ -1,0 +1,187 @@
+"""``ingressctl canary``: show and change the traffic split of an InferenceService."""
+
+from __future__ import annotations
+
+import shlex
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Annotated, Literal
+
+import typer
+
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.cli import diagnostics, name_completion, options
+from ingressctl.cli.canary import changes, status, target
+from ingressctl.cli.canary.metrics import MetricsFlags
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.output import describe_format
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.source.canary_edits import Request
+from ingressctl.plan.describe import tag_routes
+
+
+@options.command
+def command(
+    *,
+    name: Annotated[
+        str,
+        typer.Argument(
+            metavar="NAME",
+            help="An InferenceService.",
+            autocompletion=name_completion.complete_services,
+        ),
+    ],
+    action: Annotated[
+        Literal["status", "set", "promote", "abort", "tags"],
+        typer.Argument(metavar="ACTION", help="status, set, promote, abort or tags."),
+    ] = "status",
+    words: Annotated[
+        list[str] | None,
+        typer.Argument(
+            metavar="CANARY[=PERCENT]...",
+            show_default=False,
+            help="Weights to set, or the canary to promote or abort.",
+        ),
+    ] = None,
+    component: Annotated[
+        Literal["predictor", "transformer", "explainer"] | None,
+        typer.Option(
+            "--component",
+            metavar="COMPONENT",
+            help="Component to change in Knative mode [default: those with a canary, else the "
+            "predictor].",
+        ),
+    ] = None,
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Print a preview of the change instead of saving it.")
+    ] = False,
+    watch: Annotated[
+        bool, typer.Option("-w", "--watch", help="Print the status again whenever it changes.")
+    ] = False,
+    output_format: Annotated[
+        Literal["text", "yaml", "json"], typer.Option("-o", "--output", help="Output format.")
+    ] = "text",
+    metrics_flags: MetricsFlags,
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Show or change the traffic split of an InferenceService.
+
+    status shows the desired, configured and observed share of each variant. set changes weights,
+    promote makes a canary the stable version, and abort sets canaries to 0%. tags prints a request
+    for each tag. In Knative mode, the variants are named latest and prev.
+
+    Changes go to the cluster. With -f, the file is edited in place instead, and the cluster is read
+    only with --against cluster. An invalid change exits with 2 and changes nothing.
+
+    Examples:
+      ingressctl canary model status -f model.yaml
+      ingressctl canary model status --watch            # needs a kubeconfig
+      ingressctl canary model set blue=20 --dry-run     # needs a kubeconfig
+      ingressctl canary model set latest=10 prev=rest   # needs a kubeconfig
+      ingressctl canary model promote blue              # needs a kubeconfig
+      ingressctl canary model abort                     # needs a kubeconfig
+    """
+    has_files = bool(input_flags.filename or input_flags.kustomize)
+    baseline = replace(base, against=base.against or "none") if has_files else base
+    arguments = tuple(words or ())
+
+    def load(printer: Printer) -> Target:
+        context = command_context.build(
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            baseline,
+            printer,
+            need_files=False,
+            whole=True,
+            with_descendants=action == "status",
+        )
+        return target.find(name, context, input_flags.namespace)
+
+    with diagnostics.handle_errors(output_flags) as printer:
+        _check_usage(action, arguments, input_flags, watch=watch)
+        service = load(printer)
+        on_cluster = service.context.on_cluster and not has_files
+        if action == "tags":
+            _print_tags(service, output_format, printer)
+        elif watch:
+            from_cluster = partial(status.watch_cluster, service, base, printer)
+            source = from_cluster if on_cluster else partial(status.poll_files, load)
+            status.watch(service, source, metrics_flags, output_format, printer)
+        elif action == "status":
+            status.show(service, metrics_flags, output_format, printer)
+        else:
+            line = _format_command(name, component or "", input_flags, base, dry_run=dry_run)
+            request = Request(action, arguments, component or "", line)
+            edit = changes.prepare(service, request, printer)
+            if dry_run:
+                changes.preview(service, edit, output_format, printer)
+                return
+            if edit.obj != service.obj:
+                changes.save(service, request, base if on_cluster else None)
+            changes.report(service, edit, output_format, printer)
+            if action == "abort":
+                changes.check_effective(service, edit)
+
+
+def _check_usage(
+    action: str, words: tuple[str, ...], input_flags: options.InputFlags, *, watch: bool
+) -> None:
+    if action == "set" and not words:
+        raise CommandError.of("set needs a weight", "add one, as in set 20 or set blue=20")
+    limit = {"status": 0, "tags": 0, "promote": 1}.get(action, len(words))
+    if len(words) > limit:
+        raise CommandError.of(f"unexpected argument {words[limit]!r} for {action}", "remove it")
+    if watch and action != "status":
+        raise CommandError.of(f"--watch cannot be used with {action}", "use status --watch")
+    if watch and any(name == "-" or Path(name).is_fifo() for name in input_flags.filename):
+        raise CommandError.of("--watch cannot read a pipe again", "pass a file with -f")
+
+
+def _format_command(
+    name: str,
+    component: str,
+    inputs: options.InputFlags,
+    base: options.BaselineFlags,
+    *,
+    dry_run: bool,
+) -> str:
+    """Return `canary NAME set` with the flags that select the same object in the same place."""
+    flags = [
+        *(("-f", filename) for filename in inputs.filename),
+        ("-k", inputs.kustomize),
+        ("-n", inputs.namespace),
+        ("--component", component),
+        ("--against", base.against),
+        ("--kubeconfig", base.kubeconfig),
+        ("--context", base.context),
+        ("--cluster", base.cluster),
+        ("--user", base.user),
+        ("--as", base.as_user),
+        *(("--as-group", group) for group in base.as_group),
+    ]
+    words = [word for pair in flags if pair[1] for word in pair]
+    words += [flag for flag, is_set in (("-R", inputs.recursive), ("--dry-run", dry_run)) if is_set]
+    return shlex.join(("ingressctl", "canary", name, *words, "set"))
+
+
+def _print_tags(service: Target, output_format: str, printer: Printer) -> None:
+    tags = service.reconcile(printer).tags
+    if output_format != "text":
+        ref = describe_format.ref_to_json(service.ref)
+        value = {"object": ref, "tags": list(map(describe_format.tag_to_json, tags))}
+        printer.print_objects([value], output_format)
+    elif tags:
+        printer.print_lines(tag_routes.format_lines(tags))
+    else:
+        printer.info(
+            f'{service.ref} has no tags; they need the annotation {TAG_ANNOTATION}: "true" '
+            "and a ready predictor"
+        )

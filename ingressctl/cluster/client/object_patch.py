@@ -1,0 +1,47 @@
+"""Edit one object with a merge patch that is conditional on its resourceVersion."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import tenacity
+
+from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.cluster.client.api_errors import CONFLICT, ApiStatusError
+from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
+
+ATTEMPTS = 8
+
+
+def _is_conflict(error: BaseException) -> bool:
+    return isinstance(error, ApiStatusError) and error.status == CONFLICT
+
+
+@tenacity.retry(
+    retry=tenacity.retry_if_exception(_is_conflict),
+    wait=tenacity.wait_random(0, 0.1),
+    stop=tenacity.stop_after_attempt(ATTEMPTS),
+    reraise=True,
+)
+async def patch(
+    client: RestClient, path: str, transform: Callable[[Raw], Raw], *, manager: str
+) -> None:
+    """Read, transform and patch an object, starting over if another client writes in between.
+
+    Raises ApiStatusError or TransportError.
+    """
+    current = await client.get(path)
+    body = _build_merge_patch(current, transform(current))
+    if body:
+        body.setdefault("metadata", {})["resourceVersion"] = current["metadata"]["resourceVersion"]
+        await client.send("PATCH", path, {"fieldManager": manager}, body, MERGE_PATCH)
+
+
+def _build_merge_patch(old: Raw, new: Raw) -> dict[str, Any]:
+    body: dict[str, Any] = dict.fromkeys(old.keys() - new.keys())
+    for key, value in new.items():
+        if value != old.get(key):
+            is_nested = isinstance(value, MAPPINGS) and isinstance(old.get(key), MAPPINGS)
+            body[key] = _build_merge_patch(old[key], value) if is_nested else value
+    return body

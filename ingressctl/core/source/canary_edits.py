@@ -1,0 +1,47 @@
+"""The interface through which `ingressctl canary` changes an object's traffic split."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal, Protocol
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.world import Reads
+
+
+class CanaryError(ValueError):
+    """The requested change is invalid. The message and `remedy` are user-facing."""
+
+    def __init__(self, message: str, remedy: str) -> None:
+        super().__init__(message)
+        self.remedy = remedy
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """An action and its arguments. A suggested correction starts with `command`."""
+
+    action: Literal["set", "promote", "abort"]
+    words: tuple[str, ...]
+    component: str
+    command: str
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """The edited object, a one-line summary, and side effects to tell the user about."""
+
+    obj: Raw
+    summary: str
+    warnings: tuple[str, ...] = ()
+
+
+class EditCanaries(Protocol):
+    """The canary operations of a source kind."""
+
+    def __call__(self, obj: Raw, request: Request, *, stored: Raw, reads: Reads) -> Edit:
+        """Return an edited copy of `obj`. Raises CanaryError.
+
+        `stored` is the same object with the namespace and status that a manifest may lack.
+        """
+        ...

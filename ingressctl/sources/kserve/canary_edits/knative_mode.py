@@ -1,0 +1,66 @@
+"""Set, promote or abort the `canaryTrafficPercent` of a service's components."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw
+from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
+from ingressctl.sources.kserve.canary_edits import overrides, weights
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import (
+    FULL,
+    LATEST,
+    PREVIOUS,
+)
+
+_FIELD = "canaryTrafficPercent"
+
+
+def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
+    """Return the edit for a service in Knative mode. Raises CanaryError."""
+    components = dict(service.components)
+    if request.component and request.component not in components:
+        raise CanaryError(f"there is no {request.component}", f"use {' or '.join(components)}")
+    active = [
+        name
+        for name, spec in components.items()
+        if request.component in ("", name)
+        and (spec.canaryTrafficPercent is not None or overrides.is_planned(service, (name,)))
+    ]
+    if request.action == "set":
+        return _set(obj, service, request, active or [request.component or "predictor"])
+    for word in request.words:
+        weights.resolve_name(word, (LATEST,))
+    if not active:
+        raise CanaryError(
+            f"there is no canary: {_FIELD} is not set",
+            f"to return to the previous revision, run: {request.command} latest=0",
+        )
+    if request.action == "abort":
+        return overrides.remove_plan(_with_percent(obj, active, 0), service, active)
+    edit, progress = _with_percent(obj, active, None), rollouts.read_progress(service.raw)
+    if progress and (progress.phase, progress.weight) == ("Succeeded", FULL):
+        return edit  # the plan can be reused for the next revision
+    return overrides.remove_plan(edit, service, active)
+
+
+def _set(obj: Raw, service: InferenceService, request: Request, names: Sequence[str]) -> Edit:
+    if len(names) > 1:
+        raise CanaryError(f"{' and '.join(names)} have canaries", "choose one with --component")
+    overrides.require_manual_weights(service, names)
+    percent = dict(service.components)[names[0]].canaryTrafficPercent
+    current = {LATEST: FULL if percent is None else percent}
+    changed = weights.resolve(request.words, current, PREVIOUS, request.command)
+    return _with_percent(obj, names, (current | changed)[LATEST])
+
+
+def _with_percent(obj: Raw, names: Sequence[str], percent: int | None) -> Edit:
+    spec = dict(obj.get("spec") or {})
+    for name in names:
+        spec[name] = {**(spec.get(name) or {}), _FIELD: percent}
+        if percent is None:
+            del spec[name][_FIELD]
+    change = "promoted latest" if percent is None else f"prev {FULL - percent}%, latest {percent}%"
+    return Edit({**obj, "spec": spec}, f"{change} ({', '.join(names)})")

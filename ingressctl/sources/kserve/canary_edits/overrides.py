@@ -1,0 +1,72 @@
+"""Handle the annotations that send traffic to a canary regardless of its weight in the spec."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.refs import annotations_of
+from ingressctl.core.control_annotations import WEIGHTS, is_external
+from ingressctl.core.source.canary_edits import CanaryError, Edit
+from ingressctl.sources.kserve.inferenceservice.routes.variant_options import MIRROR
+
+
+def is_planned(service: InferenceService, names: Collection[str]) -> bool:
+    """Return whether a rollout plan may control one of these canaries or Knative components."""
+    if PLAN_ANNOTATION not in service.annotations:
+        return False
+    try:
+        planned = rollout_plans.parse(service.annotations[PLAN_ANNOTATION]).canary
+    except rollout_plans.PlanError:
+        planned = ""
+    return planned in names if planned else bool(service.canaries) or "predictor" in names
+
+
+def require_manual_weights(service: InferenceService, names: Collection[str]) -> None:
+    """Raise CanaryError if the weights in the spec would be ignored."""
+    if service.canaries and is_external(service.raw):
+        raise CanaryError(
+            "its weights are managed externally, so those in the spec have no effect",
+            f"change them on the route, or remove the annotation {WEIGHTS}",
+        )
+    if is_planned(service, names):
+        raise CanaryError(
+            "a rollout plan controls this weight",
+            f"edit or remove the annotation {PLAN_ANNOTATION}, or use promote or abort",
+        )
+
+
+def remove_plan(edit: Edit, service: InferenceService, names: Collection[str]) -> Edit:
+    """Remove the rollout plan if it controls one of `names`."""
+    if not is_planned(service, names):
+        return edit
+    return _annotate(edit, PLAN_ANNOTATION, "", "the plan would override this change")
+
+
+def remove_external_weights(edit: Edit) -> Edit:
+    """Make the weights in the spec apply again."""
+    if not is_external(edit.obj):
+        return edit
+    reason = "all weights now come from the spec; stop the controller that managed them"
+    return _annotate(edit, WEIGHTS, "", reason)
+
+
+def remove_mirrors(edit: Edit, names: Collection[str]) -> Edit:
+    """Stop shadow traffic to these canaries."""
+    entries = annotations_of(edit.obj).get(MIRROR, "").split(",")
+    kept = [entry for entry in entries if entry.partition("=")[0].strip() not in names]
+    if kept == entries:
+        return edit
+    return _annotate(edit, MIRROR, ",".join(kept).strip(), "shadow traffic to the canary ends")
+
+
+def _annotate(edit: Edit, key: str, value: str, reason: str) -> Edit:
+    """Set an annotation, or remove it if `value` is empty, and add a warning."""
+    updated = {**annotations_of(edit.obj), key: value}
+    if not value:
+        del updated[key]
+    obj = {**edit.obj, "metadata": {**edit.obj["metadata"], "annotations": updated}}
+    warning = f"{'changing' if value else 'removing'} the annotation {key}: {reason}"
+    return Edit(obj, edit.summary, (*edit.warnings, warning))

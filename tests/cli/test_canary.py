@@ -1,0 +1,254 @@
+"""`canary` on files, and tags in the output of other commands."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import textwrap
+
+import pytest
+import yaml
+
+from tests.cli.cli_runner import run
+
+BLUE = """\
+  - trafficPercent: 20  # since Monday
+    predictor:
+      name: blue
+      minReplicas: 1
+      model: {modelFormat: *format, storageUri: "gs://iris/2"}
+"""
+STANDARD = f"""\
+# The iris model
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  namespace: demo
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    minReplicas: 3
+    model:
+      modelFormat: &format {{ name: sklearn }}
+      storageUri: 'gs://iris/1'
+  canary:
+{BLUE}\
+  - trafficPercent: 10
+    predictor:
+      name: green
+      model: {{modelFormat: *format, storageUri: "gs://iris/3"}}
+"""
+PERCENT = "    canaryTrafficPercent: 25\n"
+KNATIVE = f"""\
+{STANDARD.partition("  canary:")[0].replace("Standard", "Knative")}{PERCENT}\
+status:
+  components:
+    predictor:
+      latestReadyRevision: iris-predictor-00002
+      latestCreatedRevision: iris-predictor-00002
+      latestRolledoutRevision: iris-predictor-00001
+"""
+PLAN = "ingressctl.dev/rollout: |\n      canary: blue\n      steps: [{weight: 5}, {weight: 50}]"
+EXTERNAL = "ingressctl.dev/weights: external"
+ISTIO = ("--provider", "istio", "--assume", "ready")
+
+
+def annotate(text, annotation):
+    return text.replace("  annotations:\n", f"  annotations:\n    {annotation}\n")
+
+
+def with_weights(blue, green):
+    return STANDARD.replace(": 10\n", f": {green}\n").replace(": 20 ", f": {blue} ")
+
+
+@pytest.fixture
+def path(tmp_path):
+    file = tmp_path / "my model.yaml"
+    file.write_text(STANDARD)
+    return file
+
+
+def canary(path, words, *flags):
+    return run("canary", "iris", *words.split(), "-f", path, *flags)
+
+
+PROMOTED = STANDARD.replace(BLUE, "").replace("iris/1", "iris/2")
+EDITS = [
+    (STANDARD, "set blue=35", with_weights(35, 10)),
+    (STANDARD, "set tag:green=5% stable=50 @blue=rest", with_weights(45, 5)),
+    (STANDARD, "abort", with_weights(0, 0)),
+    (STANDARD, "promote blue", PROMOTED),
+    (with_weights(95, 10), "set blue=5", with_weights(5, 10)),
+    (annotate(STANDARD, PLAN), "abort blue", with_weights(0, 10)),
+    (annotate(STANDARD, PLAN), "abort green", annotate(with_weights(20, 0), PLAN)),
+    (annotate(STANDARD, PLAN), "promote blue", PROMOTED),
+    (annotate(STANDARD, "ingressctl.dev/rollout: broken"), "abort", with_weights(0, 0)),
+    (annotate(STANDARD, EXTERNAL), "abort", with_weights(0, 0)),
+    (annotate(STANDARD, "ingressctl.dev/mirror: blue=5"), "promote blue", PROMOTED),
+    (KNATIVE, "set latest=10 @prev", KNATIVE.replace(": 25", ": 10")),
+    (KNATIVE, "abort", KNATIVE.replace(": 25", ": 0")),
+    (KNATIVE, "promote", KNATIVE.replace(PERCENT, "")),
+    (KNATIVE.replace(PERCENT, ""), "set 25", KNATIVE),
+]
+
+
+@pytest.mark.parametrize(("before", "words", "after"), EDITS, ids=[row[1] for row in EDITS])
+def test_an_edit_changes_only_the_necessary_lines(path, before, words, after):
+    path.write_text(before)
+    done = canary(path, words)
+    assert done.code == 0, done.err
+    assert path.read_text() == after
+
+
+ERRORS = [
+    (STANDARD, "set blue=101", "from 0 to 100"),
+    (STANDARD, "set blue=2.5", "whole number"),
+    (STANDARD, "set blue=95", "add up to 105"),
+    (STANDARD, "set blue=1 blue=2", "more than once"),
+    (STANDARD, "set blue=rest", "only one variant"),
+    (STANDARD, "set red=5", "unknown canary 'red'"),
+    (STANDARD, "abort blue red", "unknown canary 'red'"),
+    (STANDARD, "promote", "blue, green"),
+    (STANDARD, "set", "needs a weight"),
+    (STANDARD, "abort --watch", "status --watch"),
+    (STANDARD, "status --envoy-url nowhere", "not an HTTP URL"),
+    (STANDARD.replace("name: green", "name: stable"), "set blue=5", "rename the canary"),
+    (STANDARD.replace("*format", "sklearn"), "promote blue", "modelFormat"),
+    (STANDARD.partition("  canary:")[0], "set 5", "there is no canary"),
+    (f"{STANDARD}---\n{STANDARD}", "abort", "also defined"),
+    (annotate(STANDARD, PLAN), "set blue=5", "rollout plan"),
+    (annotate(STANDARD, PLAN), "set green=60", "more than 100"),
+    (annotate(STANDARD, EXTERNAL), "set blue=5", "managed externally"),
+    (KNATIVE, "set 5 --component explainer", "no explainer"),
+    (KNATIVE.replace(PERCENT, ""), "abort", "set latest=0"),
+]
+
+
+@pytest.mark.parametrize(("text", "words", "message"), ERRORS, ids=[row[1] for row in ERRORS])
+def test_an_invalid_change_is_explained_and_not_saved(path, text, words, message):
+    path.write_text(text)
+    done = canary(path, words)
+    assert (done.code, done.out, path.read_text()) == (2, "", text)
+    assert message in done.err
+
+
+def test_the_suggested_correction_works(path):
+    suggestion = canary(path, "set blue=30 stable=30").err.partition("try: ingressctl ")[2]
+    assert run(*shlex.split(suggestion)).out.endswith("stable 60%, blue 30%, green 10%\n")
+
+
+def test_abort_does_not_claim_success_while_paused(path):
+    path.write_text(annotate(STANDARD, 'ingressctl.dev/paused: "true"'))
+    done = canary(path, "abort")
+    assert done.code == 2
+    assert "traffic does not move yet" in done.err
+    assert path.read_text().count("trafficPercent: 0") == 2
+
+
+@pytest.mark.parametrize(
+    "wrap",
+    [
+        lambda text: f"---\n{STANDARD.replace('demo', 'other')}---\n---\n{text}...\n",
+        lambda text: "apiVersion: v1\nkind: List\nitems:\n-\n" + textwrap.indent(text, "   "),
+        lambda text: "\ufeff" + text.replace("\n", "\r\n"),
+        lambda text: text.replace("  namespace: demo\n", ""),
+        lambda text: json.dumps(yaml.safe_load(text), indent=4),
+    ],
+)
+def test_the_file_format_is_preserved(path, wrap):
+    path.write_bytes(wrap(STANDARD).encode())
+    assert canary(path, "promote blue -n demo").code == 0
+    assert path.read_bytes() == wrap(PROMOTED).encode()
+
+
+def test_a_symlink_and_the_file_mode_are_preserved(path):
+    link = path.with_name("link.yaml")
+    link.symlink_to(path)
+    path.chmod(0o640)
+    assert canary(link, "abort").code == 0
+    assert link.is_symlink()
+    assert (path.stat().st_mode & 0o777, path.read_text()) == (0o640, with_weights(0, 0))
+
+
+def test_a_failed_write_leaves_the_file_intact(path, monkeypatch):
+    def fail(descriptor):
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(os, "fsync", fail)
+    assert "No space left" in canary(path, "abort").err
+    assert (list(path.parent.iterdir()), path.read_text()) == ([path], STANDARD)
+
+
+def test_dry_run_prints_the_route_changes(path):
+    done = canary(path, "set blue=35 --dry-run", *ISTIO)
+    assert (done.code, path.read_text()) == (0, STANDARD)
+    assert "0 to create" in done.out
+    assert "~ changed VirtualService demo/iris" in done.out
+    assert ["+", "weight:", "35"] in [line.split() for line in done.out.splitlines()]
+
+
+@pytest.mark.parametrize("provider", ["istio", "envoy"])
+@pytest.mark.parametrize(
+    ("text", "shares"),
+    [
+        (with_weights(100, 0), {"stable": 0, "blue": 100, "green": 0}),
+        (annotate(STANDARD, PLAN), {"stable": 85, "blue": 5, "green": 10}),
+        (KNATIVE, {"latest": 25, "prev": 75}),
+    ],
+    ids=["standard", "plan", "knative"],
+)
+def test_status_shows_the_untagged_split(path, text, shares, provider):
+    path.write_text(text)
+    status = json.loads(canary(path, "status -o json --assume ready", "--provider", provider).out)
+    for key in ("desired", "configured"):
+        assert {item["name"]: item[key] for item in status["variants"]} == shares
+
+
+@pytest.mark.parametrize("words", ["preview", "describe isvc/iris", "get routes", "canary iris"])
+@pytest.mark.parametrize(
+    ("text", "tag", "host"),
+    [
+        (STANDARD, "blue", "blue-iris-predictor-demo.example.com"),
+        (KNATIVE, "prev", "prev-iris-predictor.demo.example.com"),
+    ],
+    ids=["standard", "knative"],
+)
+def test_tags_are_visible(path, words, text, tag, host):
+    path.write_text(text)
+    done = run(*words.split(), "-f", path, *ISTIO, "--set", "config-domain.data.example.com=")
+    assert host in done.out
+    assert f"curl -i http://{host}/v1/models/iris:predict" in done.out + done.err
+    assert f"-H 'Knative-Serving-Tag: {tag}'" in done.out + done.err
+
+
+@pytest.mark.parametrize("template", ["", "/serving/{{.Namespace}}/{{.Name}}"])
+def test_each_printed_request_reaches_its_variant(path, template):
+    flags = (*ISTIO, "--set", f"inferenceservice-config.ingress.pathTemplate={template}")
+    tags = json.loads(canary(path, "tags -o json", *flags).out)["tags"]
+    blue = [shlex.split(item["command"]) for item in tags if item["tag"] == "blue"]
+    assert len(blue) == 2
+    for words in blue:
+        assert "100 %  iris-blue-predictor" in run("explain", *words[2:-2], "-f", path, *flags).out
+
+
+@pytest.mark.parametrize("text", [STANDARD, KNATIVE], ids=["standard", "knative"])
+def test_a_private_service_shows_no_public_tag(path, text):
+    labels = "  labels: {networking.kserve.io/visibility: cluster-local}\nspec:"
+    path.write_text(text.replace("spec:", labels))
+    done = canary(path, "tags", *ISTIO, "--set", "config-domain.data.example.com=")
+    assert done.code == 0
+    assert "example.com" not in done.out
+
+
+def test_a_grpc_service_gets_a_grpcurl_command(path):
+    text = STANDARD.replace("    model:\n", "    model:\n      protocolVersion: grpc-v2\n")
+    path.write_text(text.replace("sklearn", "triton"))
+    assert "grpcurl -plaintext -authority blue-iris-predictor" in canary(path, "tags", *ISTIO).out
+
+
+def test_status_explains_why_the_split_is_not_configured(path):
+    assert "IC4001" in canary(path, "status --provider ingress").err

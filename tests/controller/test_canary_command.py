@@ -1,0 +1,122 @@
+"""`canary`, `wait --for rollout` and `describe` against an API server and a controller."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import signal
+import sys
+
+import pytest
+
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.cluster.client.rest import RestClient
+from tests.apiserver import fake_controllers
+from tests.apiserver.replica import TIMEOUT_SECONDS, running_replica
+from tests.cli.cli_runner import run
+from tests.controller.steps import SERVICE, annotate
+from tests.unit.plan.describe import owner_chains
+
+WAIT = "wait isvc/m --for rollout --timeout"
+UNVERIFIABLE_PLAN = """
+steps: [{weight: 5}]
+gates: [{name: up, query: up, min: 1}]
+interval: 1s
+inconclusiveLimit: 1
+"""
+
+
+@pytest.fixture
+async def cli(server, kubeconfig):
+    service = owner_chains.service()
+    del service["status"], service["metadata"]["uid"]
+    service["metadata"]["namespace"] = "team-a"
+    server.put(service, {**owner_chains.RUNTIME, "metadata": {"name": "sklearn"}})
+    flags = ("--kubeconfig", kubeconfig, "-n", "team-a")
+    async with fake_controllers.run(server):
+        yield lambda words: asyncio.to_thread(run, *words.split(), *flags)
+
+
+def get_weight(server):
+    return server.get(SERVICE, "m")["spec"]["canary"][0]["trafficPercent"]
+
+
+async def test_wait_ends_when_the_route_has_the_new_weights(server, kubeconfig, cli):
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    assert (await cli("canary m set 40 --dry-run")).code == 0
+    assert get_weight(server) == 10
+    assert (await cli("canary m set 40")).code == 0
+    variant = json.loads((await cli("canary m -o json")).out)["variants"][1]
+    assert (variant["desired"], variant["configured"]) == (40, 10)
+    assert "stable has 90% of the traffic, not 60%" in (await cli(f"{WAIT} 0")).err
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    assert (await cli("canary m promote")).code == 0
+    spec = server.get(SERVICE, "m")["spec"]
+    assert (spec.get("canary"), spec["predictor"]["model"]["storageUri"]) == (None, "s3://2")
+
+
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        (PLAN_ANNOTATION, "steps: [{weight: 5}, {weight: 50}]"),
+        ("ingressctl.dev/weights", "external"),
+    ],
+)
+async def test_abort_overrides_other_sources_of_weights(server, kubeconfig, cli, key, value):
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+        annotate(server, key, value, "m")
+        assert (await cli(f"{WAIT} 30s")).code == 0
+        assert ("Succeeded, step 2" in (await cli("canary m")).out) == (key == PLAN_ANNOTATION)
+        assert (await cli("canary m abort")).code == 0
+        assert (await cli(f"{WAIT} 30s")).code == 0
+        assert json.loads((await cli("canary m -o json")).out)["variants"][1]["configured"] == 0
+
+
+async def test_a_rollback_ends_the_wait(server, kubeconfig, cli):
+    annotate(server, PLAN_ANNOTATION, UNVERIFIABLE_PLAN, "m")
+    async with running_replica(kubeconfig):
+        done = await cli(f"{WAIT} 30s")
+    assert done.code == 3
+    assert "will not become fully rolled out: RolledBack" in done.err
+
+
+@pytest.mark.parametrize(
+    ("words", "concurrent", "code", "weight"),
+    [
+        ("set 40", {"metadata": {"labels": {"a": "b"}}}, 0, 40),
+        ("set 40", {"spec": {"predictor": {"minReplicas": 2}}}, 2, 10),
+        ("abort", {"spec": {"predictor": {"minReplicas": 2}}}, 0, 0),
+    ],
+)
+async def test_a_concurrent_edit_is_detected(
+    server, cli, monkeypatch, words, concurrent, code, weight
+):
+    get = RestClient.get
+
+    async def get_then_edit(client, path):
+        obj = await get(client, path)
+        monkeypatch.setattr(RestClient, "get", get)
+        await client.send("PATCH", path, None, concurrent, "application/merge-patch+json")
+        return obj
+
+    monkeypatch.setattr(RestClient, "get", get_then_edit)
+    assert ((await cli(f"canary m {words}")).code, get_weight(server)) == (code, weight)
+
+
+async def test_watch_prints_changes_until_interrupted(kubeconfig, cli):
+    words = ["-m", "ingressctl", "canary", "m", "-w", "-n", "team-a", "--kubeconfig", kubeconfig]
+    process = await asyncio.create_subprocess_exec(
+        sys.executable, *words, stdout=asyncio.subprocess.PIPE
+    )
+    try:
+        async with asyncio.timeout(3 * TIMEOUT_SECONDS):
+            await process.stdout.readuntil(b"90%")
+            assert (await cli("canary m set 37")).code == 0
+            await process.stdout.readuntil(b"63%")
+    finally:
+        process.terminate()
+        await process.communicate()
+    assert process.returncode == -signal.SIGTERM

@@ -1,0 +1,73 @@
+"""The requests that `up` prints reach their tags, and `canary status` observes them."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import shlex
+
+import aiohttp
+from aiohttp import test_utils, web
+
+from ingressctl.proxy.local import bootstrap
+from tests.cli.cli_runner import run
+from tests.cli.test_canary import STANDARD
+from tests.envoy.test_up import PATIENCE, running
+from tests.prometheus import running_prometheus
+
+
+async def send(command):
+    """Send the request of a curl command and return the variant that responded."""
+    _, _, url, *flags, _, body = shlex.split(command)
+    headers = dict(header.split(": ") for header in flags[1::2])
+    async with aiohttp.request("POST", url, headers=headers, data=body) as response:
+        await response.read()
+        return response.headers["X-Ingressctl-Variant"]
+
+
+def serve_metrics(up, commands):
+    """Expose Envoy's statistics over TCP, and send the requests before each scrape."""
+    socket = str(bootstrap.get_admin_socket(up._gateway.envoy.directory))
+
+    async def scrape(request):
+        for command in commands:
+            await send(command)
+        async with (
+            aiohttp.ClientSession(connector=aiohttp.UnixConnector(socket)) as session,
+            session.get(f"http://localhost{request.path_qs}") as response,
+        ):
+            return web.Response(text=await response.text())
+
+    app = web.Application()
+    app.router.add_get("/stats/prometheus", scrape)
+    return test_utils.TestServer(app)
+
+
+async def test_shares_are_observed_in_envoy_and_in_prometheus(tmp_path):
+    path = tmp_path / "model.yaml"
+    path.write_text(STANDARD)
+
+    async def observe(*flags, code=0):
+        done = await asyncio.to_thread(run, "canary", "iris", "-f", path, "-o", "json", *flags)
+        assert done.code == code, done.err
+        return [item["observed"] for item in json.loads(done.out)["variants"]]
+
+    async with contextlib.AsyncExitStack() as stack:
+        session = await stack.enter_async_context(running(path))
+        await session.says("tag stable")
+        commands = {}
+        for line in (line for line in session.lines if line.startswith("tag ")):
+            tag, _, command = line.removeprefix("tag ").partition(" of iris: ")
+            assert await send(command) == tag
+            commands[tag] = command
+        traffic = [commands["blue"], *[commands["stable"]] * 3]
+        metrics = await stack.enter_async_context(serve_metrics(session.up, traffic))
+        address = f"127.0.0.1:{metrics.port}"
+        assert await observe("--envoy-url", f"http://{address}", "--window", "1ms") == [75, 25, 0]
+        assert await observe("--envoy-url", f"http://{address}/other", code=2) == [None] * 3
+        url = stack.enter_context(running_prometheus(tmp_path, address))
+        async with asyncio.timeout(PATIENCE):
+            while None in (shares := await observe("--prometheus-url", url)):
+                await asyncio.sleep(0.5)
+        assert shares[0] > shares[1] > shares[2] == 0

@@ -735,7 +735,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "cli.commands.wait",
         {
             "command(wished)": "condition_text",
-            "FOLLOWED": "WATCHED_KINDS",
+            "FOLLOWED": "cli.inputs.cluster_watch:WATCHED_KINDS",
         },
     ),
     "cli.walks": (

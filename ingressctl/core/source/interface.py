@@ -12,6 +12,7 @@ from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
 from ingressctl.core.source.permissions import PolicyRule
@@ -74,5 +75,7 @@ class Source:
     columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
+    edit_canaries: EditCanaries | None = None
+    """Computes the edits of `ingressctl canary`."""
     tracks_generation: bool = True
     """Whether the Ready condition counts only if status.observedGeneration is current."""

@@ -12,6 +12,7 @@ from ingressctl.core.source.columns import Cell, Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import admission
+from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.checks import runner
 from ingressctl.sources.kserve.common import additional_hosts
 from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
@@ -80,6 +81,7 @@ INFERENCE_SERVICE = Source(
         Column("LATESTREADYREVISION", _build_traffic_cell("revisionName", previous=False)),
     ),
     get_sample_request=inference_paths.get_path_and_method,
+    edit_canaries=actions.apply,
     tracks_generation=False,  # KServe copies observedGeneration from the Deployment
 )
 

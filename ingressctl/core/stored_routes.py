@@ -10,14 +10,15 @@ from ingressctl.api.refs import Owner, ref_of
 from ingressctl.core.model import VARIANT_HEADER
 from ingressctl.core.world import Reads
 
+_HOST_NAME = re.compile(r"[\w.-]+")
+
 
 def has_host(owner: Owner, name: str, reads: Reads) -> bool:
     """Return whether the host appears in one of the owner's stored routes.
 
     The whole spec is searched, because template providers can put hosts in any field.
     """
-    pattern = re.compile(rf"(?<![\w.-]){re.escape(name)}(?![\w.-])", re.IGNORECASE)
-    return any(_has_match(spec, pattern) for spec in _list_route_specs(owner, reads))
+    return _contains_host(_list_route_specs(owner, reads), name.lower())
 
 
 def get_weight(owner: Owner, service: str, reads: Reads) -> int | None:
@@ -62,10 +63,10 @@ def _iter_weights(value: Any, service: str) -> Iterator[int]:
         yield from _iter_weights(part, service)
 
 
-def _has_match(value: Any, host: re.Pattern[str]) -> bool:
+def _contains_host(value: Any, host: str) -> bool:
     if isinstance(value, str):
-        return bool(host.search(value))
-    return any(_has_match(part, host) for part in _get_children(value))
+        return host in _HOST_NAME.findall(value.lower())
+    return any(_contains_host(part, host) for part in _get_children(value))
 
 
 def _get_children(value: Any) -> Iterable[Any]:

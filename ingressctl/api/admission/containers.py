@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from ingressctl.api.admission import implementations, storage
 from ingressctl.api.admission.refusals import Refusal
@@ -57,7 +57,7 @@ def validate_env(service: InferenceService) -> Iterator[Refusal]:
     for name, component in implementations.list_components(service):
         yield from validate_pod_env(component, prefix, f"spec.{name}")
         for key, model in _iter_model_containers(component):
-            yield from _validate_container_env([model], prefix, (f"spec.{name}.{key}",))
+            yield from _validate_container_env(model, prefix, f"spec.{name}.{key}")
         if isinstance(component, Predictor) and component.workerSpec is not None:
             yield from validate_pod_env(component.workerSpec, prefix, f"spec.{name}.workerSpec")
 
@@ -68,8 +68,8 @@ def validate_pod_env(pod: Pod, prefix: str, path: str) -> Iterator[Refusal]:
         ("containers", pod.containers or []),
         ("initContainers", pod.initContainers or []),
     ):
-        paths = tuple(f"{path}.{field}[{index}]" for index in range(len(containers)))
-        yield from _validate_container_env(containers, prefix, paths)
+        for index, container in enumerate(containers):
+            yield from _validate_container_env(container, prefix, f"{path}.{field}[{index}]")
 
 
 def _iter_model_containers(component: Component) -> Iterator[tuple[str, Container]]:
@@ -81,14 +81,11 @@ def _iter_model_containers(component: Component) -> Iterator[tuple[str, Containe
         yield "art", component.art
 
 
-def _validate_container_env(
-    containers: Sequence[Container], prefix: str, paths: Sequence[str]
-) -> Iterator[Refusal]:
-    for container, path in zip(containers, paths, strict=True):
-        if any(variable.name == BLOCKED_ENV_VAR for variable in container.env or ()):
-            yield Refusal(
-                f'{prefix}setting {BLOCKED_ENV_VAR} in container "{container.name or ""}" '
-                "is not allowed for security reasons",
-                f"{path}.env",
-                f"remove {BLOCKED_ENV_VAR}",
-            )
+def _validate_container_env(container: Container, prefix: str, path: str) -> Iterator[Refusal]:
+    if container.env and any(variable.name == BLOCKED_ENV_VAR for variable in container.env):
+        yield Refusal(
+            f'{prefix}setting {BLOCKED_ENV_VAR} in container "{container.name or ""}" '
+            "is not allowed for security reasons",
+            f"{path}.env",
+            f"remove {BLOCKED_ENV_VAR}",
+        )

@@ -39,6 +39,8 @@ def format_exactly_one_error(component: str) -> str:
 def list_components(service: InferenceService) -> tuple[tuple[str, Component], ...]:
     """Return the predictor, transformer and explainer that are set, with their names."""
     spec = service.spec
+    if spec.transformer is None and spec.explainer is None:
+        return (("predictor", spec.predictor),)
     candidates = (
         ("predictor", spec.predictor),
         ("transformer", spec.transformer),
@@ -49,6 +51,8 @@ def list_components(service: InferenceService) -> tuple[tuple[str, Component], .
 
 def list_frameworks(predictor: Predictor) -> tuple[tuple[str, Framework], ...]:
     """Return the framework keys that are set, in the order in which defaulting tries them."""
+    if predictor.model_fields_set.isdisjoint(FRAMEWORKS):
+        return ()
     found = ((key, getattr(predictor, key)) for key in FRAMEWORKS)
     return tuple((key, framework) for key, framework in found if framework is not None)
 

@@ -62,7 +62,7 @@ class ConfigError(ValueError):
 
 
 class _Config(BaseModel):
-    model_config = ConfigDict(frozen=True, extra="ignore", populate_by_name=True)
+    model_config = ConfigDict(frozen=True, extra="ignore", populate_by_name=True, defer_build=True)
 
     null: ClassVar[Any] = None
     """The value that JSON null stands for. None treats the key as absent."""

@@ -30,7 +30,7 @@ class TemplateSet:
 class Kind(pydantic.BaseModel):
     """A kind of object that the templates generate."""
 
-    model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
+    model_config = pydantic.ConfigDict(extra="forbid", frozen=True, defer_build=True)
 
     group: str
     kind: str
@@ -43,7 +43,7 @@ class Readiness(pydantic.BaseModel):
     each, or "" if the kind reports no readiness.
     """
 
-    model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
+    model_config = pydantic.ConfigDict(extra="forbid", frozen=True, defer_build=True)
 
     kind: str
     list: str = ""
@@ -57,7 +57,7 @@ class Definition(pydantic.BaseModel):
     `maxBackends` limits the backends per rule (0 for no limit).
     """
 
-    model_config = pydantic.ConfigDict(extra="forbid", frozen=True)
+    model_config = pydantic.ConfigDict(extra="forbid", frozen=True, defer_build=True)
 
     name: str = pydantic.Field(pattern=r"^[a-z][a-z0-9_-]*$")
     kinds: tuple[Kind, ...] = pydantic.Field(min_length=1)

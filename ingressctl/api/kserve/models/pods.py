@@ -35,7 +35,7 @@ Int64 = Annotated[int, BeforeValidator(integers.normalize), _make_range_validato
 class StrictModel(BaseModel):
     """The base of all models: immutable, strictly typed and ignoring unknown fields."""
 
-    model_config = ConfigDict(strict=True, extra="ignore", frozen=True)
+    model_config = ConfigDict(strict=True, extra="ignore", frozen=True, defer_build=True)
 
 
 class OpenModel(StrictModel):

@@ -2,23 +2,35 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import logging
 import re
+import sys
 from dataclasses import replace
 
 import pytest
 import pytest_asyncio
 
 from ingressctl.api.refs import ref_of
-from ingressctl.cluster.controller.guard_reporter import APPROVAL
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
+from ingressctl.cluster.telemetry import logs
 from ingressctl.plan import rbac
 from ingressctl.plan.guard import baseline
+from ingressctl.plan.guard.approval import APPROVAL
 from ingressctl.plan.guard.hosts import PROVISIONAL
+from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica
-from tests.controller.steps import GRAPH, PRIVATE, SERVICE, annotate, list_kind, wait_until_ready
+from tests.controller.steps import (
+    GRAPH,
+    PRIVATE,
+    SERVICE,
+    annotate,
+    get_failure_reasons,
+    list_kind,
+    wait_until_ready,
+)
 from tests.controller.test_foreign_objects import ROUTER, graph
 from tests.controller.test_knative import KSVC, SERVED
 from tests.controller.test_route_retention import proxies, traefik
@@ -293,3 +305,92 @@ async def test_tag_hosts_are_protected_only_from_configuration_changes(cluster):
         cluster.server.patch("InferenceService", name, patch, namespace="team-a")
     async with cluster.run():
         await eventually("no tag hosts", lambda: not count_tag_hosts())
+
+
+def break_services(server, patch, problem):
+    """Make every service keep its routes without rendering them."""
+    if problem == "unready":
+        unavailable = {"conditions": [{"type": "Available", "status": "False"}]}
+        patch.setitem(builders.AVAILABLE, "status", unavailable)
+    elif problem == "crash":
+        patch.delattr(standard_routes, "build_top_level_route")
+    set_replicas(server, 5 if problem == "invalid" else 2)
+
+
+def set_replicas(server, minimum):
+    for name in NAMES:
+        predictor = {"minReplicas": minimum, "maxReplicas": 2}
+        server.patch(SERVICE, name, {"spec": {"predictor": predictor}})
+
+
+async def wait_until_failing(server):
+    await eventually(
+        "failing", lambda: all(any(get_failure_reasons(server, name)) for name in NAMES)
+    )
+
+
+@pytest.mark.parametrize(
+    ("provider", "problem"),
+    [("istio", "unready"), ("envoy", "unready"), ("gateway_api", "invalid"), ("ingress", "crash")],
+)
+async def test_kept_routes_count_and_survive_recovery(cluster, server, caplog, provider, problem):
+    async with cluster.run(provider):
+        await cluster.deploy()
+        with pytest.MonkeyPatch.context() as patch:
+            break_services(server, patch, problem)
+            if problem != "crash":
+                await wait_until_failing(server)
+            cluster.configure(ingressDomain=TYPO)
+            await eventually("hold", lambda: "from 5 of 5 services" in caplog.text)
+            assert cluster.served(TYPO) == []
+        set_replicas(server, 1)
+        await cluster.serves(TYPO)
+        assert cluster.served(OLD) == NAMES
+        cluster.configure()
+        await cluster.serves(TYPO, [])
+        assert cluster.served(OLD) == NAMES
+
+
+async def test_kept_routes_do_not_hold_a_harmless_change(cluster, server, monkeypatch):
+    async with cluster.run("istio"):
+        await cluster.deploy()
+        break_services(server, monkeypatch, "unready")
+        await wait_until_failing(server)
+        cluster.configure(ingressDomain=TYPO)
+        cluster.approve(await cluster.held())
+        await eventually("approved", lambda: cluster.baseline()["approved_at"])
+    monkeypatch.setattr(baseline, "__version__", "99.0")
+    async with cluster.run("istio"):
+        await eventually("upgrade accepted", lambda: "99.0" in str(cluster.baseline()))
+        cluster.configure(ingressDomain=TYPO, additionalIngressDomains=["extra.org"])
+        await eventually("change accepted", lambda: "extra.org" in str(cluster.baseline()))
+        assert cluster.served(OLD) == NAMES
+        assert APPROVAL not in cluster.caplog.text
+
+
+async def test_log_names_the_settings_and_a_wrong_approval(cluster, caplog):
+    async with cluster.run():
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        change_id = await eventually("hold", lambda: cluster.baseline()["held"])
+        cluster.approve("wrong")
+        await eventually("warning", lambda: "Ignoring approval 'wrong'" in caplog.text)
+        assert cluster.served(OLD) == NAMES
+    lines = map(logs._TextFormatter().format, caplog.records)
+    held, ignored = (line for line in lines if APPROVAL in line)
+    assert "Changed settings: ingress[ingressDomain]. " in held
+    assert held.endswith(f" {APPROVAL}={change_id}")
+    assert ignored.endswith(f" {APPROVAL}={change_id}")
+
+
+async def test_check_and_describe_report_the_hold(cluster, kubeconfig):
+    async with cluster.run():
+        await cluster.deploy()
+        cluster.configure(ingressDomain=TYPO)
+        change_id = await eventually("hold", lambda: cluster.baseline()["held"])
+    for arguments in (["check"], ["describe", "isvc/m0", "-n", "team-a"]):
+        command = [sys.executable, "-m", "ingressctl", *arguments, "--kubeconfig", str(kubeconfig)]
+        process = await asyncio.create_subprocess_exec(*command, stdout=asyncio.subprocess.PIPE)
+        output = (await process.communicate())[0].decode()
+        assert "warning [IC7150]" in output
+        assert f"-n kserve --overwrite {APPROVAL}={change_id}\n" in output

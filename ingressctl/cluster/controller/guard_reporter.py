@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core.outcome import Event
+from ingressctl.plan.guard.approval import APPROVAL, format_command
 
 LOG = logging.getLogger("ingressctl.guard")
 
-APPROVAL = "ingressctl.dev/approve-change"
-"""The annotation of the configuration that approves the change with this ID."""
-
+_MAX_LISTED_SETTINGS = 8
 _TOPIC = "mass-change"
 
 
@@ -26,25 +25,40 @@ class GuardReporter:
         self._gauge = metrics.held_services
         self._change_id = ""
         self._message = ""
+        self._checked_approval = ("", "")
 
     def report_held(
-        self, config: Raw, change_id: str, affected: Mapping[Ref, str], total: int
+        self,
+        config: Raw,
+        change_id: str,
+        affected: Mapping[Ref, str],
+        total: int,
+        changed: Sequence[str],
     ) -> None:
-        """Report a hold. `affected` maps each service to one host that it would lose."""
+        """Report a hold. `affected` maps each service to one host that it would lose.
+
+        Log lines end with the command and have no keys, which the text format would append to it.
+        """
         self._gauge.set(len(affected))
+        command = format_command(ref_of(config), change_id)
         if change_id != self._change_id:
-            ref = ref_of(config)
-            command = (
-                f"kubectl annotate configmap {ref.name} -n {ref.namespace} --overwrite "
-                f"{APPROVAL}={change_id}"
-            )
             self._change_id = change_id
             self._message = (
                 "A configuration change, flag change or upgrade would remove served hosts from "
                 f"{len(affected)} of {total} services, for example {min(affected.values())}. "
+                f"{_format_changes(changed)}"
                 f"The hosts are still served. Revert the change, or approve it with: {command}"
             )
-            LOG.error(self._message, extra={"keys": {"change": change_id}})
+            LOG.error(self._message)
+        approval = annotations_of(config).get(APPROVAL, "")
+        if approval and (change_id, approval) != self._checked_approval:
+            LOG.warning(
+                "Ignoring approval %r: the ID is mistyped or belongs to another change. "
+                "Approve the held change with: %s",
+                approval,
+                command,
+            )
+        self._checked_approval = (change_id, approval)
         self._recorder.record(config, Event("Warning", "MassChangeHeld", self._message, _TOPIC))
 
     def report_released(self, config: Raw) -> None:
@@ -55,3 +69,10 @@ class GuardReporter:
             self._gauge.set(0)
             LOG.info(message)
             self._recorder.record(config, Event("Normal", "MassChangeReleased", message, _TOPIC))
+
+
+def _format_changes(names: Sequence[str]) -> str:
+    """Limit the list, so that the command still fits into an Event."""
+    rest = len(names) - _MAX_LISTED_SETTINGS
+    listed = ", ".join(names[:_MAX_LISTED_SETTINGS]) + (f" and {rest} more" if rest > 0 else "")
+    return f"Changed settings: {listed}. " if names else ""

@@ -21,11 +21,12 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
-from ingressctl.cluster.controller.guard_reporter import APPROVAL, GuardReporter
+from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.core.ports import Provider
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
 from ingressctl.plan import cache_filter, kinds
+from ingressctl.plan.guard.approval import APPROVAL
 from ingressctl.plan.guard.baseline import Baseline, RoutingInputs, list_config_maps, read_inputs
 from ingressctl.plan.guard.protection import Protector
 from ingressctl.plan.simulate import engine
@@ -218,7 +219,9 @@ class MassChangeGuard:
         review.is_held = True
         if self._unsaved is None and self._baseline.held != change_id:
             self._unsaved = replace(self._baseline, held=change_id)
-        self._reporter.report_held(self._config, change_id, affected, total)
+        accepted = (self._unsaved or self._baseline).inputs
+        changed = accepted.list_changes(self._inputs) if accepted else []
+        self._reporter.report_held(self._config, change_id, affected, total, changed)
 
     def _accept(self, approved_at: str = "") -> None:
         review, self._review = self._review, None

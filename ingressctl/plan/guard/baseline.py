@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import json
+from collections.abc import Mapping
 
 import msgspec
 
@@ -33,6 +34,21 @@ class RoutingInputs(Value, frozen=True):
     def with_routing_enabled(self) -> RoutingInputs:
         """Return these inputs without KServe's `disable*` keys."""
         return replace(self, ingress=_normalize(self.ingress, omit=_DISABLE_KEYS))
+
+    def list_changes(self, target: RoutingInputs) -> list[str]:
+        """Return the names of the settings that differ in `target`."""
+        old, new = self._flatten(), target._flatten()
+        return [name for name in {**old, **new} if old.get(name) != new.get(name)]
+
+    def _flatten(self) -> dict[str, object]:
+        sections = {"ingress": _parse_object(self.ingress) or {}, **self.knative}
+        return {
+            "ingressctl version": self.version,
+            "scope flags": self.scope,
+            "--provider": self.provider,
+            "--compat": self.compat,
+            **{f"{name}[{key}]": data[key] for name, data in sections.items() for key in data},
+        }
 
     def apply_flags(self, settings: Settings) -> Settings:
         """Return `settings` with the flags of these inputs."""
@@ -100,11 +116,16 @@ def _read_data(config_map: Raw) -> dict[str, str]:
 
 def _normalize(text: str, omit: tuple[str, ...] = ()) -> str:
     """Make JSON independent of its formatting. KServe ignores the case of keys."""
-    try:
-        fields = json.loads(text)
-    except ValueError:
-        return text
-    if not isinstance(fields, dict):
+    fields = _parse_object(text)
+    if fields is None:
         return text
     kept = [(key, value) for key, value in fields.items() if key.lower() not in omit]
     return json.dumps(dict(sorted(kept, key=lambda field: field[0].lower())))
+
+
+def _parse_object(text: str) -> Mapping[str, object] | None:
+    try:
+        fields = json.loads(text)
+    except ValueError:
+        return None
+    return fields if isinstance(fields, dict) else None

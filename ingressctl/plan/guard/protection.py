@@ -19,7 +19,7 @@ from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan.guard import hosts, provisional
+from ingressctl.plan.guard import hosts, provisional, recovery
 from ingressctl.plan.guard.baseline import RoutingInputs
 from ingressctl.plan.guard.hosts import HostReader, Served
 from ingressctl.plan.guard.replay import Replay
@@ -57,7 +57,8 @@ class Protector:
         predict = previous.knative != current.knative
         differs = replace(previous, version=current.version, scope=current.scope) != current
         self._before = Replay(cache, settings, previous, predict_urls=predict) if differs else None
-        self._after = Replay(cache, settings, current, predict_urls=True) if predict else None
+        self._current = Replay(cache, settings, current, predict_urls=predict)
+        self._after = self._current if predict else None
 
     def protect(
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
@@ -71,6 +72,8 @@ class Protector:
         removed = self._reader.find_removed(served, final)
         if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, served, old):
             return self._protect_private(step, old, served, removed)
+        if self._before is not None and recovery.is_pending(obj, final.outcome):
+            removed |= recovery.find_removed_hosts(obj, served, self._before, self._current)
         removed -= _find_hosts_of_dropped_components(obj, removed)
         removed -= _find_dropped_tag_hosts(step, served, removed)
         unexplained = removed & self._reader.find_removed(served, old) if old else removed
@@ -88,7 +91,7 @@ class Protector:
         if step.settlement.changed or step.settlement.deleted:
             return True
         return self._before is not None and bool(
-            hosts.list_hosts(step.outcome.routes, expiring=True)
+            step.outcome.keep.holds_any or hosts.list_hosts(step.outcome.routes, expiring=True)
         )
 
     def _replay(self, obj: Raw, reconcile: Reconcile, now: datetime) -> ReconcileResult | None:

@@ -48,6 +48,18 @@ class Replay(World):
             self.memo.clear()
             self.derivations.clear()
 
+    def list_claimed_hosts(self, obj: Raw) -> set[str]:
+        """Return the public hosts that one object claims, whether or not it is ready."""
+        reads = Reads(self, self.settings, providers={})
+        names: set[str] = set()
+        for claimant in engine.CLAIMANTS:
+            if claimant.kind == ref_of(obj)[:2]:
+                with contextlib.suppress(Exception):  # the object's own reconcile reports it
+                    names.update(claim.host for claim in claimant.of(obj, reads))
+        self.memo.clear()
+        self.derivations.clear()
+        return names
+
     def claims(
         self, host: str, *, settings: Settings, claimants: tuple[Claimant, ...]
     ) -> tuple[Claim, ...]:

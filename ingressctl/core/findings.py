@@ -735,6 +735,14 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "fix the reported problem; the write is retried automatically",
     ),
     FindingDefinition(
+        "IC7150",
+        "warning",
+        "mass change held",
+        "the controller in namespace {installation} is holding a change that would remove served "
+        "hosts from many services; the hosts are still served",
+        "revert the change, or approve it with: {command}",
+    ),
+    FindingDefinition(
         "IC7201",
         "warning",
         "rollout plan ignored",

@@ -14,6 +14,7 @@ from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import backends, finding_report, gateways, inputs, listeners, shadowing
+from ingressctl.plan.guard import approval
 from ingressctl.plan.simulate import admission_review
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.sources import registry as source_registry
@@ -25,6 +26,7 @@ CHECKS: tuple[Check, ...] = (
     shadowing.check,
     backends.check,
     *source_registry.CHECKS,
+    approval.check,
 )
 
 

@@ -38,6 +38,7 @@ from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
+from ingressctl.plan.guard import approval
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import admission_review, engine
@@ -210,7 +211,8 @@ def _collect_findings(
     else:
         reported = tuple(item for item in reported if any(ref in concerned for ref in item.refs))
     checked = runner.check_objects(concerned, simulation, base=world, settings=settings)
-    return tuple(sorted(dict.fromkeys((*reported, *checked)), key=runner.get_sort_key))
+    holds = approval.report_holds(world, settings)
+    return tuple(sorted(dict.fromkeys((*reported, *checked, *holds)), key=runner.get_sort_key))
 
 
 def _has_forbidden_runtimes(result: ReconcileResult, forbidden: frozenset[Kind]) -> bool:

@@ -478,6 +478,14 @@ EXAMPLES = (
         ),
         (config(), graph({"serviceName": "a", "fallback": {"serviceName": "b"}})),
     ),
+    *(
+        Example(
+            "IC7150",
+            (config_map("ingressctl-routing-baseline", {"kserve": '{"held": "0a1b"}'}, "kserve"),),
+            (config_map("ingressctl-routing-baseline", {"kserve": text}, "kserve"),),
+        )
+        for text in ('{"held": ""}', '{"held": "not an ID"}', "{")
+    ),
     Example(
         "IC6005",
         (config(), graph({"serviceUrl": f"http://pipe.team-a.svc/{MODEL}"})),

@@ -54,6 +54,19 @@ status:
 """
 PLAN = "ingressctl.dev/rollout: |\n      canary: blue\n      steps: [{weight: 5}, {weight: 50}]"
 EXTERNAL = "ingressctl.dev/weights: external"
+MALFORMED_PLAN = PLAN.replace("5}", "5", 1)
+KNATIVE_PLAN = "ingressctl.dev/rollout: 'steps: [{weight: 5}]'"
+BY_PATH = STANDARD.replace('storageUri: "gs://iris/2"', "storage: {key: s3, path: iris/2}")
+BROKEN = STANDARD.replace('*format, storageUri: "gs://iris/3"', '{name: x}, storageUri: "gs://x"')
+BROKEN += """\
+---
+apiVersion: serving.kserve.io/v1alpha1
+kind: ClusterServingRuntime
+metadata: {name: sklearn}
+spec:
+  supportedModelFormats: [{name: sklearn, autoSelect: true}]
+  containers: [{name: kserve-container, image: sklearn}]
+"""
 ISTIO = ("--provider", "istio", "--assume", "ready")
 
 
@@ -78,6 +91,11 @@ def canary(path, words, *flags):
 
 PROMOTED = STANDARD.replace(BLUE, "").replace("iris/1", "iris/2")
 EDITS = [
+    (BROKEN, "set green=5", BROKEN.replace(": 10\n", ": 5\n")),
+    (BROKEN, "abort blue", BROKEN.replace(": 20 ", ": 0 ")),
+    (annotate(STANDARD, MALFORMED_PLAN), "abort blue", with_weights(0, 10)),
+    (annotate(KNATIVE, KNATIVE_PLAN), "set 7", annotate(KNATIVE, KNATIVE_PLAN).replace("25", "7")),
+    (STANDARD.replace(BLUE, f"  # blue:\n  # retrained\n{BLUE}"), "promote blue", PROMOTED),
     (STANDARD, "set blue=35", with_weights(35, 10)),
     (STANDARD, "set tag:green=5% stable=50 @blue=rest", with_weights(45, 5)),
     (STANDARD, "abort", with_weights(0, 0)),
@@ -105,6 +123,15 @@ def test_an_edit_changes_only_the_necessary_lines(path, before, words, after):
 
 
 ERRORS = [
+    (BROKEN, "promote green", "no runtime found"),
+    (BROKEN, "set green=11", "canary green: no runtime found"),
+    (BY_PATH, "set blue=30 --compat kserve", "inherits both fields"),
+    (STANDARD, "set blue=60 green=60", "leave traffic for stable"),
+    (STANDARD.replace("name: iris", "name: fraud"), "status", "the input has: fraud"),
+    (annotate(STANDARD, PLAN.replace(" |", "")), "status", "add | after"),
+    (annotate(STANDARD, MALFORMED_PLAN), "set blue=5", "invalid YAML"),
+    (annotate(KNATIVE, "ingressctl.dev/mirror: latest"), "status", "in Standard mode"),
+    (annotate(KNATIVE, KNATIVE_PLAN), "set 7 --write routes,workloads", "rollout plan controls"),
     (STANDARD, "set blue=101", "from 0 to 100"),
     (STANDARD, "set blue=2.5", "whole number"),
     (STANDARD, "set blue=95", "add up to 105"),
@@ -251,4 +278,65 @@ def test_a_grpc_service_gets_a_grpcurl_command(path):
 
 
 def test_status_explains_why_the_split_is_not_configured(path):
-    assert "IC4001" in canary(path, "status --provider ingress").err
+    done = canary(path, "status --provider ingress")
+    assert "IC4001" in done.err
+    assert "a canary gets no traffic" in done.out
+
+
+@pytest.mark.parametrize("provider", ["ingress", "istio"])
+def test_set_warns_if_the_provider_has_no_weights(path, provider):
+    done = canary(path, f"set blue=30 --provider {provider}")
+    assert (done.code, "a canary gets no traffic" in done.err) == (0, provider == "ingress")
+
+
+@pytest.mark.parametrize("words", ["abort green", "set green=0"])
+def test_the_summary_shows_the_planned_weight(path, words):
+    path.write_text(annotate(STANDARD, PLAN))
+    assert "stable 95%, blue 5%, green 0%" in canary(path, words).out
+
+
+@pytest.mark.parametrize("plan", [MALFORMED_PLAN, "ingressctl.dev/rollout: '{'"])
+def test_abort_keeps_a_malformed_plan_that_may_limit_another_canary(path, plan):
+    path.write_text(annotate(STANDARD, plan))
+    done = canary(path, "abort green")
+    assert (done.code, path.read_text()) == (2, annotate(with_weights(20, 0), plan))
+    assert "invalid YAML" in done.err
+
+
+def test_stable_gets_the_share_of_a_canary_that_cannot_be_built(path):
+    path.write_text(BROKEN)
+    variants = json.loads(canary(path, "status -o json", *ISTIO).out)["variants"]
+    assert [item["configured"] for item in variants] == [80, 20, 0]
+    assert "canary green cannot be built" in canary(path, "status", *ISTIO).out
+
+
+def test_a_canary_can_switch_between_storage_uri_and_storage(path):
+    path.write_text(BY_PATH)
+    for name, field in (("blue", "storage"), ("green", "storageUri")):
+        assert canary(path, f"set {name}=30").code == 0
+        assert canary(path, f"promote {name}").code == 0
+        model = yaml.safe_load(path.read_text())["spec"]["predictor"]["model"]
+        assert model.keys() == {"modelFormat", field}
+
+
+def test_status_explains_a_missing_previous_revision(path):
+    path.write_text(KNATIVE.partition("status:")[0])
+    output = canary(path, "status").out
+    assert "no previous revision is known" in output
+    assert "Tag: latest" in output
+    assert "Tag: prev" not in output
+
+
+@pytest.mark.parametrize("name", ["rollout", "mirror"])
+def test_check_suggests_the_spelling_of_an_annotation(path, name):
+    path.write_text(annotate(STANDARD, f"ingressctl.dev/{name}s: blue"))
+    done = run("check", "-f", path, "--against", "none")
+    assert f"did you mean ingressctl.dev/{name}?" in done.out + done.err
+
+
+def test_status_names_the_istio_default_that_envoy_cannot_use(path):
+    path.write_text(annotate(STANDARD, 'ingressctl.dev/split-in-cluster: "true"'))
+    default = "knative-local-gateway.istio-system.svc.cluster.local"
+    setting = f"inferenceservice-config.ingress.localGatewayService={default}"
+    done = canary(path, "status --provider envoy", "--set", setting)
+    assert f"from Istio's {default}" in done.err

@@ -75,6 +75,19 @@ async def test_abort_overrides_other_sources_of_weights(server, kubeconfig, cli,
         assert json.loads((await cli("canary m -o json")).out)["variants"][1]["configured"] == 0
 
 
+async def test_abort_does_not_raise_an_externally_managed_weight(server, kubeconfig, cli):
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    service = server.get(SERVICE, "m")
+    first = service["spec"]["canary"][0]
+    other = {**first, "predictor": {**first["predictor"], "name": "other"}}
+    canaries = [{**first, "trafficPercent": 40}, other]
+    server.put({**service, "spec": {**service["spec"], "canary": canaries}})
+    annotate(server, "ingressctl.dev/weights", "external", "m")
+    assert (await cli("canary m abort other")).code == 0
+    assert get_weight(server) == 10
+
+
 async def test_a_rollback_ends_the_wait(server, kubeconfig, cli):
     annotate(server, PLAN_ANNOTATION, UNVERIFIABLE_PLAN, "m")
     async with running_replica(kubeconfig):

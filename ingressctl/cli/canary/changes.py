@@ -2,45 +2,82 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, annotations_of, owner_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
-from ingressctl.cli.canary import storage
+from ingressctl.cli.canary import storage, validation
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.output import describe_format, preview_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import control_annotations, findings
 from ingressctl.core.outcome import Origin
-from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
+from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.core.world import Reads
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, redaction
 from ingressctl.plan.registry import list_routing_kinds
 from ingressctl.plan.routing import effective_state
-from ingressctl.plan.simulate import admission_review, engine
 from ingressctl.plan.simulate.sync_and_prune import is_routing
 from ingressctl.sources import registry
 
 
 def prepare(target: Target, request: Request, printer: Printer) -> Edit:
     """Compute and validate the edit, and print its warnings. Raises CommandError."""
-    if request.action == "promote" and (
-        problems := list(_find_errors(target.obj, target, "is invalid"))
-    ):
-        raise CommandError(problems)  # malformed predictors cannot be merged
+    if request.action == "promote":  # malformed predictors cannot be merged
+        _refuse(validation.predict(target.obj, target).rejections, target, "is invalid")
     edit = _compute(target.obj, target, request)
+    after = validation.predict(edit.obj, target)
     warnings = list(edit.warnings)
-    if request.action != "abort":  # an unrelated mistake must not block a rollback
-        if problems := list(_find_errors(edit.obj, target, "was not changed")):
-            raise CommandError(problems)
-        warnings += (problem.cause for problem in _find_pauses(target))
+    if request.action == "abort":  # an unrelated mistake must not block a rollback
+        warnings += (f"traffic may not move yet: {problem.cause}" for problem in after.failures)
+    else:
+        problems = after.rejections or after.failures or _check_canaries(target, edit, after)
+        _refuse(problems, target, "was not changed")
+        warnings += (
+            item.cause for item in (*after.broken_canaries.values(), *_find_pauses(target))
+        )
+        warnings += after.warnings if any(_get_weights(edit.obj).values()) else ()
     for warning in warnings:
         printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")
-    return edit
+    weights, progress = _get_weights(edit.obj), after.progress
+    if request.action == "promote" or progress is None or progress.canary not in weights:
+        return edit
+    split = format_split({**weights, progress.canary: progress.weight})
+    return replace(edit, summary=f"{split} ({progress.canary} follows the rollout plan)")
+
+
+def _get_weights(obj: Raw) -> dict[str, int]:
+    canaries = InferenceService(obj).canaries
+    return {item.predictor.name or "": item.trafficPercent for item in canaries}
+
+
+def _check_canaries(target: Target, edit: Edit, after: validation.Prediction) -> Iterator[Problem]:
+    """Yield the errors of canaries that the edit breaks, or that are broken and gain traffic."""
+    if not after.broken_canaries:
+        return
+    already_broken = validation.predict(target.obj, target).broken_canaries
+    old, new = _get_weights(target.obj), _get_weights(edit.obj)
+    is_promotion = old.keys() != new.keys()
+    for name, problem in after.broken_canaries.items():
+        if new[name] > old[name] or (is_promotion and name not in already_broken):
+            yield problem
+
+
+def _read_live_weights(target: Target) -> dict[str, int]:
+    """Return the weights on the routes of a stored service, if another controller sets them."""
+    if not (uid_of(target.obj) and control_annotations.is_external(target.obj)):
+        return {}
+    return {
+        share.variant: int(round(share.served, 4))
+        for split in target.describe(target.context.overlay.world).splits
+        for share in split.shares
+        if share.served is not None
+    }
 
 
 def _compute(obj: Raw, target: Target, request: Request) -> Edit:
@@ -48,36 +85,24 @@ def _compute(obj: Raw, target: Target, request: Request) -> Edit:
     reads = Reads(context.overlay.world, context.settings, providers=context.providers)
     edit_canaries = registry.BY_KIND[target.ref[:2]].edit_canaries
     assert edit_canaries is not None
+    request = replace(request, live_weights=_read_live_weights(target))
     try:
         return edit_canaries(obj, request, stored=target.obj, reads=reads)
     except CanaryError as error:
         raise CommandError.of(f"{target.ref}: {error}", error.remedy) from None
 
 
-def _find_errors(obj: Raw, target: Target, effect: str) -> Iterator[Problem]:
-    """Yield the reasons for which admission or the controller would reject the object."""
-    context, prefix = target.context, f"{target.ref} {effect}"
-    world, settings = context.overlay.world.overlay((obj,)), context.settings
-    where = next(
-        (str(item.origin) for item in context.overlay.inputs if item.ref == target.ref), ""
-    )
-    old = target.obj if uid_of(target.obj) else None
-    review = admission_review.review(obj, old=old, world=world, settings=settings)
-    for item in review.rejections:
-        yield Problem(
-            f"{prefix}: {findings.format_message(item)}", findings.format_help(item), where
-        )
-    if review.rejections:
-        return
-    reconcile = engine.SOURCES[target.ref[:2]]
-    result = engine.reconcile_one(
-        review.stored, reconcile, world, settings, now=context.now, providers=context.providers
-    )
-    for error in result.errors:
-        if error.where == "admission":
-            yield Problem(
-                f"{prefix}: {error.message}", f"correct {error.path or 'the spec'}", where
-            )
+def _locate(problems: Iterable[Problem], target: Target, effect: str) -> list[Problem]:
+    inputs = target.context.overlay.inputs
+    where = next((str(item.origin) for item in inputs if item.ref == target.ref), "")
+    return [
+        Problem(f"{target.ref} {effect}: {item.cause}", item.remedy, where) for item in problems
+    ]
+
+
+def _refuse(problems: Iterable[Problem], target: Target, effect: str) -> None:
+    if located := _locate(problems, target, effect):
+        raise CommandError(located)
 
 
 def _find_pauses(target: Target) -> Iterator[Problem]:
@@ -94,7 +119,8 @@ def _find_pauses(target: Target) -> Iterator[Problem]:
 
 def check_effective(target: Target, edit: Edit) -> None:
     """Raise CommandError if the controller will not act on a saved edit."""
-    errors = _find_errors(edit.obj, target, "is invalid, so traffic does not move yet")
+    rejections = validation.predict(edit.obj, target).rejections
+    errors = _locate(rejections, target, "is invalid, so traffic does not move yet")
     if problems := [*errors, *_find_pauses(target)]:
         raise CommandError(problems)
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.cli.canary import validation
 from ingressctl.cli.canary.metrics import Observation
 from ingressctl.cli.output import describe_format, table_format
 from ingressctl.cli.output.printer_columns import TextTable
@@ -41,6 +43,7 @@ def _format_row(share: Share, observed: float | None) -> tuple[str, ...]:
 
 
 def _format_notes(description: Description, observation: Observation | None) -> Iterator[str]:
+    yield from (f"Traffic: {text}" for text in _explain_split(description))
     if description.rollout:
         yield f"Rollout: {rollout_state.format_progress(description.rollout)}"
     if control_annotations.is_external(description.obj):
@@ -52,6 +55,28 @@ def _format_notes(description: Description, observation: Observation | None) -> 
     elif observation:
         total = max((_count(split, observation) for split in description.splits), default=0)
         yield f"Observed: {total:.0f} requests in {observation.seconds:g}s"
+
+
+def _explain_split(description: Description) -> Iterator[str]:
+    """Yield the reasons why the weights in the spec do not apply."""
+    yield from validation.explain_unsupported_weights(description.findings)
+    for name in validation.find_broken_canaries(description.obj, description.findings):
+        yield f"canary {name} cannot be built; stable gets its share while it has no ready pod"
+    unsplit = {
+        split.owner.name
+        for split in description.splits
+        if [(share.variant, share.desired) for share in split.shares] == [("latest", 100)]
+    }
+    if not unsplit or description.rollout:
+        return
+    service = InferenceService(description.obj)
+    for name, spec in service.components:
+        if service.object_name(name) in unsplit and spec.canaryTrafficPercent not in (None, 100):
+            yield (
+                f"the {name} has canaryTrafficPercent {spec.canaryTrafficPercent}, but no previous "
+                "revision is known, so latest gets 100%; with -f, add --against cluster to read "
+                "the revisions"
+            )
 
 
 def _count(split: TrafficSplit, observation: Observation) -> float:

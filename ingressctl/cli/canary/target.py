@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -43,7 +43,16 @@ class Target:
         severe = filter(findings.is_warning_or_error, description.findings)
         reported = diagnostics.prepare_findings(severe, context, options.ExitFlags())
         printer.print_findings(reported, threshold="error")
-        return description
+        return self._drop_unknown_revision(description)
+
+    def _drop_unknown_revision(self, description: Description) -> Description:
+        """Omit the tag `prev` if only the simulation has rolled out a revision."""
+        components = (self.obj.get("status") or {}).get("components")
+        variants = {share.variant for split in description.splits for share in split.shares}
+        if components or "prev" in variants:
+            return description
+        tags = tuple(item for item in description.tags if item.tag != "prev")
+        return replace(description, tags=tags)
 
     def describe(self, world: World, tables: tuple[Table, ...] = ()) -> Description:
         """Describe the service in a snapshot. Raises CommandError."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from typing import Literal, Protocol
 
 from ingressctl.api.refs import Raw
@@ -25,6 +26,8 @@ class Request:
     words: tuple[str, ...]
     component: str
     command: str
+    live_weights: Mapping[str, int] = field(default_factory=dict)
+    """The weights that another controller has set on the routes, by canary."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +37,12 @@ class Edit:
     obj: Raw
     summary: str
     warnings: tuple[str, ...] = ()
+
+
+def format_split(weights: Mapping[str, int]) -> str:
+    """Format the canaries' weights as ``stable 80%, blue 20%``."""
+    shares = (("stable", 100 - sum(weights.values())), *weights.items())
+    return ", ".join(f"{name} {weight}%" for name, weight in shares)
 
 
 class EditCanaries(Protocol):

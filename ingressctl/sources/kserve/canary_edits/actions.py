@@ -25,4 +25,4 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reads) -> Edit:
             f"there is no canary: spec.canary is empty and the mode is {mode or 'unset'}",
             "add an entry to spec.canary in Standard mode; canaryTrafficPercent needs Knative mode",
         )
-    return knative_mode.apply(obj, service, request)
+    return knative_mode.apply(obj, service, request, reads)

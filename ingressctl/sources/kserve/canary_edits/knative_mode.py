@@ -8,6 +8,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
+from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.canary_edits import overrides, weights
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import (
     FULL,
@@ -18,7 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import
 _FIELD = "canaryTrafficPercent"
 
 
-def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
+def apply(obj: Raw, service: InferenceService, request: Request, reads: Reads) -> Edit:
     """Return the edit for a service in Knative mode. Raises CanaryError."""
     components = dict(service.components)
     if request.component and request.component not in components:
@@ -30,7 +31,7 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
         and (spec.canaryTrafficPercent is not None or overrides.is_planned(service, (name,)))
     ]
     if request.action == "set":
-        return _set(obj, service, request, active or [request.component or "predictor"])
+        return _set(obj, service, request, active or [request.component or "predictor"], reads)
     for word in request.words:
         weights.resolve_name(word, (LATEST,))
     if not active:
@@ -46,14 +47,24 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
     return overrides.remove_plan(edit, service, active)
 
 
-def _set(obj: Raw, service: InferenceService, request: Request, names: Sequence[str]) -> Edit:
+def _set(
+    obj: Raw, service: InferenceService, request: Request, names: Sequence[str], reads: Reads
+) -> Edit:
     if len(names) > 1:
         raise CanaryError(f"{' and '.join(names)} have canaries", "choose one with --component")
-    overrides.require_manual_weights(service, names)
+    # Stored progress shows that the controller runs the plan, whatever flags this command has.
+    if "workloads" in reads.settings.write or rollouts.read_progress(service.raw):
+        overrides.require_manual_weights(service, names)
     percent = dict(service.components)[names[0]].canaryTrafficPercent
     current = {LATEST: FULL if percent is None else percent}
     changed = weights.resolve(request.words, current, PREVIOUS, request.command)
-    return _with_percent(obj, names, (current | changed)[LATEST])
+    edit = _with_percent(obj, names, (current | changed)[LATEST])
+    if not overrides.is_planned(service, names):
+        return edit
+    warning = (
+        "the rollout plan overrides this weight if the controller has --write routes,workloads"
+    )
+    return Edit(edit.obj, edit.summary, (warning,))
 
 
 def _with_percent(obj: Raw, names: Sequence[str], percent: int | None) -> Edit:

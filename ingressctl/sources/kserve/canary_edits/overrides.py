@@ -2,26 +2,38 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
+from dataclasses import replace
 
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, read_progress
 from ingressctl.api.refs import annotations_of
 from ingressctl.core.control_annotations import WEIGHTS, is_external
 from ingressctl.core.source.canary_edits import CanaryError, Edit
 from ingressctl.sources.kserve.inferenceservice.routes.variant_options import MIRROR
+
+_CANARY_FIELD = re.compile(r"""^["']?canary["']?: *["']?([\w-]+)""", re.MULTILINE)
 
 
 def is_planned(service: InferenceService, names: Collection[str]) -> bool:
     """Return whether a rollout plan may control one of these canaries or Knative components."""
     if PLAN_ANNOTATION not in service.annotations:
         return False
-    try:
-        planned = rollout_plans.parse(service.annotations[PLAN_ANNOTATION]).canary
-    except rollout_plans.PlanError:
-        planned = ""
+    planned, _ = _inspect_plan(service)
     return planned in names if planned else bool(service.canaries) or "predictor" in names
+
+
+def _inspect_plan(service: InferenceService) -> tuple[str, str]:
+    """Return the plan's canary and its syntax error. Either can be empty."""
+    text, progress = service.annotations[PLAN_ANNOTATION], read_progress(service.raw)
+    running = progress.canary if progress else ""
+    try:
+        return rollout_plans.parse(text).canary or (running if service.canaries else ""), ""
+    except rollout_plans.PlanError as error:
+        match = _CANARY_FIELD.search(text)
+        return running or (match[1] if match else ""), f"invalid rollout plan: {error}"
 
 
 def require_manual_weights(service: InferenceService, names: Collection[str]) -> None:
@@ -33,16 +45,30 @@ def require_manual_weights(service: InferenceService, names: Collection[str]) ->
         )
     if is_planned(service, names):
         raise CanaryError(
-            "a rollout plan controls this weight",
+            _inspect_plan(service)[1] or "a rollout plan controls this weight",
             f"edit or remove the annotation {PLAN_ANNOTATION}, or use promote or abort",
         )
 
 
 def remove_plan(edit: Edit, service: InferenceService, names: Collection[str]) -> Edit:
-    """Remove the rollout plan if it controls one of `names`."""
-    if not is_planned(service, names):
+    """Remove the rollout plan, unless it may limit the weight of a canary outside `names`."""
+    if PLAN_ANNOTATION not in service.annotations:
         return edit
-    return _annotate(edit, PLAN_ANNOTATION, "", "the plan would override this change")
+    planned, error = _inspect_plan(service)
+    has_others = any((item.predictor.name or "") not in names for item in service.canaries)
+    if service.canaries:
+        is_obsolete = planned in names or not has_others
+    else:
+        is_obsolete = is_planned(service, names)
+    if is_obsolete:
+        return _annotate(edit, PLAN_ANNOTATION, "", error or "the plan would override this change")
+    if not (error and has_others):
+        return edit
+    warning = (
+        f"keeping the invalid annotation {PLAN_ANNOTATION}, which may limit another canary; "
+        "correct it, or abort all canaries to remove it"
+    )
+    return replace(edit, warnings=(*edit.warnings, warning))
 
 
 def remove_external_weights(edit: Edit) -> Edit:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
+from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.sources.kserve.canary_edits import overrides, weights
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, strategic_merge
 
@@ -21,7 +21,11 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
         return _promote(obj, service, weights.resolve_name("".join(request.words), current))
     if request.action == "abort":
         names = [weights.resolve_name(word, current) for word in request.words] or list(current)
-        edit = _set_weights(obj, current, dict.fromkeys(names, 0))
+        # Returning to the spec's weights must not raise another canary's share.
+        capped = {
+            name: live for name, live in request.live_weights.items() if live < current.get(name, 0)
+        }
+        edit = _set_weights(obj, current, capped | dict.fromkeys(names, 0))
         edit = overrides.remove_mirrors(overrides.remove_plan(edit, service, names), names)
         return overrides.remove_external_weights(edit)
     if "stable" in current:
@@ -40,9 +44,7 @@ def _set_weights(obj: Raw, current: Mapping[str, int], changed: Mapping[str, int
         {**item, "trafficPercent": changed[name]} if (name := _get_name(item)) in changed else item
         for item in obj["spec"]["canary"]
     ]
-    split = {**current, **changed}
-    shares = (("stable", 100 - sum(split.values())), *split.items())
-    summary = ", ".join(f"{name} {weight}%" for name, weight in shares)
+    summary = format_split({**current, **changed})
     return Edit({**obj, "spec": {**obj["spec"], "canary": canaries}}, summary)
 
 
@@ -87,6 +89,7 @@ def _merge_predictors(stable: Raw, canary: Raw) -> Raw:
 
 
 def _drop_replaced_fields(stable: Raw, canary: Raw) -> Raw:
+    stable = strategic_merge.drop_replaced_storage(stable, canary)
     kept = dict(strategic_merge.drop_replaced_probe_handlers(stable, canary))
     old, new = ((model.get("modelFormat") or {}).get("name") for model in (stable, canary))
     if new and new != old:  # the runtime was chosen for the old format

@@ -40,10 +40,11 @@ def resolve(
     fixed = {name: weight for name, weight in split.items() if weight is not None}
     total = sum(fixed.values())
     if total > 100 or (total < 100 and fixed == split):
-        raise CanaryError(
-            f"the weights add up to {total}, not 100: {_format(fixed)}",
-            f"try: {command} {_format(_correct(fixed, requested, stable))}",
-        )
+        corrected = _correct(fixed, requested, stable)
+        remedy = f"try: {command} {_format(corrected)}"
+        if not corrected[stable] and requested.get(stable) != 0:
+            remedy = f"keep the canaries' total below 100 to leave traffic for {stable}"
+        raise CanaryError(f"the weights add up to {total}, not 100: {_format(fixed)}", remedy)
     return {name: fixed.get(name, 100 - total) for name in requested if name != stable}
 
 

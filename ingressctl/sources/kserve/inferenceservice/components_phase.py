@@ -6,6 +6,7 @@ anything or changing routes.
 
 from __future__ import annotations
 
+from collections.abc import Container
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, Canary
@@ -105,8 +106,8 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult) -> None:
     pod = predictor_pod.build_pod(selected, scope.service, reads=scope.reads)
     ready: tuple[Canary, ...] = ()
     if scope.is_standard:
-        ready = _list_ready_canaries(scope)
         _reconcile_canaries(scope, result, selected)
+        ready = _list_ready_canaries(scope, unbuilt=result.kept)
         workload_status.update_canary_statuses(scope, ready)
     replicas = canaries.compute_stable_replicas(scope.service, ready, reads=scope.reads)
     component_objects.add_component(
@@ -114,11 +115,11 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult) -> None:
     )
 
 
-def _list_ready_canaries(scope: ServiceScope) -> tuple[Canary, ...]:
+def _list_ready_canaries(scope: ServiceScope, unbuilt: Container[str] = ()) -> tuple[Canary, ...]:
     return tuple(
         canary
         for canary in scope.service.canaries
-        if workload_status.is_canary_ready(scope, canary)
+        if workload_status.is_canary_ready(scope, canary, unbuilt)
     )
 
 
@@ -202,6 +203,10 @@ def _record_failure(scope: ServiceScope, result: ComponentsResult, error: Compon
 
 def _suggest_fix(scope: ServiceScope, error: ComponentError) -> str:
     """Return help text. If there are no runtimes at all, the input may be incomplete."""
+    if str(error).endswith(storage_uris.TWO_LOCATIONS):
+        if scope.service.canaries and not scope.reads.differs(Switch.SELECT_CANARY_RUNTIME):
+            return "a canary inherits both fields from spec.predictor, so use the same one in each"
+        return "remove storageUri or storage.path"
     if not isinstance(error, ModelError):
         return "correct the component"
     if runtime_selection.has_any_runtime(scope.service.namespace, scope.reads):

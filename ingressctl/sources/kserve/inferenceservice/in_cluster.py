@@ -94,12 +94,8 @@ def find_obstacle(service: InferenceService, reads: Reads) -> Obstacle | None:
 
 def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
     """Callers must not be sent to a name that resolves to anything but the gateway."""
-    if not _has_internal_gateway(reads):
-        return Obstacle(
-            "the gateway's internal Service is not configured",
-            "set ingress.localGateway, and set ingress.localGatewayService to the DNS name of "
-            "the gateway's internal Service",
-        )
+    if obstacle := _check_internal_gateway(reads):
+        return obstacle
     ref = get_alias_ref(service)
     stored = reads.get(ref)
     if stored is not None and not service.owner.controls(stored):
@@ -107,10 +103,24 @@ def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
     return None
 
 
-def _has_internal_gateway(reads: Reads) -> bool:
+def _check_internal_gateway(reads: Reads) -> Obstacle | None:
     """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
     ingress = configuration.load_ingress(reads)
     if ingress.localGatewayService == configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"]:
         namespace = reads.settings.config_namespace
-        return not reads.exists(Ref("", "ConfigMap", namespace, configuration.NAME))
-    return bool(ingress.localGateway and ingress.localGatewayService)
+        if not reads.exists(Ref("", "ConfigMap", namespace, configuration.NAME)):
+            return None
+        return Obstacle(
+            "ingress.localGatewayService is KServe's default, which is Istio's gateway",
+            f"change ingress.localGatewayService from Istio's {ingress.localGatewayService} to "
+            "the DNS name of the Envoy gateway's internal Service",
+        )
+    if ingress.localGateway and ingress.localGatewayService:
+        return None
+    missing = [] if ingress.localGateway else ["ingress.localGateway"]
+    if not ingress.localGatewayService:
+        missing.append(
+            "ingress.localGatewayService to the DNS name of the gateway's internal Service"
+        )
+    remedy = f"set {', and set '.join(missing)}"
+    return Obstacle("the gateway's internal Service is not configured", remedy)

@@ -14,7 +14,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
-from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
+from ingressctl.sources.kserve.inferenceservice.podspec import strategic_merge, webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 STORAGE_CONTAINER: Kind = ("serving.kserve.io", "ClusterStorageContainer")
@@ -37,6 +37,8 @@ SCHEMES = (
 INIT_CONTAINER = "initContainer"
 """The default workloadType, and the only one that downloads models for pods."""
 
+TWO_LOCATIONS = "must provide only one of storageUri and storage.path"
+
 _HAS_SCHEME = re.compile(r"\w://")
 
 
@@ -48,8 +50,8 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
     uri = webhook_annotations.get_storage_uri(raw)
     if uri is None:
         return
-    if component == "predictor" and _has_path(raw):
-        raise ComponentError("must provide only one of storageUri and storage.path")
+    if component == "predictor" and strategic_merge.has_storage_path(raw.get("model") or {}):
+        raise ComponentError(TWO_LOCATIONS)
     if uri.startswith(SCHEMES) or not _HAS_SCHEME.search(uri):
         return
     containers = scope.reads.list(STORAGE_CONTAINER, "")
@@ -57,11 +59,6 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
         result.findings.append(Finding.of("IC1204", scope.service.ref, uri=uri))
     elif not any(_can_download(container, uri) for container in containers):
         raise ComponentError(_format_unsupported(uri), component)
-
-
-def _has_path(raw: Raw) -> bool:
-    storage = (raw.get("model") or {}).get("storage") or {}
-    return storage.get("path") is not None
 
 
 def _can_download(container: Raw, uri: str) -> bool:

@@ -63,6 +63,20 @@ def drop_replaced_probe_handlers(base: Raw, patch: Raw) -> Raw:
     return {**base, **replaced} if replaced else base
 
 
+def drop_replaced_storage(base: Raw, patch: Raw) -> Raw:
+    """Return the model `base` without its location if `patch` gives one in the other form."""
+    if has_storage_path(patch):
+        return {key: value for key, value in base.items() if key != "storageUri"}
+    if patch.get("storageUri") and has_storage_path(base):
+        return {key: value for key, value in base.items() if key != "storage"}
+    return base
+
+
+def has_storage_path(model: Raw) -> bool:
+    """Return whether a model sets storage.path, which excludes storageUri."""
+    return (model.get("storage") or {}).get("path") is not None
+
+
 def _is_set(value: Any) -> bool:
     """Return whether Go would serialize the value. Numbers and booleans are pointers."""
     return bool(value) or value == 0

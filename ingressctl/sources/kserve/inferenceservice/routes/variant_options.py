@@ -107,9 +107,12 @@ def _read_mirrors(service: InferenceService, errors: list[Refusal]) -> tuple[tup
         if match is None:
             problem = f"{entry!r} is not CANARY or CANARY=PERCENT"
             remedy = "use a whole percentage from 0 to 100, such as blue=10"
+        elif not known:
+            problem = f"cannot mirror to {match[1]!r}: mirrors need spec.canary in Standard mode"
+            remedy = "remove the annotation, or add the canary to spec.canary in Standard mode"
         elif match[1] not in known:
             problem = f"cannot mirror to {match[1]!r}: spec.canary has no canary of that name"
-            remedy = f"use one of: {', '.join(known)}" if known else "remove the annotation"
+            remedy = f"use one of: {', '.join(known)}"
         elif match[1] in mirrors:
             problem, remedy = f"canary {match[1]!r} is listed twice", "list each canary once"
         else:

@@ -7,7 +7,7 @@ leaves the status unchanged.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import Canary
@@ -241,8 +241,11 @@ def is_terminating(scope: ServiceScope, name: str) -> bool:
     )
 
 
-def is_canary_ready(scope: ServiceScope, canary: Canary) -> bool:
-    """Return whether the canary's Deployment has an available replica."""
+def is_canary_ready(scope: ServiceScope, canary: Canary, unbuilt: Container[str] = ()) -> bool:
+    """Return whether the canary's Deployment has an available replica.
+
+    The Deployments in `unbuilt` cannot be created, so they are not assumed to become ready.
+    """
     name = scope.service.canary_name(canary)
     if scope.reads.differs(Switch.SELECT_CANARY_RUNTIME) and (
         is_name_taken(scope, name) or is_terminating(scope, name)
@@ -254,7 +257,7 @@ def is_canary_ready(scope: ServiceScope, canary: Canary) -> bool:
         return (status.get("availableReplicas") or 0) > 0
     stored = scope.stored_canaries.get(canary.predictor.name or "")
     if scope.assumes_ready:
-        return True if stored is None or scope.is_fresh else stored
+        return name not in unbuilt if stored is None or scope.is_fresh else stored
     return bool(stored) and "workloads" not in scope.reads.settings.write
 
 

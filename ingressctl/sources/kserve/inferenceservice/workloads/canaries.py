@@ -60,6 +60,8 @@ def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
         kept["model"] = strategic_merge.drop_replaced_probe_handlers(
             kept["model"], overrides["model"]
         )
+    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and kept.get("model") and overrides.get("model"):
+        kept["model"] = strategic_merge.drop_replaced_storage(kept["model"], overrides["model"])
     return strategic_merge.overlay(kept, overrides)
 
 

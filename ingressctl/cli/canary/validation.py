@@ -1,0 +1,94 @@
+"""Predict how admission and the controller respond to an edited service."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.refs import Raw, uid_of
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import Problem
+from ingressctl.core import findings
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.describe import rollout_state
+from ingressctl.plan.simulate import admission_review, engine
+
+_BUILD_FAILED, _UNSUPPORTED = "IC3001", "IC4001"
+_GROUP = "serving.kserve.io"
+_RUNTIMES = ((_GROUP, "ServingRuntime"), (_GROUP, "ClusterServingRuntime"))
+
+
+@dataclass(frozen=True, slots=True)
+class Prediction:
+    """The result of admitting and reconciling a service."""
+
+    rejections: tuple[Problem, ...]
+    """Why the spec is invalid."""
+    failures: tuple[Problem, ...] = ()
+    """Why a valid spec cannot be reconciled."""
+    broken_canaries: Mapping[str, Problem] = field(default_factory=dict)
+    warnings: tuple[str, ...] = ()
+    progress: Progress | None = None
+
+
+def predict(obj: Raw, target: Target) -> Prediction:
+    """Admit and reconcile `obj` in place of the target."""
+    context = target.context
+    world, settings = context.overlay.world.overlay((obj,)), context.settings
+    old = target.obj if uid_of(target.obj) else None
+    review = admission_review.review(obj, old=old, world=world, settings=settings)
+    if review.rejections:
+        return Prediction(tuple(map(_to_problem, review.rejections)))
+    reconcile = engine.SOURCES[target.ref[:2]]
+    result = engine.reconcile_one(
+        review.stored, reconcile, world, settings, now=context.now, providers=context.providers
+    )
+    progress = rollout_state.get_progress(obj, result)
+    errors = tuple(
+        Problem(error.message, f"correct {error.path or 'the spec'}") for error in result.errors
+    )
+    if any(error.where == "admission" for error in result.errors):
+        return Prediction(errors, progress=progress)
+    warnings = tuple(explain_unsupported_weights(result.findings))
+    if _is_input_incomplete(target, result):
+        return Prediction((), warnings=warnings, progress=progress)
+    failures = tuple(map(_to_problem, finding_report.list_failures(result))) or errors
+    return Prediction((), failures, find_broken_canaries(obj, result.findings), warnings, progress)
+
+
+def _is_input_incomplete(target: Target, result: engine.ReconcileResult) -> bool:
+    """Return whether a build may fail only because the controller sees more objects."""
+    context = target.context
+    if context.on_cluster:
+        return not context.forbidden.isdisjoint((*_RUNTIMES, (_GROUP, "ClusterStorageContainer")))
+    model = (result.outcome.status or {}).get("modelStatus") or {}
+    reason = (model.get("lastFailureInfo") or {}).get("reason")
+    has_runtimes = any(obj for kind in _RUNTIMES for obj in context.overlay.world.list(kind))
+    return reason in ("NoSupportingRuntime", "RuntimeNotRecognized") and not has_runtimes
+
+
+def find_broken_canaries(obj: Raw, reported: Iterable[Finding]) -> dict[str, Problem]:
+    """Return the reason for each canary that cannot be built, by name."""
+    by_path = {item.path: item for item in reported if item.code == _BUILD_FAILED}
+    return {
+        canary.predictor.name or "": _to_problem(finding)
+        for index, canary in enumerate(InferenceService(obj).canaries if by_path else ())
+        if (finding := by_path.get(f"spec.canary[{index}].predictor"))
+    }
+
+
+def explain_unsupported_weights(reported: Iterable[Finding]) -> Iterator[str]:
+    """Yield a message if the provider drops canaries from the split."""
+    unsupported = (dict(item.args) for item in reported if item.code == _UNSUPPORTED)
+    for provider in {args["provider"] for args in unsupported if "weights of" in str(args["what"])}:
+        yield (
+            f"provider {provider} cannot express this split, so a canary gets no traffic "
+            "regardless of its weight; use the istio, gateway_api or envoy provider"
+        )
+
+
+def _to_problem(finding: Finding) -> Problem:
+    return Problem(findings.format_message(finding), findings.format_help(finding))

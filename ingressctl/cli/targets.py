@@ -150,4 +150,7 @@ def _build_not_found_error(
     ]
     similar = difflib.get_close_matches(name, names, n=2)
     remedy = f"did you mean {' or '.join(similar)}?" if similar else f"see ingressctl get {plural}"
+    if names and not similar and not context.on_cluster:
+        known = sorted(set(names))
+        remedy = f"the input has: {', '.join(known[:10])}{', ...' if known[10:] else ''}"
     return CommandError.of(f"{display_name} not found", remedy)

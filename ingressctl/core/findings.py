@@ -117,6 +117,13 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "check this object's hosts separately; the output does not include them",
     ),
     FindingDefinition(
+        "IC1150",
+        "warning",
+        "unknown annotation",
+        "unknown annotation {annotation} is ignored",
+        "{remedy}",
+    ),
+    FindingDefinition(
         "IC1201",
         "warning",
         "unknown deployment mode",

@@ -408,6 +408,8 @@ def _reword_type_error(text: str) -> str:
 def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violation:
     quoted = expected == "a string" and not isinstance(value, dict | list)
     remedy = f'write "{_format_scalar(value)}" in quotes' if quoted else f"write {expected}"
+    if not quoted and path[:-1] in (("metadata", "annotations"), ("data",)):
+        remedy = f'add | after "{path[-1]}:" to make the indented lines below it a string'
     return _Violation(path, f"must be {expected}, not {_describe_type(value)}", remedy)
 
 

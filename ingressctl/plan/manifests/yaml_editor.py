@@ -177,10 +177,21 @@ class _Editor:
         elif node.is_flow or follows_dash:
             start, end = entry.start, node.entries[index + 1].start
         else:  # take the preceding line break, because the last line may have none
-            start = yaml_spans.find_line_start(self._text, entry.start)
+            start = self._find_first_line(node, index)
             start = max(start - (2 if self._text.endswith("\r\n", 0, start) else 1), 0)
             end = self._find_line_end(entry.node.end)
         self._replacements.append((start, end, ""))
+
+    def _find_first_line(self, node: Node, index: int) -> int:
+        """Return where an entry's lines start. A list item includes the comment above it."""
+        entry = node.entries[index]
+        start = yaml_spans.find_line_start(self._text, entry.start)
+        while start and node.kind == "sequence":
+            above = yaml_spans.find_line_start(self._text, start - 1)
+            if not self._text.startswith(f"{self._get_prefix(entry)}#", above):
+                break
+            start = above
+        return start
 
     def _insert_after(self, last: Entry, node: Node, key: str | None, value: Any) -> None:
         prefix = self._get_prefix(last)

@@ -197,6 +197,11 @@ EXAMPLES = (
     Example("IC1120", (_model(storageURI="s3://x"),), (_model(storageUri="s3://x", env=[]),)),
     Example("IC1120", (_canary_model(runtim="x"),), (_canary_model(runtime="x"),)),
     Example(
+        "IC1150",
+        (standard(annotations={"ingressctl.dev/tag-headers": "X-Tag"}),),
+        (standard(annotations={"ingressctl.dev/tag-header": "X-Tag"}),),
+    ),
+    Example(
         "IC1121",
         (obj("serving.kserve.io/v1beta1", "InferenceServise", "iris"),),
         (obj("serving.kserve.io/v1alpha1", "TrainedModel", "iris"),),

@@ -9,6 +9,7 @@ from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.sources.kserve.checks import (
+    annotation_keys,
     canaries,
     configuration,
     gateway_settings,
@@ -41,7 +42,8 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
-    """Report unknown fields, which the API server would drop."""
+    """Report unknown fields, which the API server would drop, and unknown annotations."""
+    yield from annotation_keys.check(obj)
     for path, name, known in unknown_fields.find(obj):
         guess = f" (did you mean {known}?)" if known else ""
         kind = ref_of(obj).kind

@@ -18,7 +18,7 @@ help:
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
 
-.PHONY: help test e2e soak e2e-shell check bench demo docs readme chart lock clean
+.PHONY: help test e2e e2e-traffic e2e-rest soak e2e-shell check bench demo docs readme chart lock clean
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
@@ -27,7 +27,21 @@ test: $(STAMP)
 e2e: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	$(BIN)/python -m e2e.pods.images.kserve_home
-	$(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE e2e $(ARGS)
+ifdef ARGS
+	$(E2E) e2e $(ARGS)
+else
+	$(MAKE) --jobs=2 --keep-going --output-sync e2e-traffic e2e-rest
+endif
+
+# The traffic tests mostly wait, so they run beside the others, in their own network namespace.
+E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE
+TRAFFIC_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods))
+
+e2e-traffic:
+	$(E2E) $(TRAFFIC_TESTS)
+
+e2e-rest:
+	$(E2E) e2e $(addprefix --ignore=,$(TRAFFIC_TESTS))
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
@@ -37,7 +51,7 @@ soak: $(STAMP)
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs e2e/test_chaos.py
-	INGRESSCTL_EVERY_WRITE=1 $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rs -m '' e2e/test_load*.py
+	INGRESSCTL_EVERY_WRITE=1 $(E2E) -m '' e2e/test_load*.py
 
 e2e-shell: $(STAMP)
 	@$(BIN)/python -m e2e.bed shell

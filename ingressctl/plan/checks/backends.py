@@ -50,8 +50,9 @@ def list_backends(context: CheckContext) -> Iterator[RouteBackend]:
 
 def _list_istio_destinations(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[RouteBackend]:
     suffix = f".svc.{context.settings.cluster_domain}"
-    for http in get_spec(obj).get("http") or ():
-        for route in http.get("route") or ():
+    spec = get_spec(obj)
+    for rule in (item for key in ("http", "tls", "tcp") for item in spec.get(key) or ()):
+        for route in rule.get("route") or ():
             destination = route.get("destination") or {}
             name, dot, namespace = (
                 str(destination.get("host") or "").removesuffix(suffix).partition(".")

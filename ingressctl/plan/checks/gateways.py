@@ -20,7 +20,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.world import Kind
-from ingressctl.plan.checks import istio
+from ingressctl.providers.istio import gateways as istio
 
 GATEWAY_CLASS: Kind = ("gateway.networking.k8s.io", "GatewayClass")
 
@@ -37,7 +37,7 @@ def _list_istio_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
     for ref, obj in context.list_objects(VIRTUAL_SERVICE):
         for gateway in get_spec(obj).get("gateways") or ():
             if gateway != istio.MESH:
-                yield ref, istio.qualify_gateway(str(gateway), ref.namespace)
+                yield ref, istio.qualify_name(str(gateway), ref.namespace)
 
 
 def _list_gateway_api_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:

@@ -1,7 +1,6 @@
-"""Model how Istio merges VirtualServices at a gateway, for conflict detection.
+"""Released helpers that list the hosts and matches of VirtualServices.
 
-Istio picks the most specific host and concatenates the rules of all VirtualServices for that host,
-oldest first.
+They exist only for compatibility. The checks use `route_tables` instead.
 """
 
 from __future__ import annotations
@@ -15,6 +14,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import table
 from ingressctl.core.kinds import VIRTUAL_SERVICE
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
+from ingressctl.providers.istio.gateways import qualify_name
 
 MESH = "mesh"
 
@@ -63,7 +63,7 @@ def list_bindings(context: CheckContext) -> Iterator[HostBinding]:
 
 def qualify_gateway(gateway: str, namespace: str) -> str:
     """Return the gateway as ``namespace/name``, leaving ``mesh`` unchanged."""
-    return gateway if gateway == MESH or "/" in gateway else f"{namespace}/{gateway}"
+    return qualify_name(gateway, namespace)
 
 
 def _list_rules(obj: Raw, host: str, gateway: str) -> Iterator[HostRule]:

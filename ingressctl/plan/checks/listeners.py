@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Ref
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import get_traits
+from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
 
@@ -24,7 +25,7 @@ Other checks cover missing gateways and backends, and unevaluated fields only ma
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report rejected routes and parse problems for each provider."""
-    for provider in context.reads.providers.values():
+    for name, provider in context.reads.providers.items():
         traits = get_traits(provider)
         if not traits.check_routes:
             continue
@@ -33,7 +34,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
             traits.check_requires and not context.world.holds(traits.check_requires)
         ):
             continue
-        table = provider.read(objects, reads=context.reads)
+        table = route_tables.load(name, context)
         yield from _report_rejected_routes(table, context)
         yield from (item for item in table.findings if item.code not in IGNORED_CODES)
         for rule, text in table.pattern_faults(trusted=context.owners):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.world import World
+from ingressctl.plan.checks.knative_services import find_revision_owner, is_placeholder
 
 SERVICE = ("", "Service")
 
@@ -14,5 +15,7 @@ UNAVAILABLE_STATUS = 503
 def describe_if_missing(namespace: str, name: str, world: World) -> str:
     """Return a message if the Service is missing from a known namespace, else ""."""
     if not world.holds(SERVICE, namespace) or world.get(Ref(*SERVICE, namespace, name)):
+        return ""
+    if is_placeholder(namespace, name, world) or find_revision_owner(namespace, name, world):
         return ""
     return f"Service {namespace}/{name} is not in the input"

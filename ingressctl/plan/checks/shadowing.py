@@ -1,122 +1,112 @@
 """Check for routes that shadow each other on the same host.
 
-In Istio, an exact host hides a wildcard host, and the older VirtualService's rules come first. With
-Gateway API and Ingress, the older object wins between identical matches.
+Routes compete only within a virtual host of the route table, which also decides their order.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from itertools import combinations
 from typing import Any, NamedTuple
 
 import orjson
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
+from ingressctl.core.kinds import INGRESS, VIRTUAL_SERVICE
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
-from ingressctl.plan.checks import istio
-from ingressctl.plan.manifests import equality
+from ingressctl.core.table import Table, VirtualHost, patterns
+from ingressctl.plan.checks import rule_coverage
+from ingressctl.providers.istio.gateways import MESH, qualify_name
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report each pair of routes in which one receives the other's requests."""
-    bindings = [entry for entry in istio.list_bindings(context) if entry.gateway != istio.MESH]
-    yield from _check_hidden_wildcards(bindings)
-    yield from _check_shadowed_rules(bindings, context)
-    yield from _check_duplicate_matches(_list_http_route_matches(context), context)
-    yield from _check_duplicate_matches(_list_ingress_matches(context), context)
+    hosts = [
+        host
+        for host in route_tables.load("istio", context).hosts
+        if MESH not in host.entries and host.rules and host.rules[0].source[:2] == VIRTUAL_SERVICE
+    ]
+    yield from _check_hidden_wildcards(hosts, context)
+    yield from _check_shadowed_rules(hosts, context)
+    yield from _check_gateway_api(route_tables.load("gateway_api", context), context)
+    ingress = sorted(_list_ingress_matches(context), key=lambda claim: claim.age)
+    yield from _check_duplicate_matches(ingress, context)
 
 
-def _check_hidden_wildcards(bindings: list[istio.HostBinding]) -> Iterator[Finding]:
+def _check_hidden_wildcards(hosts: list[VirtualHost], context: CheckContext) -> Iterator[Finding]:
     """Report hosts with only path rules, whose other paths no longer reach a wildcard."""
-    by_host = _group_by_host(bindings)
-    for wildcard in (entry for entry in bindings if "*" in entry.host):
-        for (gateway, host), entries in by_host.items():
-            if gateway != wildcard.gateway or not istio.is_wildcard_for(wildcard.host, host):
-                continue
-            rules = [rule for entry in entries for rule in entry.rules]
-            if not rules or any(rule.is_catch_all for rule in rules):
-                continue
-            yield from (
-                _report_hidden_wildcard(entry, wildcard)
-                for entry in entries
-                if entry.ref != wildcard.ref
-            )
+    index = {(host.entries, host.ports, host.hosts[0]): host for host in hosts}
+    for (entries, ports, name), host in index.items():
+        sources = {rule.source for rule in host.rules}
+        hidden = dict.fromkeys(
+            (pattern, rule.source)
+            for pattern in patterns(name)
+            if (wildcard := index.get((entries, ports, pattern)))
+            for rule in wildcard.rules
+            if rule.source not in sources and not rule.matches[0].never
+        )
+        matches = list(rule_coverage.list_applicable(host)) if hidden else []
+        if any(rule_coverage.is_unconditional(match) for _, match in matches):
+            continue
+        for source in dict.fromkeys(rule.source for rule, _ in matches):
+            gateway = _find_gateway(source, host, context)
+            for star, other in hidden:
+                yield Finding.of(
+                    "IC2202",
+                    source,
+                    other,
+                    path="spec.hosts",
+                    host=name,
+                    gateway=gateway,
+                    star=star,
+                    hidden=str(other),
+                    by=str(source),
+                )
 
 
-def _report_hidden_wildcard(entry: istio.HostBinding, wildcard: istio.HostBinding) -> Finding:
-    return Finding.of(
-        "IC2202",
-        entry.ref,
-        wildcard.ref,
-        path="spec.hosts",
-        host=entry.host,
-        gateway=entry.gateway,
-        star=wildcard.host,
-        hidden=str(wildcard.ref),
-        by=str(entry.ref),
-    )
-
-
-def _group_by_host(
-    bindings: Iterable[istio.HostBinding],
-) -> dict[tuple[str, str], list[istio.HostBinding]]:
-    by_host: dict[tuple[str, str], list[istio.HostBinding]] = defaultdict(list)
-    for entry in bindings:
-        by_host[entry.gateway, entry.host].append(entry)
-    return by_host
-
-
-def _check_shadowed_rules(
-    bindings: list[istio.HostBinding], context: CheckContext
-) -> Iterator[Finding]:
-    """Report VirtualServices whose requests an older VirtualService matches first."""
+def _check_shadowed_rules(hosts: list[VirtualHost], context: CheckContext) -> Iterator[Finding]:
+    """Report VirtualServices whose requests another VirtualService matches first."""
     seen: set[tuple[Ref, Ref, str]] = set()
-    for (gateway, host), entries in _group_by_host(bindings).items():
-        for older, newer in combinations(sorted(entries, key=lambda entry: entry.age), 2):
-            if context.get_owner(older.ref) == context.get_owner(newer.ref):
+    for host in (item for item in hosts if _has_several_owners(item, context)):
+        for late, early, path in rule_coverage.list_covered(rule_coverage.list_applicable(host)):
+            loser, winner, name = late.source, early.source, host.hosts[0]
+            if (
+                context.get_owner(winner) == context.get_owner(loser)
+                or (winner, loser, name) in seen
+            ):
                 continue
-            broad = _describe_shadowing_match(older.rules, newer.rules)
-            if not broad or (older.ref, newer.ref, host) in seen:
+            if path and (late.splits, late.filters) == (early.splits, early.filters):
                 continue
-            seen.add((older.ref, newer.ref, host))
+            seen.add((winner, loser, name))
+            is_older = _get_age(winner, context) < _get_age(loser, context)
             yield Finding.of(
                 "IC2203",
-                newer.ref,
-                older.ref,
-                host=host,
-                gateway=gateway,
-                winner=str(older.ref),
-                loser=str(newer.ref),
-                broad=broad,
+                loser,
+                winner,
+                host=name,
+                gateway=_find_gateway(loser, host, context),
+                winner=str(winner),
+                loser=str(loser),
+                broad=f"path {path.kind} {path.value}" if path else "every path",
+                rank="is older" if is_older else "takes precedence",
             )
 
 
-def _describe_shadowing_match(
-    older: Iterable[istio.HostRule], newer: Iterable[istio.HostRule]
-) -> str:
-    """Describe the older match that shadows a newer rule, or return ""."""
-    newer_rules = list(newer)
-    for rule in older:
-        if rule.has_conditions:
-            continue
-        if rule.is_catch_all:
-            return "every path" if newer_rules else ""
-        for kind, value in rule.uris:
-            if kind == "prefix" and any(
-                _is_shadowed_by_prefix(value, other, rule) for other in newer_rules
-            ):
-                return f"path prefix {value}"
-    return ""
+def _has_several_owners(host: VirtualHost, context: CheckContext) -> bool:
+    return len({context.get_owner(rule.source) for rule in host.rules}) > 1
 
 
-def _is_shadowed_by_prefix(prefix: str, other: istio.HostRule, rule: istio.HostRule) -> bool:
-    return other.target != rule.target and any(
-        kind in ("prefix", "exact") and value.startswith(prefix) for kind, value in other.uris
-    )
+def _get_age(ref: Ref, context: CheckContext) -> tuple[bool, str, str, str]:
+    return get_age_key(context.world.get(ref) or {})
+
+
+def _find_gateway(ref: Ref, host: VirtualHost, context: CheckContext) -> str:
+    """Return the Gateway that binds the object to a virtual host shared by several."""
+    listed = get_spec(context.world.get(ref) or {}).get("gateways") or ()
+    names = (qualify_name(str(name), ref.namespace) for name in listed)
+    return next((name for name in names if name in host.entries), host.entries[0])
 
 
 class RouteMatch(NamedTuple):
@@ -129,20 +119,31 @@ class RouteMatch(NamedTuple):
     match: bytes
 
 
-def _list_http_route_matches(context: CheckContext) -> Iterator[RouteMatch]:
-    for ref, obj in context.list_objects(HTTP_ROUTE):
-        spec = equality.normalize_spec(obj)
-        for parent in spec.get("parentRefs") or ():
-            gateway = f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
-            if parent.get("kind") == "Service":
-                port = parent.get("port") or parent.get("sectionName")
-                gateway = f"Service {gateway}:{port}" if port else f"Service {gateway}"
-            for host in spec.get("hostnames") or ["*"]:
-                for rule in spec.get("rules") or ():
-                    for match in rule.get("matches") or ():
-                        yield RouteMatch(
-                            ref, get_age_key(obj), gateway, host, _serialize_match(match)
-                        )
+def _check_gateway_api(table: Table, context: CheckContext) -> Iterator[Finding]:
+    for host in table.hosts:
+        if _has_several_owners(host, context):
+            yield from _check_duplicate_matches(_list_route_matches(host, context), context)
+
+
+def _list_route_matches(host: VirtualHost, context: CheckContext) -> Iterator[RouteMatch]:
+    entry, name = host.entries[0], host.hosts[0]
+    if entry == MESH:
+        service = "/".join(reversed(name.split(".")[:2]))
+        entry, name = ":".join((f"Service {service}", *map(str, host.ports))), "*"
+    for rule, match in rule_coverage.list_applicable(host):
+        obj = context.world.get(rule.source) or {}
+        for listener in [""] if host.ports else _list_named_listeners(obj, entry):
+            key = repr((listener, match)).encode()
+            yield RouteMatch(rule.source, get_age_key(obj), entry, name, key)
+
+
+def _list_named_listeners(route: Raw, entry: str) -> list[str]:
+    """Return the listeners that a route selects on a parent that is not in the snapshot."""
+    return [
+        str(parent.get("sectionName") or parent.get("port") or "")
+        for parent in get_spec(route).get("parentRefs") or ()
+        if parent.get("name") == entry.rpartition("/")[2]
+    ]
 
 
 def _list_ingress_matches(context: CheckContext) -> Iterator[RouteMatch]:
@@ -167,13 +168,13 @@ def _serialize_match(match: Any) -> bytes:
 def _check_duplicate_matches(
     claims: Iterable[RouteMatch], context: CheckContext
 ) -> Iterator[Finding]:
-    """Report routes that lose to an older route with the same host and match."""
+    """Report routes that lose to an earlier route with the same host and match."""
     by_match: dict[tuple[str, str, bytes], list[RouteMatch]] = defaultdict(list)
     for claim in claims:
         by_match[claim.entry, claim.host, claim.match].append(claim)
     seen: set[tuple[Ref, Ref, str, str]] = set()
     for (entry, host, _), claimed in by_match.items():
-        winner, *losers = sorted(claimed, key=lambda claim: claim.age)
+        winner, *losers = claimed
         for loser in losers:
             key = (winner.ref, loser.ref, entry, host)
             if key in seen or context.get_owner(winner.ref) == context.get_owner(loser.ref):

@@ -1,231 +1,215 @@
 """Evaluate the Istio AuthorizationPolicies on a request's path.
 
 A login at the gateway or a namespace policy can look like a routing failure to the client.
-Conditions that cannot be evaluated, such as the client's address, are resolved in the request's
-favor to avoid false reports. The findings never suggest disabling a policy.
+A request passes if no DENY policy matches and any ALLOW policy of the workload does. A denial is
+reported only if it is certain. The findings never suggest disabling a policy.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import replace
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.core.world import Kind, Reads
+from ingressctl.plan.explain.policy_rules import (
+    HEADER_KEY,
+    RequestAttributes,
+    match_all,
+    match_any,
+    match_policy,
+)
+from ingressctl.providers.istio import gateways, workloads
+from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 
 AUTHORIZATION_POLICY: Kind = ("security.istio.io", "AuthorizationPolicy")
-ROOT_NAMESPACE = "istio-system"
 GATEWAY_LABELS = {"app": "istio-ingressgateway", "istio": "ingressgateway"}
 """The default labels of Istio's gateway pods, used if the Gateway is not in the snapshot."""
 
 PROBE_PATHS = ("/healthz", "/metrics", "/wait-for-drain")
 """The paths that Knative's activator and autoscaler request from a revision."""
 
-_HEADER_KEY = re.compile(r"request\.headers\[(?P<name>[^\]]+)\]")
+Attached = list[tuple[Raw, bool | None]]
+"""Policies, each with True if it applies to a workload, or None if it may."""
 
 
-@dataclass(frozen=True, slots=True)
-class RequestAttributes:
-    """The attributes that policies match on. `namespace` is "" for an external client."""
+def check_gateway(
+    gateway_name: str, request: Request, *, reads: Reads, forwarded: bool = False
+) -> Iterator[Finding]:
+    """Report the policies on a gateway's pods that intercept or deny the request.
 
-    method: str
-    host: str
-    path: str
-    headers: Mapping[str, str] = field(default_factory=dict)
-    namespace: str = ""
-    known_source: bool = False
-
-    @staticmethod
-    def from_request(request: Request) -> RequestAttributes:
-        """Return the attributes of a request from outside the cluster."""
-        return RequestAttributes(
-            request.method, request.bare_host, request.bare_path, request.headers
-        )
-
-
-def check_gateway(gateway_name: str, request: Request, *, reads: Reads) -> Iterator[Finding]:
-    """Report the policies on a gateway's pods that intercept or deny the request."""
-    labels = _get_gateway_labels(gateway_name, reads)
-    call = RequestAttributes.from_request(request)
-    for policy in reads.list(AUTHORIZATION_POLICY):
-        if not _is_attached_to_gateway(policy, labels, gateway_name):
-            continue
-        spec = policy.get("spec") or {}
-        login = (spec.get("provider") or {}).get("name")
-        if spec.get("action") == "CUSTOM" and _match_policy(policy, call):
-            ref = ref_of(policy)
+    `forwarded` means that the request comes from inside the cluster.
+    """
+    policies = _list_policies(find_gateway_pods(gateway_name, reads), reads, gateway_name)
+    call = replace(
+        RequestAttributes.from_request(request),
+        known_source=not forwarded,
+        after_login=forwarded and _has_login(reads),
+    )
+    for policy, result in _evaluate(policies, "CUSTOM", call):
+        if result is not False:
+            call = replace(call, after_login=True)
+            ref, login = ref_of(policy), (policy["spec"].get("provider") or {}).get("name")
             yield Finding.of("IC3301", ref, policy=str(ref), login=login or "?", entry=gateway_name)
-        else:
-            yield from _check_denial(policy, call)
+    yield from _check_denial(policies, call)
 
 
 def check_backend(
-    namespace: str, request: Request, *, knative: bool, reads: Reads
+    namespace: str,
+    request: Request,
+    *,
+    knative: bool,
+    reads: Reads,
+    pods: Workload | None = None,
+    caller: str = "",
 ) -> Iterator[Finding]:
-    """Report the policies in a namespace that deny the request or Knative's probes."""
-    call = RequestAttributes.from_request(request)
-    for policy in reads.list(AUTHORIZATION_POLICY, namespace):
-        if namespace == ROOT_NAMESPACE:
-            return
-        refused = tuple(_check_probes(policy, reads)) if knative else ()
-        yield from refused or _check_denial(policy, call)
+    """Report the policies of a backend that deny the request or Knative's probes.
 
-
-def _check_probes(policy: Raw, reads: Reads) -> Iterator[Finding]:
-    """Report an ALLOW policy with no rule for the activator and autoscaler."""
-    spec, ref = policy.get("spec") or {}, ref_of(policy)
-    knative = reads.settings.knative_namespace
-    probes = [
-        RequestAttributes("GET", "", path, {}, knative, known_source=True) for path in PROBE_PATHS
-    ]
-    if (spec.get("action") or "ALLOW") == "ALLOW" and not any(
-        _match_policy(policy, probe) for probe in probes
+    `caller` is the namespace of the last gateway's pods, if known. With Knative, the caller may be
+    the activator instead.
+    """
+    pods = pods or Workload(frozenset({namespace}))
+    labels = labels_of(reads.get(Ref("", "Namespace", "", namespace)) or {})
+    if labels.get("istio.io/dataplane-mode") != "ambient" and (
+        labels.get("istio-injection") == "disabled"
+        or pods.labels.get("sidecar.istio.io/inject") == "false"
     ):
-        yield Finding.of(
-            "IC3302",
-            ref,
-            policy=str(ref),
-            needs=_describe_requirements(spec),
-            knative=knative,
-            paths=", ".join(PROBE_PATHS),
-        )
+        return
+    policies = _list_policies(pods, reads)
+    in_mesh = labels.keys() & {"istio-injection", "istio.io/rev", "istio.io/dataplane-mode"}
+    if not in_mesh and not reads.holds(AUTHORIZATION_POLICY, namespace):
+        policies = [(policy, None) for policy, _ in policies]
+    call = replace(
+        RequestAttributes.from_request(request),
+        namespace=caller,
+        known_source=bool(caller) and not knative,
+        after_login=_has_login(reads),
+    )
+    refused = tuple(_check_probes(policies, reads)) if knative else ()
+    yield from refused or _check_denial(policies, call)
 
 
-def _check_denial(policy: Raw, call: RequestAttributes) -> Iterator[Finding]:
-    spec, ref = policy.get("spec") or {}, ref_of(policy)
-    action = spec.get("action") or "ALLOW"
-    if action == "ALLOW" and not _match_policy(policy, call):
-        reason = f"only allows requests with {_describe_requirements(spec)}"
-        yield Finding.of("IC3309", ref, policy=str(ref), why=reason)
-    if action == "DENY" and spec.get("rules") and _match_policy(policy, call, unknown=False):
-        yield Finding.of("IC3309", ref, policy=str(ref), why="denies it")
-
-
-def _get_gateway_labels(gateway_name: str, reads: Reads) -> Mapping[str, str]:
+def find_gateway_pods(gateway_name: str, reads: Reads) -> Workload:
+    """Describe the pods of an Istio or Gateway API gateway."""
     namespace, _, name = gateway_name.partition("/")
-    gateway = reads.get(Ref("networking.istio.io", "Gateway", namespace, name))
-    selector = ((gateway or {}).get("spec") or {}).get("selector")
-    if gateway is None or not selector:
-        return GATEWAY_LABELS
-    return {**_find_pod_labels(selector, reads), **selector}
+    gateway = gateways.find(gateway_name, reads)
+    if gateway is None and reads.exists(Ref(*GATEWAY, namespace, name)):
+        return workloads.find({f"{GATEWAY[0]}/gateway-name": name}, reads, namespace)
+    selector = ((gateway or {}).get("spec") or {}).get("selector") or GATEWAY_LABELS
+    pods = workloads.find(selector, reads)
+    is_default = not pods.has_all_labels and pods.labels.items() <= GATEWAY_LABELS.items()
+    return replace(pods, labels=GATEWAY_LABELS) if is_default else pods
 
 
-def _find_pod_labels(selector: Mapping[str, str], reads: Reads) -> Mapping[str, str]:
-    """Return the pod labels of the first Deployment that the selector matches."""
-    for deployment in reads.list(("apps", "Deployment")):
-        labels = labels_of(((deployment.get("spec") or {}).get("template")) or {})
-        if selector.items() <= labels.items():
-            return labels
-    return {}
+def _has_login(reads: Reads) -> bool:
+    return any(_get_action(policy) == "CUSTOM" for policy in reads.list(AUTHORIZATION_POLICY))
 
 
-def _is_attached_to_gateway(policy: Raw, labels: Mapping[str, str], gateway_name: str) -> bool:
-    spec = policy.get("spec") or {}
+def _get_action(policy: Raw) -> str:
+    return str((policy.get("spec") or {}).get("action") or "ALLOW")
+
+
+def _list_policies(pods: Workload, reads: Reads, gateway_name: str = "") -> Attached:
+    return [
+        (policy, applies)
+        for policy in reads.list(AUTHORIZATION_POLICY)
+        if annotations_of(policy).get("istio.io/dry-run") != "true"
+        and (applies := _match_workload(policy, pods, gateway_name)) is not False
+    ]
+
+
+def _match_workload(policy: Raw, pods: Workload, gateway_name: str) -> bool | None:
+    spec, namespace = policy.get("spec") or {}, ref_of(policy).namespace
     targets = spec.get("targetRefs") or ([spec["targetRef"]] if spec.get("targetRef") else [])
     if targets:
-        namespace, _, name = gateway_name.partition("/")
-        return ref_of(policy).namespace == namespace and any(
-            (target.get("kind"), target.get("name")) == ("Gateway", name) for target in targets
+        if not gateway_name:  # a waypoint may enforce the policy
+            is_service = any(item.get("kind") == "Service" for item in targets)
+            return None if is_service and namespace in pods.namespaces else False
+        return any(
+            item.get("kind") == "Gateway" and f"{namespace}/{item.get('name')}" == gateway_name
+            for item in targets
         )
     selector = (spec.get("selector") or {}).get("matchLabels") or {}
-    if not selector:
-        return ref_of(policy).namespace == ROOT_NAMESPACE
-    return bool(selector.items() <= labels.items())
+    if namespace == ROOT_NAMESPACE or namespace in pods.namespaces:
+        return pods.match_labels(selector)
+    return bool(selector and not pods.namespaces and pods.match_labels(selector))
 
 
-def _match_policy(policy: Raw, call: RequestAttributes, *, unknown: bool = True) -> bool:
-    """Return whether any rule matches. Unevaluable conditions count as `unknown`."""
-    rules = (policy.get("spec") or {}).get("rules") or ()
-    return any(_match_rule(rule or {}, call, unknown) for rule in rules)
+def _evaluate(
+    policies: Attached, action: str, call: RequestAttributes
+) -> list[tuple[Raw, bool | None]]:
+    return [
+        (policy, match_all((applies, match_policy(policy, call))))
+        for policy, applies in policies
+        if _get_action(policy) == action
+    ]
 
 
-def _match_rule(rule: Mapping[str, Any], call: RequestAttributes, unknown: bool) -> bool:
-    sources: Iterable[Mapping[str, Any]] = rule.get("from") or ({},)
-    operations: Iterable[Mapping[str, Any]] = rule.get("to") or ({},)
-    return (
-        any(_match_source(item.get("source") or {}, call, unknown) for item in sources)
-        and any(_match_operation(item.get("operation") or {}, call) for item in operations)
-        and all(_match_condition(item, call, unknown) for item in rule.get("when") or ())
+def _is_allowed(policies: Attached, call: RequestAttributes) -> bool | None:
+    """Return whether an ALLOW policy matches, or none applies."""
+    restricted = match_any(
+        applies for policy, applies in policies if _get_action(policy) == "ALLOW"
     )
+    results = (result for _, result in _evaluate(policies, "ALLOW", call))
+    return match_any((None if restricted is None else not restricted, *results))
 
 
-def _match_source(source: Mapping[str, Any], call: RequestAttributes, unknown: bool) -> bool:
-    namespaces, excluded = source.get("namespaces"), source.get("notNamespaces")
-    principals = source.get("principals")
-    if source.get("requestPrincipals"):
-        return _has_token(call)
-    if not call.known_source:
-        restricted = namespaces or principals
-        return False if restricted else not excluded or unknown
-    if namespaces and not _match_any(namespaces, call.namespace):
-        return False
-    if excluded and _match_any(excluded, call.namespace):
-        return False
-    principal_namespaces = [str(item).split("/ns/")[-1].split("/")[0] for item in principals or ()]
-    return not principal_namespaces or any(
-        _match_string(space, call.namespace) for space in principal_namespaces
+def _list_requirements(policies: Attached) -> Iterator[tuple[Ref, str]]:
+    for policy, applies in policies:
+        if applies and _get_action(policy) == "ALLOW":
+            yield ref_of(policy), _describe_requirements(policy.get("spec") or {})
+
+
+def _check_probes(policies: Attached, reads: Reads) -> Iterator[Finding]:
+    """Report the ALLOW policies if none has a rule for the activator and autoscaler."""
+    knative = reads.settings.knative_namespace
+    probes = (
+        RequestAttributes("GET", "", path, {}, knative, known_source=True) for path in PROBE_PATHS
     )
+    if match_any(_is_allowed(policies, probe) for probe in probes) is False:
+        for ref, needs in _list_requirements(policies):
+            yield Finding.of(
+                "IC3302",
+                ref,
+                policy=str(ref),
+                needs=needs,
+                knative=knative,
+                paths=", ".join(PROBE_PATHS),
+            )
 
 
-def _has_token(call: RequestAttributes) -> bool:
-    return call.headers.get("authorization", "").lower().startswith("bearer ")
-
-
-_OPERATION = (("methods", "method"), ("paths", "path"), ("hosts", "host"))
-
-
-def _match_operation(operation: Mapping[str, Any], call: RequestAttributes) -> bool:
-    for key, part in _OPERATION:
-        value = getattr(call, part)
-        allowed, excluded = operation.get(key), operation.get(f"not{key.capitalize()}")
-        if allowed and not _match_any(allowed, value):
-            return False
-        if excluded and _match_any(excluded, value):
-            return False
-    return True
-
-
-def _match_condition(item: Mapping[str, Any], call: RequestAttributes, unknown: bool) -> bool:
-    key = str(item.get("key") or "")
-    header = _HEADER_KEY.fullmatch(key)
-    if header is not None:
-        return _match_values(item, call.headers.get(header["name"].lower()))
-    if key.startswith("request.auth."):
-        return _has_token(call)
-    if key == "source.namespace":
-        return _match_values(item, call.namespace) if call.known_source else False
-    return unknown
-
-
-def _match_values(item: Mapping[str, Any], value: str | None) -> bool:
-    allowed, excluded = item.get("values"), item.get("notValues")
-    if allowed and (value is None or not _match_any(allowed, value)):
-        return False
-    return not excluded or value is None or not _match_any(excluded, value)
-
-
-def _match_any(patterns: Iterable[Any], value: str) -> bool:
-    return any(_match_string(str(pattern), value) for pattern in patterns)
-
-
-def _match_string(pattern: str, value: str) -> bool:
-    """Match exactly, by prefix (``abc*``), by suffix (``*abc``) or by presence (``*``)."""
-    if pattern == "*":
-        return bool(value)
-    if pattern.startswith("*"):
-        return value.endswith(pattern[1:])
-    return value.startswith(pattern[:-1]) if pattern.endswith("*") else value == pattern
+def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Finding]:
+    results, allowed = _evaluate(policies, "DENY", call), _is_allowed(policies, call)
+    denials = [(ref_of(policy), "denies it") for policy, result in results if result]
+    if allowed is False:
+        denials += [
+            (ref, f"only allows requests with {needs}")
+            for ref, needs in _list_requirements(policies)
+        ]
+    for ref, why in denials:
+        yield Finding.of("IC3309", ref, policy=str(ref), why=why)
+    if denials:
+        return
+    for policy, applies in policies:
+        action, result, ref = _get_action(policy), match_policy(policy, call), ref_of(policy)
+        matters = allowed is None if action == "ALLOW" else action == "DENY" and result is not False
+        if matters and applies is None:
+            why = "the input does not show whether the policy is enforced on these pods"
+            yield Finding.of("IC3325", ref, policy=str(ref), why=why)
+        elif matters and result is None:
+            why = f"it depends on {_describe_requirements(policy['spec'])}"
+            yield Finding.of("IC3325", ref, policy=str(ref), why=why)
 
 
 def _describe_requirements(spec: Mapping[str, Any]) -> str:
     found: dict[str, None] = {}
     for rule in filter(None, spec.get("rules") or ()):
         for item in rule.get("when") or ():
-            header = _HEADER_KEY.fullmatch(str(item.get("key") or ""))
+            header = HEADER_KEY.fullmatch(str(item.get("key") or ""))
             name = f"header {header['name']}" if header else str(item.get("key"))
             found[f"{name} {_join_alternatives(item.get('values'))}".rstrip()] = None
         for clause, part in (("from", "source"), ("to", "operation")):

@@ -34,9 +34,12 @@ def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]
     yield f"{indent}at {gateways} ({attempt.provider})"
     inner = indent + INDENT
     answer = attempt.answer
-    if isinstance(answer, NoRoute):
+    if attempt.unknown:
+        otherwise = "; otherwise:" if isinstance(answer, Hop) else ""
+        yield f"{inner}unknown: {attempt.unknown}{otherwise}"
+    elif isinstance(answer, NoRoute):
         yield f"{inner}{answer.status}: {_format_no_route(answer)}"
-    else:
+    if isinstance(answer, Hop):
         yield from (f"{inner}{line}" for line in _format_hop(attempt, answer))
         for branch in attempt.branches:
             yield from _format_branch(branch, inner, trace)
@@ -70,7 +73,8 @@ def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
 
 
 def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
-    note = _format_branch_note(branch)
+    subset = f" subset {branch.split.subset}" if branch.split.subset else ""
+    note = subset + _format_branch_note(branch)
     yield f"{indent}{_format_percent(branch.share):>5}  {branch.backend}{note}"
     if branch.then is not None:
         yield from _format_attempt(branch.then, indent + INDENT * 2, trace)
@@ -148,6 +152,8 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
             "limitSeconds": attempt.limit.seconds if attempt.limit else None,
             "backends": [_branch_to_json(branch) for branch in attempt.branches],
         }
+    if attempt.unknown:
+        body["unknown"] = attempt.unknown
     if attempt.mirrors:
         body["mirrors"] = [{"backend": name, "share": share} for name, share in attempt.mirrors]
     return body
@@ -156,6 +162,7 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
 def _branch_to_json(branch: Branch) -> dict[str, Any]:
     return {
         "backend": branch.backend,
+        **({"subset": branch.split.subset} if branch.split.subset else {}),
         "share": branch.share,
         "role": branch.split.role,
         "host": branch.host,

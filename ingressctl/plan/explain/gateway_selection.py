@@ -41,6 +41,8 @@ def select_gateways(
     private = [gateway for gateway in gateways if gateway[1] in topology.private]
     private_matches = [gateway for gateway in private if _has_matching_rule(gateway, request)]
     public_with_host = [gateway for gateway in public if _has_host(gateway, request)]
+    if private_matches or cluster_dns.is_service(request, topology.reads):
+        public_with_host = [item for item in public_with_host if _has_http_route(item, request)]
     if private_matches and not any(
         _has_matching_rule(gateway, request) for gateway in public_with_host
     ):
@@ -76,6 +78,16 @@ def group_equivalent(
 def _has_host(gateway: TableGateway, request: Request) -> bool:
     table, entry = gateway
     return next(table.candidates(replace(request, entry=entry)), None) is not None
+
+
+def _has_http_route(gateway: TableGateway, request: Request) -> bool:
+    """Return whether the host has more than a server's HTTPS redirect or a TCP route."""
+    table, entry = gateway
+    return any(
+        rule.source.kind != "Gateway" and not rule.name.startswith("tcp[")
+        for _, host in table.candidates(replace(request, entry=entry))
+        for rule in host.rules
+    )
 
 
 def _has_matching_rule(gateway: TableGateway, request: Request) -> bool:

@@ -54,12 +54,14 @@ class Attempt:
     also: tuple[str, ...] = ()
     mirrors: tuple[tuple[str, float], ...] = ()
     """Each backend that gets copies of requests, with the fraction that is copied."""
+    unknown: str = ""
+    """Why the gateway may not give `answer`, or ""."""
 
     @property
     def status(self) -> int:
-        """The HTTP status that the gateway returns itself, or 0 if it forwards the request."""
+        """The HTTP status that the gateway returns itself, or 0 if it forwards or is unknown."""
         if isinstance(self.answer, NoRoute):
-            return self.answer.status
+            return 0 if self.unknown else self.answer.status
         return self.answer.rule.status
 
 

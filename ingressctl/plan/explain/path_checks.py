@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
-from ingressctl.api.refs import Ref
-from ingressctl.core.model import External, Service
+from ingressctl.api.refs import Ref, labels_of, ref_of
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import Service
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Table
 from ingressctl.core.world import Reads
+from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain import authorization, hop_timeouts
-from ingressctl.plan.explain.model import Attempt, iter_leaves, walk
+from ingressctl.plan.explain.model import Attempt, Leaf, iter_leaves, walk
+from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
+from ingressctl.providers.istio import workloads
 
 
 def check_match(table: Table, entry: str, result: Hop | NoRoute) -> Iterator[Finding]:
@@ -32,21 +38,27 @@ def check_match(table: Table, entry: str, result: Hop | NoRoute) -> Iterator[Fin
 def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
     """Check policies, timeouts and retries from the first gateway to the backends."""
     for hop in walk(attempt):
-        yield from _check_hop(hop, topology)
+        yield from _check_gateway_policies(hop, topology, forwarded=hop is not attempt)
+        yield from _check_retries(hop)
     for leaf in iter_leaves(attempt):
         yield from hop_timeouts.check_order(leaf)
-    knative = any(hop.entry in topology.private for hop in walk(attempt)) or any(
-        topology.find_gateway(branch.split.target) for branch in attempt.branches
-    )
-    for namespace in sorted(_list_backend_namespaces(attempt, topology.reads)):
-        yield from authorization.check_backend(
-            namespace, attempt.request, knative=knative, reads=topology.reads
+        if leaf.share and topology.reads.holds(authorization.AUTHORIZATION_POLICY):
+            yield from _check_backend_policies(leaf, topology)
+
+
+def _check_gateway_policies(
+    hop: Attempt, topology: GatewayTopology, *, forwarded: bool
+) -> Iterator[Finding]:
+    reads, is_private = topology.reads, hop.entry in topology.private
+    if not reads.holds(authorization.AUTHORIZATION_POLICY):
+        return
+    if not is_private or _is_known(hop.entry, reads):
+        yield from authorization.check_gateway(
+            hop.entry, hop.request, reads=reads, forwarded=forwarded or is_private
         )
 
 
-def _check_hop(hop: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
-    if hop.entry not in topology.private or _is_known(hop.entry, topology.reads):
-        yield from authorization.check_gateway(hop.entry, hop.request, reads=topology.reads)
+def _check_retries(hop: Attempt) -> Iterator[Finding]:
     if isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches:
         rule = hop.answer.rule
         yield Finding.of(
@@ -65,18 +77,38 @@ def _is_known(entry: str, reads: Reads) -> bool:
     return reads.get(Ref("networking.istio.io", "Gateway", namespace, name)) is not None
 
 
-def _list_backend_namespaces(attempt: Attempt, reads: Reads) -> set[str]:
-    """Return the namespaces of the backends, preferring the one in an in-cluster Host."""
-    suffix = f".svc.{reads.settings.cluster_domain}"
-    found: set[str] = set()
-    for leaf in iter_leaves(attempt):
-        if leaf.branch is None:
-            continue
-        target, host = leaf.branch.split.target, leaf.branch.host
-        if host.endswith(suffix):
-            found.add(host.removesuffix(suffix).rpartition(".")[2])
-        elif isinstance(target, Service):
-            found.add(target.namespace)
-        elif isinstance(target, External):
-            found.add(target.host.removesuffix(suffix).rpartition(".")[2])
-    return found
+def _check_backend_policies(leaf: Leaf, topology: GatewayTopology) -> Iterator[Finding]:
+    """Evaluate a backend's policies for the request that it receives after rewrites."""
+    branch, last, reads = leaf.branch, leaf.attempts[-1], topology.reads
+    if branch is None or branch.status or not isinstance(last.answer, Hop):
+        return
+    target = branch.split.target
+    at_gateway = bool(topology.find_gateway(target))
+    if at_gateway:  # the trace ended early, so the Host identifies the backend
+        ref = cluster_dns.parse_service_host(branch.host, reads.settings.cluster_domain)
+    else:
+        ref = Ref(*SERVICE, target.namespace, target.name) if isinstance(target, Service) else None
+    if ref is None:
+        return
+    callers = authorization.find_gateway_pods(last.entry, reads).namespaces
+    yield from authorization.check_backend(
+        ref.namespace,
+        replace(last.request, host=branch.host, path=last.answer.path, headers=branch.headers),
+        knative=at_gateway or "knative-serving-revision" in branch.headers,
+        reads=reads,
+        pods=_find_backend_pods(ref, reads),
+        caller=min(callers) if len(callers) == 1 and _is_known(last.entry, reads) else "",
+    )
+
+
+def _find_backend_pods(service: Ref, reads: Reads) -> workloads.Workload:
+    selector = get_spec(reads.get(service) or {}).get("selector") or {}
+    owner = knative_services.find_revision_owner(service.namespace, service.name, reads.world)
+    if owner and not selector:
+        selector = {
+            "app": service.name,
+            **labels_of(get_spec(owner).get("template") or {}),
+            "serving.knative.dev/service": ref_of(owner).name,
+            "serving.knative.dev/revision": service.name,
+        }
+    return workloads.find(selector, reads, service.namespace)

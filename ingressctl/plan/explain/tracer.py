@@ -22,13 +22,19 @@ from ingressctl.core.table import Hop, NoRoute, Request, Table, set_headers
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import missing_services
-from ingressctl.plan.explain import gateway_selection, hop_timeouts, no_route_hints, path_checks
+from ingressctl.plan.explain import (
+    gateway_selection,
+    hop_timeouts,
+    no_route_hints,
+    path_checks,
+    uncertainty,
+)
 from ingressctl.plan.explain.formats import as_json, render_text
 from ingressctl.plan.explain.gateway_selection import UnknownEntry
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation
 from ingressctl.plan.routing import cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
-from ingressctl.plan.routing.host_tables import HostTables, relevant
+from ingressctl.plan.routing.host_tables import HostTables, check_domain_claims, relevant
 
 MAX_HOPS = 8
 
@@ -89,6 +95,7 @@ def explain(
     )
     for attempt in attempts:
         trace.record(path_checks.check_path(attempt, trace.topology))
+    trace.record(check_domain_claims(reads, request.bare_host))
     answer = Explanation(request, attempts, tuple(trace.findings), private)
     if not answer.missed:
         return answer
@@ -103,6 +110,15 @@ def _trace_gateway(
     seen: Seen = frozenset(),
 ) -> Attempt:
     answer = table.answer(request)
+    attempt = _trace_answer(table, request, answer, trace, seen)
+    return replace(
+        attempt, unknown=uncertainty.describe(table, request, attempt.answer, trace.reads)
+    )
+
+
+def _trace_answer(
+    table: Table, request: Request, answer: Hop | NoRoute, trace: _Trace, seen: Seen
+) -> Attempt:
     trace.record(path_checks.check_match(table, request.entry, answer))
     if (
         isinstance(answer, NoRoute)
@@ -138,7 +154,7 @@ def _trace_branches(
             finding = Finding.of(
                 "IC3307", hop.rule.source, backend=rejection.reason, status=rejection.status
             )
-            trace.record([finding])
+            trace.record([] if split.subset else [finding])  # the table reports subsets
             yield replace(branch, status=rejection.status, reason=rejection.reason)
             continue
         yield _follow_branch(branch, request, hop, trace, seen) if share else branch

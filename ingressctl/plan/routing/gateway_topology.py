@@ -10,11 +10,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
+from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.core.model import External, Service, Target
 from ingressctl.core.naming import internal_host
 from ingressctl.core.world import Reads
-from ingressctl.sources.knative import gateways
+from ingressctl.plan.checks import knative_services
+from ingressctl.plan.routing import cluster_dns
+from ingressctl.providers.istio.gateways import qualify_name
+from ingressctl.sources.knative import gateways, traffic
 from ingressctl.sources.kserve.common import configuration as config
 
 MESH = "mesh"
@@ -33,6 +36,8 @@ class GatewayTopology:
     configured: frozenset[str]
     by_host: Mapping[str, str]
     reads: Reads
+    knative_local: tuple[tuple[str, str], ...] = ()
+    """Knative's local gateways, each with the DNS name of its Service."""
 
     def find_gateway(self, target: Target) -> str:
         """Return the gateway that a target points to, or "" for an ordinary backend."""
@@ -41,7 +46,19 @@ class GatewayTopology:
             obj = self.reads.get(Ref("", "Service", target.namespace, target.name)) or {}
             if is_alias(obj):
                 name = str(obj["spec"].get("externalName") or "").rstrip(".")
-        return self.by_host.get(name, "")
+        return self.by_host.get(name) or self._find_behind_placeholder(name)
+
+    def _find_behind_placeholder(self, host: str) -> str:
+        """Return the local gateway if the host is that of a Knative Service."""
+        domain = self.reads.settings.cluster_domain
+        ref = cluster_dns.parse_service_host(host, domain)
+        if ref is None or not host.endswith(domain) or not self.knative_local:
+            return ""
+        obj = self.reads.get(ref)
+        if obj is not None and traffic.ROUTE_LABEL not in labels_of(obj):
+            return ""
+        exists = knative_services.is_placeholder(ref.namespace, ref.name, self.reads.world)
+        return self.knative_local[0][0] if exists else ""
 
 
 def discover(reads: Reads) -> GatewayTopology:
@@ -55,17 +72,22 @@ def discover(reads: Reads) -> GatewayTopology:
     except configmaps.ConfigError:
         ingress = configmaps.IngressConfig()
     if ingress.localGateway:
-        private.add(ingress.localGateway)
+        private.add(_normalize(ingress.localGateway))
         for service in (ingress.localGatewayService, ingress.knativeLocalGatewayService):
             if service:
-                by_host[service] = ingress.localGateway
+                by_host[service] = _normalize(ingress.localGateway)
     configured = {
         *private,
         *(name for name, _ in knative.public),
-        *ingress.gateways,
+        *map(_normalize, ingress.gateways),
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
-    return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads)
+    return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads, knative.local)
+
+
+def _normalize(gateway: str) -> str:
+    """Convert Istio's legacy ``name.namespace`` form to ``namespace/name``."""
+    return qualify_name(gateway, "") if "." in gateway and "/" not in gateway else gateway
 
 
 def _match_by_selector(reads: Reads) -> dict[str, str]:

@@ -8,16 +8,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
-from ingressctl.api.refs import Raw, Ref, group_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request, Table
 from ingressctl.core.world import Reads, World
+from ingressctl.plan.checks import rule_coverage
+from ingressctl.plan.routing import references
 from ingressctl.plan.routing.host_index import HostIndex
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative import domain_mappings, traffic
 from ingressctl.sources.kserve.common import configuration as config
 
 _NAME = re.compile(r"\.Name\b")
@@ -31,6 +35,7 @@ class HostTables:
     """
 
     __slots__ = (
+        "_backends",
         "_carried",
         "_groups",
         "_indexes",
@@ -51,6 +56,7 @@ class HostTables:
             if provider.kinds
         }
         self._knative = reads.list(KNATIVE_SERVICE)
+        self._backends = reads.over(self._list_placeholders())
         self._tables: dict[str, tuple[Table, ...]] = {}
         self._groups = {group_of(str(obj.get("apiVersion"))) for obj in reads.world}
 
@@ -62,8 +68,8 @@ class HostTables:
     def get_for_host(self, host: str) -> tuple[Table, ...]:
         """Return one table per provider for a lowercase host without a port."""
         if host not in self._tables:
-            knative = () if self._carried else self._knative
-            knative_routes = tuple(_emit_knative_routes(knative, host, self.reads))
+            knative = (obj for obj in self._list_knative_sources() if ref_of(obj).name in host)
+            knative_routes = tuple(obj for _, obj in _emit_knative_routes(knative, self.reads))
             by_host = (
                 self._build_table(name, (*index.find(host).values(), *knative_routes))
                 for name, index in self._indexes.items()
@@ -82,12 +88,43 @@ class HostTables:
         )
         return (*self._carried, *tables)
 
+    def build_standalone_knative(self) -> tuple[Table, ...]:
+        """Return the routes that Knative would add for user-written Services and DomainMappings."""
+        standalone = (obj for obj in self._list_knative_sources() if not controller_of(obj))
+        emitted = list(_emit_knative_routes(standalone, self.reads))
+        if not emitted:
+            return ()
+        owners = {ref_of(obj): owner for owner, obj in emitted}
+        hosts = []
+        for host in self._build_table("istio", tuple(obj for _, obj in emitted)).hosts:
+            rules = tuple(
+                replace(rule, source=owners[rule.source])
+                for rule, _ in rule_coverage.list_applicable(host)
+                if rule.source in owners
+            )
+            hosts.append(replace(host, rules=rules))
+        return (Table("knative", tuple(hosts)),)
+
+    def _list_knative_sources(self) -> tuple[Raw, ...]:
+        return () if self._carried else (*self._knative, *self.reads.list(domain_mappings.KIND))
+
+    def _list_placeholders(self) -> Iterator[Raw]:
+        """Yield the Services that Knative would add to namespaces whose Services are known."""
+        world = self.reads.world
+        for ref in map(ref_of, self._knative):
+            if world.holds(SERVICE, ref.namespace) and not world.get(
+                Ref(*SERVICE, ref.namespace, ref.name)
+            ):
+                metadata = {"name": ref.name, "namespace": ref.namespace}
+                spec = {"ports": [{"port": traffic.HTTP1_PORT}]}
+                yield {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
     def _build_table(self, name: str, objects: tuple[Raw, ...]) -> Table:
         """Parse objects into a table, which is empty if the provider's API is not in use."""
         provider = self.reads.providers[name]
         groups = {group for group, _ in provider.kinds if group}
         if groups & self._groups or any(ref_of(obj).group in groups for obj in objects):
-            return provider.read(objects, reads=self.reads)
+            return provider.read(objects, reads=self._backends)
         return Table(name, ())
 
 
@@ -98,7 +135,7 @@ def relevant(
 
     This lets `explain` reconcile a few services instead of all of them. It relies on an object's
     name appearing in its hosts and paths, so nothing is dropped if a template omits the name. The
-    targets of a kept graph are kept too.
+    targets of a kept graph and of user-written routes are kept too.
     """
     try:
         ingress = config.load_ingress(Reads(world, settings, providers={}))
@@ -109,8 +146,11 @@ def relevant(
         return frozenset(refs)
     text = f"{request.bare_host} {request.path}".lower()
     candidates = frozenset(refs)
+    referenced = references.list_names(world)
     kept = frozenset(
-        ref for ref in candidates if ref[:2] not in _NAME_IN_HOST_KINDS or ref.name in text
+        ref
+        for ref in candidates
+        if ref[:2] not in _NAME_IN_HOST_KINDS or ref.name in text or ref.name in referenced
     )
     return kept | (candidates & _find_graph_targets(kept, world))
 
@@ -137,8 +177,15 @@ def _find_graph_targets(refs: Iterable[Ref], world: World) -> frozenset[Ref]:
     return frozenset(found)
 
 
-def _emit_knative_routes(services: tuple[Raw, ...], host: str, reads: Reads) -> Iterator[Raw]:
-    """Yield the objects that net-istio would create for Knative Services on a host.
+def check_domain_claims(reads: Reads, host: str) -> Iterator[Finding]:
+    """Report the DomainMappings of a host that lack a claim."""
+    for ref in map(ref_of, reads.list(domain_mappings.KIND)):
+        if host == ref.name and (finding := domain_mappings.check_claim(ref, reads)):
+            yield finding
+
+
+def _emit_knative_routes(services: Iterable[Raw], reads: Reads) -> Iterator[tuple[Ref, Raw]]:
+    """Yield each Knative Service or DomainMapping with the object net-istio would create.
 
     Services whose VirtualService already exists are skipped.
     """
@@ -146,14 +193,14 @@ def _emit_knative_routes(services: tuple[Raw, ...], host: str, reads: Reads) -> 
     if emitter is None:
         return
     for service in services:
-        if ref_of(service).name not in host:
-            continue
+        ref = ref_of(service)
+        build = traffic.build_route if ref[:2] == KNATIVE_SERVICE else domain_mappings.build_route
         try:
-            route = traffic.build_route(service, reads=reads)
+            route = build(service, reads=reads)
         except (naming.NameFault, configmaps.ConfigError):
             continue
         if route is not None and reads.get(_to_virtual_service_ref(route.ref)) is None:
-            yield from emitter.emit((route,), reads=reads).objects
+            yield from ((ref, obj) for obj in emitter.emit((route,), reads=reads).objects)
 
 
 def _to_virtual_service_ref(ref: Ref) -> Ref:

@@ -1,7 +1,7 @@
 """Read the hosts and ports that an Istio Gateway accepts.
 
 A server host is ``namespace/host``, where the namespace restricts which VirtualServices may bind
-(``*`` for any, ``.`` for the Gateway's own). TCP and TLS passthrough servers are ignored.
+(``*`` for any, ``.`` for the Gateway's own).
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.table import host_matches
 from ingressctl.core.world import Kind, Reads
 
@@ -22,19 +22,26 @@ _PLAIN = frozenset({"HTTP", "HTTP2", "GRPC", "GRPC-WEB"})
 
 @dataclass(frozen=True, slots=True)
 class GatewayServer:
-    """A Gateway server that handles HTTP routes. `port` is 0 if it is unknown."""
+    """A Gateway server. `port` is 0 if it is unknown."""
 
     port: int
     scheme: Literal["", "http", "https"]
     hosts: tuple[tuple[str, str], ...]
     redirects: bool = False
+    section: Literal["http", "tls", "tcp"] = "http"
+    """The list of a VirtualService's routes that the server uses."""
 
     def can_bind(self, host: str, namespace: str) -> bool:
         """Return whether a VirtualService in `namespace` may bind the host to this server."""
-        return any(
-            host_namespace in ("*", namespace) and has_overlap(pattern, host)
+        return bool(self.intersect(host, namespace))
+
+    def intersect(self, host: str, namespace: str) -> list[str]:
+        """Return the narrower of `host` and each server host that overlaps it."""
+        return [
+            host if host_matches(pattern, host) else pattern
             for host_namespace, pattern in self.hosts
-        )
+            if host_namespace in ("*", namespace) and has_overlap(pattern, host)
+        ]
 
 
 ASSUMED_SERVERS = (GatewayServer(0, "", (("*", "*"),)),)
@@ -55,22 +62,32 @@ def format_selector(gateway: Raw) -> str:
 
 def list_servers(gateway: Raw) -> tuple[GatewayServer, ...]:
     """Return the HTTP servers, sorted by scheme (http first) and port."""
-    namespace = gateway["metadata"].get("namespace") or ""
-    listed = (gateway.get("spec") or {}).get("servers") or ()
-    found = [server for raw in listed for server in _parse_server(raw, namespace)]
+    found = (server for server in parse_servers(gateway) if server.section == "http")
     return tuple(sorted(found, key=lambda server: (server.scheme, server.port)))
 
 
-def _parse_server(raw: dict[str, Any], namespace: str) -> Iterator[GatewayServer]:
-    port = raw.get("port") or {}
-    protocol = str(port.get("protocol") or "").upper()
-    tls = raw.get("tls") or {}
-    terminates = protocol == "HTTPS" and tls.get("mode") not in ("PASSTHROUGH", "AUTO_PASSTHROUGH")
-    if protocol not in _PLAIN and not terminates:
-        return
+def list_stream_servers(gateway: Raw) -> tuple[GatewayServer, ...]:
+    """Return the servers that forward TCP or TLS connections."""
+    return tuple(server for server in parse_servers(gateway) if server.section != "http")
+
+
+def parse_servers(gateway: Raw) -> Iterator[GatewayServer]:
+    """Yield all servers in the order written."""
+    for raw in (gateway.get("spec") or {}).get("servers") or ():
+        yield _parse_server(raw, ref_of(gateway).namespace)
+
+
+def _parse_server(raw: dict[str, Any], namespace: str) -> GatewayServer:
+    port, tls = raw.get("port") or {}, raw.get("tls") or {}
+    number, protocol = int(port.get("number") or 0), str(port.get("protocol") or "").upper()
     hosts = tuple(_parse_host(str(host), namespace) for host in raw.get("hosts") or ())
-    scheme: Literal["http", "https"] = "https" if terminates else "http"
-    yield GatewayServer(int(port.get("number") or 0), scheme, hosts, bool(tls.get("httpsRedirect")))
+    if protocol in _PLAIN:
+        return GatewayServer(number, "http", hosts, bool(tls.get("httpsRedirect")))
+    if tls.get("mode") in ("PASSTHROUGH", "AUTO_PASSTHROUGH"):
+        return GatewayServer(number, "https", hosts, section="tls")
+    if protocol == "HTTPS":
+        return GatewayServer(number, "https", hosts)
+    return GatewayServer(number, "https" if protocol == "TLS" else "", hosts, section="tcp")
 
 
 def _parse_host(text: str, namespace: str) -> tuple[str, str]:
@@ -88,7 +105,23 @@ def has_overlap(pattern: str, host: str) -> bool:
 
 def qualify_name(gateway: str, namespace: str) -> str:
     """Normalize a VirtualService's gateway reference to ``namespace/name`` or ``mesh``."""
+    if gateway.startswith("./"):
+        return namespace + gateway[1:]
     if gateway == MESH or "/" in gateway:
         return gateway
     name, _, rest = gateway.partition(".")
     return f"{rest.partition('.')[0] or namespace}/{name}"
+
+
+def qualify_host(host: str, namespace: str, reads: Reads) -> str:
+    """Expand a host without dots to an FQDN. Istio expands no other short names."""
+    host = host.lower()
+    if "." in host or host == "*":
+        return host
+    return f"{host}.{namespace}.svc.{reads.settings.cluster_domain}"
+
+
+def list_exports(obj: Raw) -> set[str]:
+    """Return the namespaces that an object is visible in, where ``*`` means all."""
+    listed = (obj.get("spec") or {}).get("exportTo") or ["*"]
+    return {ref_of(obj).namespace if item == "." else item for item in listed}

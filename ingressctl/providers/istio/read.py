@@ -6,23 +6,24 @@ only the oldest.
 
 Only the most specific host applies: once example.com is declared, routes for ``*`` no longer
 receive its requests. That also holds across Gateways with the same pods and port, which share a
-route table. Delegates, source labels and fault injection are reported but not evaluated.
+route table. A VirtualService's hosts are first narrowed to those of each server.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
-from typing import Any, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost, patterns
 from ingressctl.core.world import Reads
-from ingressctl.providers.istio import gateways, routes
+from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
+from ingressctl.providers.istio.workloads import Workload
 
 VIRTUAL_SERVICE = ("networking.istio.io", "VirtualService")
 
@@ -47,7 +48,8 @@ class _TableBuilder:
     findings: dict[Finding, None] = field(default_factory=dict)
     holders: dict[str, Ref] = field(default_factory=dict)
     """The VirtualService that owns each host in the mesh."""
-    servers: dict[str, tuple[tuple[GatewayPort, GatewayServer], ...]] = field(default_factory=dict)
+    parsed: dict[Ref, tuple[TableRule, ...]] = field(default_factory=dict)
+    """The HTTP rules of each VirtualService for an unknown proxy."""
 
 
 MESH_PORT = GatewayPort(MESH, 0, "")
@@ -59,94 +61,173 @@ def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
     known = tuple(
         f"{ref.namespace}/{ref.name}" for ref in map(ref_of, reads.list(gateways.GATEWAY))
     )
-    for name in known:
-        _load_gateway_ports(name, builder)
+    bound: dict[str, list[Raw]] = {
+        f"{ref.namespace}/{ref.name}": []
+        for ref in map(ref_of, sorted(reads.list(gateways.GATEWAY), key=_rank_by_age))
+    }
     virtual_services = [obj for obj in objects if ref_of(obj)[:2] == VIRTUAL_SERVICE]
     for obj in sorted(virtual_services, key=_rank_by_age):
-        _add_virtual_service(obj, builder)
-    hosts = tuple(_build_virtual_host(*host_key, builder) for host_key in builder.rules)
+        ref, spec = ref_of(obj), obj.get("spec") or {}
+        builder.parsed[ref] = routes.read_rules(obj, reads=reads, findings=builder.findings)
+        named = (
+            gateways.qualify_name(str(name), ref.namespace)
+            for name in spec.get("gateways") or [MESH]
+        )
+        for name in dict.fromkeys(named) if spec.get("hosts") else ():
+            bound.setdefault(name, []).append(obj)
+    for name, members in bound.items():
+        if name == MESH:
+            _add_mesh(members, builder)
+        else:
+            _add_gateway(name, members, builder)
+    hosts = tuple(
+        _build_virtual_host(*key, builder)
+        for key in builder.rules
+        if not _is_superseded(*key, builder)
+    )
     return Table("istio", hosts, tuple(builder.refusals), tuple(builder.findings), known)
 
 
-def _rank_by_age(obj: Raw) -> tuple[bool, str, str]:
+def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
     """Return a sort key: oldest first, then name. Objects not yet created come last."""
     meta = obj["metadata"]
     created = str(meta.get("creationTimestamp") or "")
-    return (not created, created, f"{meta.get('name')}.{meta.get('namespace')}")
+    return (not created, created, str(meta.get("name")), str(meta.get("namespace")))
 
 
-def _add_virtual_service(obj: Raw, builder: _TableBuilder) -> None:
-    ref, spec = ref_of(obj), obj.get("spec") or {}
-    http = routes.read_rules(obj, reads=builder.reads, findings=builder.findings)
-    hosts = [
-        _qualify_host(str(host), ref.namespace, builder.reads) for host in spec.get("hosts") or ()
-    ]
-    named = spec.get("gateways") or [MESH]
-    for name in dict.fromkeys(
-        gateways.qualify_name(str(gateway), ref.namespace) for gateway in named
-    ):
-        if not _is_exported(spec, ref, name):
-            reason = f"exportTo does not include the namespace of {name}"
-            builder.refusals.append(Refusal(ref, name, tuple(hosts), reason))
+def _list_hosts(obj: Raw, reads: Reads) -> list[str]:
+    namespace = ref_of(obj).namespace
+    return [gateways.qualify_host(str(host), namespace, reads) for host in obj["spec"]["hosts"]]
+
+
+def _add_mesh(members: list[Raw], builder: _TableBuilder) -> None:
+    for obj in members:
+        ref = ref_of(obj)
+        rules = _resolve_rules(builder.parsed[ref], MESH, 0)
+        for host in _list_hosts(obj, builder.reads) if rules else ():
+            _bind_mesh(ref, host, rules, builder)
+
+
+def _add_gateway(entry: str, members: list[Raw], builder: _TableBuilder) -> None:
+    """Bind VirtualServices to each server of a Gateway in turn."""
+    gateway = gateways.find(entry, builder.reads)
+    if gateway is None:
+        namespace, _, name = entry.partition("/")
+        missing = Ref(*gateways.GATEWAY, namespace, name)
+        builder.findings[Finding.of("IC5002", missing, gateway=entry)] = None
+    servers = tuple(gateways.parse_servers(gateway)) if gateway else gateways.ASSUMED_SERVERS
+    selector = ((gateway or {}).get("spec") or {}).get("selector") or {}
+    proxy = workloads.find(selector if members else {}, builder.reads)
+    visible = [obj for obj in members if _admit(obj, entry, servers, proxy, builder)]
+    visible.sort(key=lambda obj: _rank_by_export(obj, proxy))
+    pods = gateways.format_selector(gateway or {}) or entry
+    for server in sorted(servers, key=lambda item: (item.section, item.scheme, item.port)):
+        port = GatewayPort(pods, server.port, server.scheme)
+        builder.entries.setdefault(port, {})[entry] = None
+        bindings = [item for obj in visible for item in _bind(obj, entry, server, proxy, builder)]
+        if server.redirects:  # applies even without a VirtualService
+            bindings += [(host, []) for scope, host in server.hosts if scope == "*"]
+            builder.redirects.update({(port, host): entry for host, _ in bindings})
+        for host, rules in bindings:
+            builder.rules.setdefault((port, host), []).extend(rules)
+
+
+def _admit(
+    obj: Raw,
+    entry: str,
+    servers: tuple[GatewayServer, ...],
+    proxy: Workload,
+    builder: _TableBuilder,
+) -> bool:
+    """Record what the gateway rejects, and return whether its pods may see the object."""
+    ref, hosts = ref_of(obj), _list_hosts(obj, builder.reads)
+    if proxy.namespaces and not gateways.list_exports(obj) & {"*", *proxy.namespaces}:
+        namespaces = " or ".join(sorted(proxy.namespaces))
+        reason = f"exportTo does not include {namespaces}, where the pods of {entry} run"
+        builder.refusals.append(Refusal(ref, entry, tuple(hosts), reason))
+        return False
+    for host in hosts:
+        matching = [server for server in servers if server.can_bind(host, ref.namespace)]
+        if any(not server.port or _select_section(obj, server) for server in matching):
             continue
-        rules = _resolve_rules(http, name)
-        for host in hosts:
-            if name == MESH:
-                _bind_mesh(ref, host, rules, builder)
-            else:
-                _bind(ref, name, host, rules, builder)
-
-
-def _qualify_host(host: str, namespace: str, reads: Reads) -> str:
-    """Expand a host without dots to an FQDN. Istio expands no other short names."""
-    host = host.lower()
-    if "." in host or host == "*":
-        return host
-    return f"{host}.{namespace}.svc.{reads.settings.cluster_domain}"
-
-
-def _is_exported(spec: Mapping[str, Any], ref: Ref, entry: str) -> bool:
-    to = spec.get("exportTo") or ["*"]
-    namespace = entry.partition("/")[0]
-    reached = {ref.namespace if item == "." else item for item in to}
-    return entry == MESH or "*" in reached or namespace in reached
-
-
-def _bind(ref: Ref, entry: str, host: str, rules: list[TableRule], builder: _TableBuilder) -> None:
-    matching = [
-        (gateway_port, server)
-        for gateway_port, server in _load_gateway_ports(entry, builder)
-        if server.can_bind(host, ref.namespace)
-    ]
-    if not matching:
         reason = f"Gateway {entry} admits no host {host} from namespace {ref.namespace}"
-        builder.refusals.append(Refusal(ref, entry, (host,), reason))
-    for gateway_port, server in matching:
-        builder.rules.setdefault((gateway_port, host), []).extend(
-            _resolve_port_match(rule, gateway_port.port) for rule in rules
-        )
-        if server.redirects:
-            builder.redirects.setdefault((gateway_port, host), entry)
+        suffix = " on a server with the protocol of these routes" if matching else ""
+        builder.refusals.append(Refusal(ref, entry, (host,), reason + suffix))
+    return True
 
 
-def _load_gateway_ports(
-    entry: str, builder: _TableBuilder
-) -> tuple[tuple[GatewayPort, GatewayServer], ...]:
-    """Return a Gateway's servers, each with the pod port that it listens on."""
-    if entry not in builder.servers:
-        gateway = gateways.find(entry, builder.reads)
-        servers = gateways.ASSUMED_SERVERS if gateway is None else gateways.list_servers(gateway)
-        pods = entry if gateway is None else gateways.format_selector(gateway) or entry
-        builder.servers[entry] = tuple(
-            (GatewayPort(pods, server.port, server.scheme), server) for server in servers
+def _select_section(obj: Raw, server: GatewayServer) -> str:
+    """Return the list of routes that the server takes from the object, or ""."""
+    if obj["spec"].get(server.section):
+        return server.section
+    terminates_tls = (server.section, server.scheme) == ("tcp", "https")
+    return "tls" if (terminates_tls or not server.port) and obj["spec"].get("tls") else ""
+
+
+def _rank_by_export(obj: Raw, proxy: Workload) -> tuple[bool, bool]:
+    """Sort objects private to the pods' namespace first, and those exported everywhere last."""
+    is_public = "*" in gateways.list_exports(obj)
+    return is_public, is_public or ref_of(obj).namespace not in proxy.namespaces
+
+
+def _bind(
+    obj: Raw, entry: str, server: GatewayServer, proxy: Workload, builder: _TableBuilder
+) -> Iterator[tuple[str, list[TableRule]]]:
+    """Yield the hosts that a VirtualService gets on a server, with their rules."""
+    ref, reads, section = ref_of(obj), builder.reads, _select_section(obj, server)
+    hosts = [host for host in _list_hosts(obj, reads) if server.can_bind(host, ref.namespace)]
+    if not hosts or not section:
+        return
+    if section != "http":
+        found = routes.read_stream_rules(
+            obj, section, reads=reads, findings=builder.findings, proxy=proxy
         )
-        for gateway_port, _ in builder.servers[entry]:
-            builder.entries.setdefault(gateway_port, {})[entry] = None
-        if gateway is None:
-            namespace, _, name = entry.partition("/")
-            missing = Ref(*gateways.GATEWAY, namespace, name)
-            builder.findings[Finding.of("IC5002", missing, gateway=entry)] = None
-    return builder.servers[entry]
+        groups: list[tuple[Iterable[TableRule], list[str]]] = [
+            ([rule], sni or hosts) for rule, sni in found
+        ]
+    elif any(rule.matches[0].undecided for rule in builder.parsed[ref]):
+        groups = [
+            (routes.read_rules(obj, reads=reads, findings=builder.findings, proxy=proxy), hosts)
+        ]
+    else:
+        groups = [(builder.parsed[ref], hosts)]
+    for parsed, names in groups:
+        rules = _resolve_rules(parsed, entry, server.port)
+        if not proxy.namespaces:
+            rules = _guess_export(obj, entry, rules, builder)
+        narrowed = (host for name in names for host in server.intersect(name, ref.namespace))
+        yield from ((host, rules) for host in dict.fromkeys(narrowed))
+
+
+def _guess_export(
+    obj: Raw, entry: str, rules: list[TableRule], builder: _TableBuilder
+) -> list[TableRule]:
+    """Apply exportTo to unknown pods, which usually run in the Gateway's or Istio's namespace."""
+    exports, ref = gateways.list_exports(obj), ref_of(obj)
+    if "*" in exports:
+        return rules
+    if exports & {entry.partition("/")[0], workloads.ROOT_NAMESPACE}:
+        what = f"exportTo (the namespace of the pods of {entry} is unknown)"
+        builder.findings[Finding.of("IC3304", ref, what=what)] = None
+        return rules
+    builder.findings[Finding.of("IC3326", ref, entry=entry)] = None
+    reason = "applies only if exportTo includes the namespace of the gateway's pods"
+    return [
+        replace(rule, matches=(routes.mark_undecided(rule.matches[0], reason),)) for rule in rules
+    ]
+
+
+def _is_superseded(port: GatewayPort, host: str, builder: _TableBuilder) -> bool:
+    """Return whether a wildcard gets the host's requests because the host has no route.
+
+    Istio omits such a host. Without a wildcard it is kept, to show why its rules do not apply.
+    """
+    matches = (rule.matches[0] for rule in builder.rules[port, host])
+    if (port, host) in builder.redirects or any(
+        not item.never or item.undecided for item in matches
+    ):
+        return False
+    return any(other != host and (port, other) in builder.rules for other in patterns(host))
 
 
 def _bind_mesh(ref: Ref, host: str, rules: list[TableRule], builder: _TableBuilder) -> None:
@@ -161,15 +242,17 @@ def _bind_mesh(ref: Ref, host: str, rules: list[TableRule], builder: _TableBuild
             builder.refusals.append(Refusal(ref, MESH, (name,), reason))
 
 
-def _resolve_rules(http: Iterable[TableRule], entry: str) -> list[TableRule]:
+def _resolve_rules(http: Iterable[TableRule], entry: str, port: int) -> list[TableRule]:
     """Return an object's rules at a gateway, marking any after a catch-all unreachable."""
     kept: list[TableRule] = []
     after_catch_all = False
     for rule in http:
         match = _resolve_gateway_match(rule.matches[0], entry)
         if after_catch_all:
-            match = replace(match, never="follows a catch-all rule in the same object")
-        kept.append(replace(rule, matches=(match,)))
+            match = replace(
+                match, never="follows a catch-all rule in the same object", undecided=False
+            )
+        kept.append(_resolve_port_match(replace(rule, matches=(match,)), port))
         after_catch_all = after_catch_all or is_catch_all(kept[-1])
     return kept
 
@@ -179,7 +262,9 @@ def _resolve_gateway_match(match: TableMatch, entry: str) -> TableMatch:
     if not match.entries:
         return match
     never = "" if entry in match.entries else f"is for {', '.join(match.entries)} only"
-    return replace(match, entries=(), never=never or match.never)
+    return replace(
+        match, entries=(), never=never or match.never, undecided=match.undecided and not never
+    )
 
 
 def _resolve_port_match(rule: TableRule, port: int) -> TableRule:
@@ -188,16 +273,23 @@ def _resolve_port_match(rule: TableRule, port: int) -> TableRule:
     if not match.port or not port:
         return rule
     never = "" if match.port == port else f"is for port {match.port} only"
-    return replace(rule, matches=(replace(match, port=0, never=match.never or never),))
+    return replace(
+        rule,
+        matches=(
+            replace(
+                match, port=0, never=never or match.never, undecided=match.undecided and not never
+            ),
+        ),
+    )
 
 
 def is_catch_all(rule: TableRule) -> bool:
-    """Return whether Istio treats the rule as a catch-all: prefix / and nothing else."""
+    """Return whether Istio treats the rule as a catch-all: only prefix / or regex .*."""
     match = rule.matches[0]
     if match.never or match.port:
         return False
     path = match.match.path
-    if path is not None and (path.kind, path.value) not in (("prefix", "/"), ("regex", "*")):
+    if path is not None and (path.kind, path.value) not in (("prefix", "/"), ("regex", ".*")):
         return False
     return not (match.match.headers or match.match.method or match.without or match.query)
 
@@ -210,7 +302,7 @@ def _build_virtual_host(
     if gateway_port == MESH_PORT:
         matched = tuple(dict.fromkeys(rule.matches[0].port for rule in rules))
         return VirtualHost(entries, (host,), tuple(rules), matched if all(matched) else ())
-    ordered = sorted(rules, key=is_catch_all)
+    ordered = sorted(dict.fromkeys(rules), key=is_catch_all)
     redirecting = builder.redirects.get((gateway_port, host))
     first = [_build_https_redirect(redirecting)] if redirecting else []
     ports = (gateway_port.port,) if gateway_port.port else ()

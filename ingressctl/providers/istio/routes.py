@@ -1,8 +1,9 @@
-"""Convert a VirtualService's HTTP routes into table rules, one per match."""
+"""Convert a VirtualService's routes into table rules, one per match."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -23,32 +24,53 @@ from ingressctl.core.model import (
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.core.world import Reads
-from ingressctl.providers.istio import gateways
+from ingressctl.providers.istio import delegates, gateways, subsets
+from ingressctl.providers.istio.workloads import Workload
 
 DEFAULT_RETRIES = 2
 """Istio's default number of retries."""
 
+_CLAIM_PREFIX = "@request.auth.claims"
 _KINDS = ("exact", "prefix", "regex")
 _NOT_EVALUATED = ("fault", "mirror", "corsPolicy")
 
 Findings = dict[Finding, None]
 
 
-def read_rules(obj: Raw, *, reads: Reads, findings: Findings) -> tuple[TableRule, ...]:
-    """Return a rule for each match, adding unevaluated features to `findings`."""
+def read_rules(
+    obj: Raw, *, reads: Reads, findings: Findings, proxy: Workload | None = None
+) -> tuple[TableRule, ...]:
+    """Return a rule for each HTTP match. `proxy` describes the pods that evaluate the rules."""
     ref = ref_of(obj)
-    http = (obj.get("spec") or {}).get("http") or ()
     return tuple(
-        rule
-        for index, route in enumerate(http)
-        for rule in _read_route(
-            route, str(route.get("name") or f"http[{index}]"), ref, reads, findings
-        )
+        subsets.resolve(rule if origin == ref else replace(rule, source=ref), reads, findings)
+        for name, route, origin in delegates.expand(obj, reads, findings)
+        for rule in _read_route(route, name, origin, reads, findings, proxy=proxy or Workload())
     )
 
 
+def read_stream_rules(
+    obj: Raw, section: str, *, reads: Reads, findings: Findings, proxy: Workload
+) -> Iterator[tuple[TableRule, list[str]]]:
+    """Yield a rule for each match of the `tcp` or `tls` routes, with its SNI hosts."""
+    ref = ref_of(obj)
+    for index, route in enumerate((obj.get("spec") or {}).get(section) or ()):
+        splits = tuple(_read_splits(route, ref, reads, findings))
+        for raw in route.get("match") or [{}]:
+            match = _restrict_source(_read_match(raw, False, ref.namespace), raw, proxy)
+            rule = TableRule(ref, f"{section}[{index}]", (match,), splits)
+            hosts = [str(host).lower() for host in raw.get("sniHosts") or ()]
+            yield subsets.resolve(rule, reads, findings), hosts
+
+
 def _read_route(
-    route: Mapping[str, Any], name: str, ref: Ref, reads: Reads, findings: Findings
+    route: Mapping[str, Any],
+    name: str,
+    ref: Ref,
+    reads: Reads,
+    findings: Findings,
+    *,
+    proxy: Workload,
 ) -> Iterator[TableRule]:
     splits = tuple(_read_splits(route, ref, reads, findings))
     filters = tuple(_read_filters(route))
@@ -57,10 +79,9 @@ def _read_route(
     matches = route.get("match") or [{}]
     for index, raw in enumerate(matches):
         match = _read_match(raw, bool(route.get("rewrite")), ref.namespace)
+        match = _restrict_source(_drop_claims(match), raw, proxy)
         if route.get("delegate"):
-            match = _mark_unreachable(match, "uses a delegate, which is not evaluated")
-            what = f"the delegate of {name}"
-            findings[Finding.of("IC3304", ref, path=f"spec.{name}.delegate", what=what)] = None
+            match = mark_undecided(match, "uses a delegate that is not in the input")
         yield TableRule(
             source=ref,
             name=f"{name}.match[{index}]" if len(matches) > 1 else name,
@@ -75,8 +96,36 @@ def _read_route(
         )
 
 
-def _mark_unreachable(match: TableMatch, reason: str) -> TableMatch:
-    return TableMatch(match.match, match.prefix, never=reason)
+def mark_undecided(match: TableMatch, reason: str) -> TableMatch:
+    """Record that the match depends on something unknown, unless it is already ruled out."""
+    return match if match.never else replace(match, never=reason, undecided=True)
+
+
+def _drop_claims(match: TableMatch) -> TableMatch:
+    """Remove conditions on JWT claims, which Istio writes as headers."""
+    if not any(item.name.startswith(_CLAIM_PREFIX) for item in match.match.headers + match.without):
+        return match
+    headers, without = (
+        tuple(item for item in items if not item.name.startswith(_CLAIM_PREFIX))
+        for items in (match.match.headers, match.without)
+    )
+    rest = replace(match, match=Match(match.match.path, headers), without=without)
+    return mark_undecided(rest, "matches JWT claims, which are not evaluated")
+
+
+def _restrict_source(match: TableMatch, raw: Raw, proxy: Workload) -> TableMatch:
+    """Compare source conditions with the proxy. Istio ignores them if gateways are named."""
+    labels, namespace = raw.get("sourceLabels"), raw.get("sourceNamespace")
+    if match.entries or not (labels or namespace):
+        return match
+    results = {proxy.match_labels(labels or {})}
+    if namespace:
+        results.add(namespace in proxy.namespaces if proxy.namespaces else None)
+    keys = " and ".join(key for key in ("sourceLabels", "sourceNamespace") if raw.get(key))
+    reason = f"applies only to clients matching {keys}"
+    if False in results:
+        return replace(match, never=reason, undecided=False)
+    return mark_undecided(match, reason) if None in results else match
 
 
 def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> TableMatch:
@@ -90,7 +139,6 @@ def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> Table
     if path is None and rewrites:
         path = PathMatch("prefix", "/")
     without, query = _read_headers(raw.get("withoutHeaders")), _read_headers(raw.get("queryParams"))
-    clients = [key for key in ("sourceLabels", "sourceNamespace") if raw.get(key)]
     named = raw.get("gateways") or ()
     return TableMatch(
         match=Match(path, tuple(headers)),
@@ -100,7 +148,6 @@ def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> Table
         query=query,
         entries=tuple(gateways.qualify_name(str(name), namespace) for name in named),
         port=int(raw.get("port") or 0),
-        never=f"applies only to clients matching {' and '.join(clients)}" if clients else "",
     )
 
 
@@ -182,6 +229,7 @@ def _read_splits(
             port,
             None if single else int(weight or 0),
             _read_header_pairs(request.get("set")),
+            subset=str(destination.get("subset") or ""),
         )
 
 

@@ -204,7 +204,7 @@ def test_delegates_and_faults_are_said_not_guessed() -> None:
     assert isinstance(answer, Hop)
     assert answer.rule.note == "fault"
     assert "delegate" in reasons(answer)
-    assert [item.code for item in table.findings] == ["IC3304"]
+    assert [item.code for item in table.findings] == ["IC3321"]
 
 
 def test_the_most_specific_host_list_hides_the_others() -> None:

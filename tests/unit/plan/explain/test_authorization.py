@@ -121,13 +121,13 @@ PATHS = {"to": [{"operation": {"paths": ["/healthz", "/metrics"]}}]}
     [
         ([OWNER], ["IC3302"]),
         ([], ["IC3302"]),  # an ALLOW policy without rules admits nobody
-        ([OWNER, PROBES], ["IC3309"]),  # probes pass, the call does not
+        ([OWNER, PROBES], ["IC3325"]),  # the call passes if it comes through the activator
         ([OWNER, PATHS], ["IC3309"]),
         ([{}], []),
-        ([{"from": [{"source": {"notNamespaces": ["evil"]}}]}], []),
+        ([{"from": [{"source": {"notNamespaces": ["evil"]}}]}], ["IC3325"]),
         ([{"from": [{"source": {"principals": ["cluster.local/ns/knative-serving/sa/*"]}}]}],
-         ["IC3309"]),
-        ([{"when": [{"key": "source.ip", "values": ["10.0.0.0/8"]}]}], []),  # cannot be known
+         ["IC3325"]),
+        ([{"when": [{"key": "source.ip", "values": ["10.0.0.0/8"]}]}], ["IC3325"]),
     ],
 )  # fmt: skip
 def test_owner_rules_of_a_namespace(rules: list[dict[str, Any]], expected: list[str]) -> None:
@@ -142,13 +142,13 @@ def test_the_right_header_passes_and_standard_mode_has_no_activator() -> None:
 
 
 def test_tokens_and_denials() -> None:
-    token = policy("team-a", rules=[{"from": [{"source": {"requestPrincipals": ["*"]}}]}, PROBES])
+    token = policy("team-a", rules=[{"from": [{"source": {"requestPrincipals": ["*"]}}]}, PATHS])
     assert at_backend(token) == ["IC3309"]
     assert at_backend(token, request(authorization="Bearer x")) == []
     denied = {"to": [{"operation": {"methods": ["POST"], "paths": ["*:predict"]}}]}
     assert at_backend(policy("team-a", action="DENY", rules=[denied])) == ["IC3309"]
     barred = {"when": [{"key": "source.ip", "values": ["10.0.0.0/8"]}]}
-    assert at_backend(policy("team-a", action="DENY", rules=[barred])) == []
+    assert at_backend(policy("team-a", action="DENY", rules=[barred])) == ["IC3325"]
 
 
 def test_the_finding_names_what_is_asked_for_and_who_is_refused() -> None:

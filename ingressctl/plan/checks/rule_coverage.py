@@ -1,0 +1,82 @@
+"""Find rules of a virtual host whose requests are all matched by an earlier rule."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from ingressctl.api.formats import re2
+from ingressctl.core import values
+from ingressctl.core.model import Match, PathMatch
+from ingressctl.core.table import (
+    Request,
+    TableMatch,
+    TableRule,
+    VirtualHost,
+    header_matches,
+    mismatch,
+)
+
+_EVERY_PATH = (
+    None,
+    PathMatch("prefix", "/"),
+    *(PathMatch("regex", text) for text in (".*", "/.*", "^/.*$")),
+)
+
+
+def list_applicable(host: VirtualHost) -> Iterator[tuple[TableRule, TableMatch]]:
+    """Yield the matches that can apply to a host, without conditions that are always true."""
+    name = host.hosts[0]
+    for rule in host.rules:
+        for match in rule.matches:
+            headers = match.match.headers
+            decided = [item for item in headers if item.name == ":authority" and "*" not in name]
+            try:
+                if match.never or not all(header_matches(item, name) for item in decided):
+                    continue
+            except re2.PatternError:
+                continue
+            path = None if match.match.path in _EVERY_PATH else match.match.path
+            rest = tuple(item for item in headers if item not in decided)
+            yield rule, replace(match, match=values.replace(match.match, path=path, headers=rest))
+
+
+def is_unconditional(match: TableMatch) -> bool:
+    """Return whether a match from `list_applicable` accepts every request."""
+    return _is_covered(TableMatch(Match()), match)
+
+
+def list_covered(
+    matches: Iterable[tuple[TableRule, TableMatch]],
+) -> Iterator[tuple[TableRule, TableRule, PathMatch | None]]:
+    """Yield each unreachable rule, with the rule and the path match that take its requests."""
+    by_path: dict[str, list[tuple[TableRule, TableMatch]]] = {}
+    for rule, match in matches:
+        path = match.match.path.value.lower() if match.match.path else ""
+        earlier = (item for end in range(len(path) + 1) for item in by_path.get(path[:end], ()))
+        winner = next((item for item in earlier if _is_covered(match, item[1])), None)
+        if winner:
+            yield rule, winner[0], winner[1].match.path
+        else:
+            by_path.setdefault(path, []).append((rule, match))
+
+
+def _is_covered(match: TableMatch, by: TableMatch) -> bool:
+    if not (
+        set(by.match.headers) <= set(match.match.headers)
+        and set(by.without) <= set(match.without)
+        and set(by.query) <= set(match.query)
+        and by.match.method in ("", match.match.method)
+        and by.port in (0, match.port)
+    ):
+        return False
+    path, broad = match.match.path, by.match.path
+    if broad is None:
+        return True
+    if path is None or (match.ignore_case and not by.ignore_case):
+        return False
+    if path.kind == "regex" or broad.kind != "prefix":
+        return path == broad
+    return not mismatch(
+        TableMatch(Match(broad), by.prefix, by.ignore_case), Request("GET", "", path.value)
+    )

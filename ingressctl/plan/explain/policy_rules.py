@@ -1,0 +1,140 @@
+"""Match a request against an AuthorizationPolicy's rules. A result of None means unknown."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.table import Request
+
+HEADER_KEY = re.compile(r"request\.headers\[(?P<name>[^\]]+)\]")
+_CONDITION_FIELDS = {
+    "source.namespace": "namespaces",
+    "source.principal": "principals",
+    "request.auth.principal": "requestprincipals",
+}
+_ADDED_HEADERS = ("x-forwarded-", "x-envoy-", "x-request-id", "user-agent", ":")
+
+
+@dataclass(frozen=True, slots=True)
+class RequestAttributes:
+    """The attributes that policies match on.
+
+    If `known_source` is set, `namespace` is the caller's, or "" for an external client.
+    `after_login` means that an external authorizer may have added headers and a token.
+    """
+
+    method: str
+    host: str
+    path: str
+    headers: Mapping[str, str] = field(default_factory=dict)
+    namespace: str = ""
+    known_source: bool = False
+    after_login: bool = False
+
+    @staticmethod
+    def from_request(request: Request) -> RequestAttributes:
+        """Return the attributes of a request from an unknown caller."""
+        return RequestAttributes(
+            request.method, request.bare_host, request.bare_path, request.headers
+        )
+
+
+def match_any(results: Iterable[bool | None]) -> bool | None:
+    """Combine results with a three-valued OR."""
+    found = set(results)
+    return True if True in found else None if None in found else False
+
+
+def match_all(results: Iterable[bool | None]) -> bool | None:
+    """Combine results with a three-valued AND."""
+    found = set(results)
+    return False if False in found else None if None in found else True
+
+
+def match_policy(policy: Raw, call: RequestAttributes) -> bool | None:
+    """Return whether any rule of the policy matches."""
+    rules = (policy.get("spec") or {}).get("rules") or ()
+    return match_any(_match_rule(rule or {}, call) for rule in rules)
+
+
+def _match_rule(rule: Raw, call: RequestAttributes) -> bool | None:
+    clauses = [
+        match_any(_match_fields(item.get(part) or {}, call) for item in rule[clause])
+        for clause, part in (("from", "source"), ("to", "operation"))
+        if rule.get(clause)
+    ]
+    for item in rule.get("when") or ():
+        key = _CONDITION_FIELDS.get(item.get("key"), str(item.get("key")))
+        clauses.append(
+            _match_fields({key: item.get("values"), f"not{key}": item.get("notValues")}, call)
+        )
+    return match_all(clauses)
+
+
+def _match_fields(fields: Mapping[str, Any], call: RequestAttributes) -> bool | None:
+    results = []
+    for key, patterns in fields.items():
+        if patterns:
+            name = key.removeprefix("not").lower()
+            listed = patterns if isinstance(patterns, list) else [patterns]
+            result = match_any(_match_field(name, str(item), call) for item in listed)
+            results.append(None if result is None else result != key.startswith("not"))
+    return match_all(results)
+
+
+def _match_field(name: str, pattern: str, call: RequestAttributes) -> bool | None:
+    if name == "paths":
+        return _match_path(pattern, call.path)
+    if name == "hosts":
+        return None if ":" in pattern else _match_string(pattern.lower(), call.host)
+    if name == "methods":
+        return _match_string(pattern, call.method)
+    if name in ("namespaces", "principals"):
+        return _match_peer(name, pattern, call) if call.known_source else None
+    return _match_header_or_token(name, pattern, call)
+
+
+def _match_peer(name: str, pattern: str, call: RequestAttributes) -> bool | None:
+    if name == "namespaces" or pattern == "*" or not call.namespace:
+        return _match_string(pattern, call.namespace)
+    namespace = re.search(r"/ns/([^/]+)/", pattern)
+    return False if namespace and not _match_string(namespace[1], call.namespace) else None
+
+
+def _match_header_or_token(name: str, pattern: str, call: RequestAttributes) -> bool | None:
+    has_token = call.headers.get("authorization", "").lower().startswith("bearer ")
+    if header := HEADER_KEY.fullmatch(name):
+        value = call.host if header["name"] == "host" else call.headers.get(header["name"])
+        if value is not None:
+            return _match_string(pattern, value)
+        # Istio can copy a token's claims into headers.
+        return (
+            None
+            if has_token or call.after_login or header["name"].startswith(_ADDED_HEADERS)
+            else False
+        )
+    if name != "requestprincipals" and not name.startswith("request.auth."):
+        return None
+    if has_token:
+        return True if pattern == "*" else None
+    return None if call.after_login else False
+
+
+def _match_path(pattern: str, path: str) -> bool:
+    if "{*" not in pattern:
+        return _match_string(pattern, path)
+    regex = re.escape(pattern).replace(r"\{\*\*\}", ".*", 1).replace(r"/\{\*\}", "/[^/]+")
+    return re.fullmatch(regex, path) is not None
+
+
+def _match_string(pattern: str, value: str) -> bool:
+    """Match exactly, by prefix (``abc*``), by suffix (``*abc``) or by presence (``*``)."""
+    if pattern == "*":
+        return bool(value)
+    if pattern.startswith("*"):
+        return value.endswith(pattern[1:])
+    return value.startswith(pattern[:-1]) if pattern.endswith("*") else value == pattern

@@ -1,0 +1,81 @@
+"""Detect when a gateway's answer depends on something that is not modelled."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ingressctl.api.formats import re2
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.table import Hop, NoRoute, Request, Table, host_matches, mismatch
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import gateways
+
+_ISTIO = "networking.istio.io"
+_ROUTE_PATCHES = ("HTTP_ROUTE", "VIRTUAL_HOST", "ROUTE_CONFIGURATION")
+
+
+def describe(table: Table, request: Request, answer: Hop | NoRoute, reads: Reads) -> str:
+    """Return why the gateway may answer differently, or ""."""
+    reasons = list(_list_undecided_rules(table, request, answer))
+    if isinstance(answer, NoRoute):
+        reasons += (
+            f"{ref_of(obj)} may route this request and is not evaluated"
+            for obj in _list_unread_routes(table, request, reads)
+        )
+        if not answer.virtual_host and _is_opaque_port(request, reads):
+            reasons.append(f"port {request.port} forwards connections without reading HTTP")
+    return "; ".join(dict.fromkeys(reasons))
+
+
+def _list_undecided_rules(table: Table, request: Request, answer: Hop | NoRoute) -> Iterator[str]:
+    selected = next(table.candidates(request), None)
+    for rule in selected[1].rules if selected else ():
+        if isinstance(answer, Hop) and rule is answer.rule:
+            return
+        for match in rule.matches:
+            try:
+                if match.undecided and not mismatch(replace(match, never=""), request):
+                    yield f"{rule.source} {rule.name} {match.never}"
+            except re2.PatternError:
+                continue
+
+
+def _list_unread_routes(table: Table, request: Request, reads: Reads) -> Iterator[Raw]:
+    for obj in reads.list((_ISTIO, "EnvoyFilter")) if table.provider == "istio" else ():
+        patches = _get_list(obj, "configPatches")
+        if any(
+            isinstance(item, dict) and item.get("applyTo") in _ROUTE_PATCHES for item in patches
+        ):
+            yield obj
+    for obj in reads.list((_ISTIO, "ServiceEntry")) if request.entry == gateways.MESH else ():
+        if any(host_matches(str(host), request.bare_host) for host in _get_list(obj, "hosts")):
+            yield obj
+    for obj in reads.list(("serving.knative.dev", "Route")):
+        ref = ref_of(obj)
+        if not obj["metadata"].get("ownerReferences") and request.bare_host.startswith(
+            f"{ref.name}."
+        ):
+            yield obj
+    for obj in reads.list(("serving.kserve.io", "LLMInferenceService")):
+        if ref_of(obj).name in request.bare_path.split("/"):
+            yield obj
+
+
+def _is_opaque_port(request: Request, reads: Reads) -> bool:
+    if gateway := gateways.find(request.entry, reads):
+        return any(server.port == request.port for server in gateways.list_stream_servers(gateway))
+    namespace, _, name = request.entry.partition("/")
+    return any(
+        isinstance(item, dict)
+        and item.get("port") == request.port
+        and item.get("protocol") in ("TCP", "TLS")
+        for item in _get_list(reads.get(Ref(*GATEWAY, namespace, name)) or {}, "listeners")
+    )
+
+
+def _get_list(obj: Raw, key: str) -> list[object]:
+    spec = obj.get("spec")
+    value = spec.get(key) if isinstance(spec, dict) else None
+    return value if isinstance(value, list) else []

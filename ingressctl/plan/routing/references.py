@@ -1,0 +1,51 @@
+"""Find the names of the services that user-written routes may forward to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import combinations
+
+from ingressctl.api.refs import controller_of
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.world import World
+
+_KINDS = (
+    VIRTUAL_SERVICE,
+    HTTP_ROUTE,
+    INGRESS,
+    SERVICE,
+    (HTTP_ROUTE[0], "GRPCRoute"),
+    ("serving.knative.dev", "DomainMapping"),
+)
+_KEYS = frozenset(
+    {"host", "hostname", "authority", ":authority", "name", "value", "externalname", "uri"}
+)
+_MAX_LABEL = 63
+
+
+def list_names(world: World) -> set[str]:
+    """Return candidate names, such as ``iris`` for the host ``v2-iris-predictor.models``."""
+    labels = {
+        label[:_MAX_LABEL]
+        for kind in _KINDS
+        for obj in world.list(kind)
+        if "serving.kserve.io" not in str((controller_of(obj) or {}).get("apiVersion"))
+        for text in _iter_values(obj.get("spec"))
+        for label in text.lower().replace("/", ".").split(".")
+    }
+    return {
+        "-".join(parts[start:end])
+        for parts in (label.split("-") for label in labels)
+        for start, end in combinations(range(len(parts) + 1), 2)
+    }
+
+
+def _iter_values(value: object, key: str = "") -> Iterator[str]:
+    if isinstance(value, dict):
+        for name, item in value.items():
+            yield from _iter_values(item, str(name).lower())
+    elif isinstance(value, list):
+        for item in value:
+            yield from _iter_values(item)
+    elif isinstance(value, str) and key in _KEYS:
+        yield value

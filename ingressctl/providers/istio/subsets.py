@@ -1,0 +1,56 @@
+"""Resolve the subsets of a rule's backends against DestinationRules."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import Service, Split
+from ingressctl.core.outcome import Finding
+from ingressctl.core.table import NO_BACKEND, Refused, TableRule, patterns
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import gateways
+
+DESTINATION_RULE = ("networking.istio.io", "DestinationRule")
+
+
+def resolve(rule: TableRule, reads: Reads, findings: dict[Finding, None]) -> TableRule:
+    """Mark the backends whose host has DestinationRules, none of which defines the subset."""
+    refused: dict[Split, Refused] = {}
+    for split in rule.splits:
+        if not split.subset:
+            continue
+        target = split.target
+        if isinstance(target, Service):
+            host = naming.internal_host(
+                target.name, target.namespace, reads.settings.cluster_domain
+            )
+            has_service = reads.exists(Ref(*SERVICE, target.namespace, target.name))
+        else:
+            host, has_service = target.host, False
+        index = reads.derived((__name__, reads.settings.cluster_domain), _index_subsets)
+        defined = [index[pattern] for pattern in patterns(host) if pattern in index]
+        if any(split.subset in names for names in defined):
+            continue
+        if defined or has_service:
+            findings[Finding.of("IC3320", rule.source, subset=split.subset, host=host)] = None
+        if defined:
+            refused[split] = Refused(split, NO_BACKEND, f"subset {split.subset} is not defined")
+    if not refused:
+        return rule
+    valid = tuple(split for split in rule.splits if split not in refused)
+    return replace(rule, splits=valid, refused=tuple(refused.values()))
+
+
+def _index_subsets(reads: Reads) -> dict[str, set[str]]:
+    index: dict[str, set[str]] = {}
+    for obj in reads.list(DESTINATION_RULE):
+        if not isinstance(spec := obj.get("spec"), dict):
+            continue
+        host = gateways.qualify_host(str(spec.get("host")), ref_of(obj).namespace, reads)
+        names = index.setdefault(host, set())
+        if isinstance(listed := spec.get("subsets"), list):
+            names.update(str(item.get("name")) for item in listed if isinstance(item, dict))
+    return index

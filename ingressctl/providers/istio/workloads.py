@@ -1,0 +1,53 @@
+"""Infer the namespace and labels of the pods behind a Gateway or a Service."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ingressctl.api.refs import labels_of, ref_of
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.world import Reads
+
+ROOT_NAMESPACE = "istio-system"
+
+
+@dataclass(frozen=True, slots=True)
+class Workload:
+    """What the snapshot shows of a set of pods. `namespaces` is empty if unknown."""
+
+    namespaces: frozenset[str] = frozenset()
+    labels: Mapping[str, str] = field(default_factory=dict)
+    has_all_labels: bool = False
+
+    def match_labels(self, selector: Mapping[str, str]) -> bool | None:
+        """Return whether the selector matches the pods, or None if that is unknown."""
+        if selector.items() <= self.labels.items():
+            return True
+        differs = any(self.labels.get(key, value) != value for key, value in selector.items())
+        return False if differs or self.has_all_labels else None
+
+
+def find(selector: Mapping[str, str], reads: Reads, namespace: str | None = None) -> Workload:
+    """Describe the selected pods from their Deployments, or else from their Services."""
+    known = frozenset({namespace} if namespace else ())
+    if not selector:
+        return Workload(known)
+    for kind in (("apps", "Deployment"), SERVICE):
+        found: list[tuple[str, Mapping[str, str]]] = []
+        for obj in reads.list(kind, namespace):
+            spec = obj.get("spec") or {}
+            labels = (
+                spec.get("selector") if kind == SERVICE else labels_of(spec.get("template") or {})
+            )
+            if labels and selector.items() <= labels.items():
+                found.append((ref_of(obj).namespace, labels))
+        if found:
+            common = {
+                key: value
+                for key, value in found[0][1].items()
+                if all(other.get(key) == value for _, other in found)
+            }
+            is_complete = kind != SERVICE and len(found) == 1
+            return Workload(frozenset(name for name, _ in found), common, is_complete)
+    return Workload(known, selector)

@@ -1,0 +1,100 @@
+"""Check that requests forwarded to Knative's local gateway find a route there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Ref, is_alias
+from ingressctl.core import naming
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, Split
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source import route_tables
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
+from ingressctl.sources.knative import domain_mappings, gateways
+
+_PROVIDERS = ("istio", "gateway_api")
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report unclaimed domains, mismatched local gateways and missing Host rewrites."""
+    for ref, _ in context.list_objects(domain_mappings.KIND):
+        if finding := domain_mappings.check_claim(ref, context.reads):
+            yield finding
+    if context.world.holds(KNATIVE_SERVICE):
+        local = dict(gateways.find(context.reads).local)
+        yield from _check_local_gateway(context, local)
+        yield from _check_forwarded_hosts(context, local)
+
+
+def _check_local_gateway(context: CheckContext, local: dict[str, str]) -> Iterator[Finding]:
+    config = Ref(*CONFIG_MAP, context.settings.knative_namespace, "config-istio")
+    if context.world.get(config) is None:
+        return
+    hosts = route_tables.load("istio", context).hosts
+    shared = {entry for host in hosts if local.keys() & host.entries for entry in host.entries}
+    targets = dict.fromkeys(
+        (owner, split.target)
+        for owner, result in context.steps.items()
+        if result.outcome.provider == "istio"
+        for route in result.outcome.routes
+        for group in route.groups
+        for rule in group.rules
+        for split in rule.splits
+        if isinstance(split.target, External)
+    )
+    for owner, target in targets:
+        if target.entry not in {"", *local, *shared} and target.host not in local.values():
+            yield Finding.of("IC3323", owner, config, entry=target.entry, local=", ".join(local))
+
+
+def _check_forwarded_hosts(context: CheckContext, local: dict[str, str]) -> Iterator[Finding]:
+    for rule, split, host in _list_foreign_backends(context):
+        target = split.target
+        if not isinstance(target, Service):
+            continue
+        entry = _find_gateway(target, context, local)
+        if entry and not _may_be_served(Request("GET", host, "/", entry=entry), context):
+            backend = naming.internal_host(
+                target.name, target.namespace, context.settings.cluster_domain
+            )
+            yield Finding.of("IC3324", rule.source, entry=entry, host=host, backend=backend)
+
+
+def _find_gateway(target: Service, context: CheckContext, local: dict[str, str]) -> str:
+    """Return the local gateway that a Service is an alias of, or ""."""
+    obj = context.world.get(Ref(*SERVICE, target.namespace, target.name))
+    if obj is None:
+        exists = context.world.get(Ref(*KNATIVE_SERVICE, target.namespace, target.name))
+        return next(iter(local)) if exists else ""
+    alias = obj["spec"].get("externalName") if is_alias(obj) else None
+    return next((name for name, host in local.items() if host == alias), "")
+
+
+def _may_be_served(request: Request, context: CheckContext) -> bool:
+    """Return whether the host has a route, or is an in-cluster name that Knative may serve."""
+    short = request.bare_host.removesuffix(f".{context.settings.cluster_domain}").removesuffix(
+        ".svc"
+    )
+    return context.world.holds(KNATIVE_SERVICE, short.partition(".")[2]) or any(
+        next(route_tables.load(name, context).candidates(request), None) for name in _PROVIDERS
+    )
+
+
+def _list_foreign_backends(context: CheckContext) -> Iterator[tuple[TableRule, Split, str]]:
+    """Yield the backends of user-written routes, each with the Host that it receives."""
+    rules = (
+        (rule, host.hosts[0])
+        for name in _PROVIDERS
+        for host in route_tables.load(name, context).hosts
+        for rule in host.rules
+        if rule.source not in context.owners and not any(match.never for match in rule.matches)
+    )
+    for rule, original in rules:
+        filters = tuple(item for item in rule.filters if isinstance(item, RewriteHost | SetHeaders))
+        host, _, _ = apply_filters(Request("GET", original, "/"), filters, None)
+        for split, share in rule.shares():
+            forwarded = set_headers({}, SetHeaders(split.headers), host)
+            if share and "*" not in forwarded:
+                yield rule, split, forwarded

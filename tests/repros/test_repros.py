@@ -1,0 +1,27 @@
+"""Run the CLI on small inputs with known answers.
+
+Each folder has input.yaml and case.yaml, which gives the arguments, the exit code, patterns that
+the output `contains` and `lacks`, and why that answer is `right`.
+"""
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.cli import cli_runner
+from tests.cli.conftest import alone  # noqa: F401
+
+CASES = sorted(Path(__file__).parent.glob("*/case.yaml"))
+
+
+@pytest.mark.parametrize("path", CASES, ids=lambda path: path.parent.name)
+def test_answer(path, monkeypatch):
+    case = yaml.safe_load(path.read_text())
+    monkeypatch.chdir(path.parent)
+    result = cli_runner.run(*case["args"])
+    output = result.out + result.err
+    missing = [item for item in case.get("contains", ()) if not re.search(item, output)]
+    unwanted = [item for item in case.get("lacks", ()) if re.search(item, output)]
+    assert (result.code, missing, unwanted) == (case["exit"], [], []), f"{case['right']}\n{output}"

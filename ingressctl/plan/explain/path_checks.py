@@ -61,13 +61,15 @@ def _check_gateway_policies(
 def _check_retries(hop: Attempt) -> Iterator[Finding]:
     if isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches:
         rule = hop.answer.rule
+        is_mesh_wide = hop.provider == "gateway_api"  # these routes cannot disable retries
         yield Finding.of(
             "IC3311",
             rule.source,
             entry=hop.entry,
             method=hop.request.method,
             attempts=rule.retries,
-            rule=rule.name,
+            setting="defaultHttpRetryPolicy.attempts" if is_mesh_wide else "retries.attempts",
+            rule="Istio's meshConfig" if is_mesh_wide else rule.name,
         )
 
 

@@ -297,7 +297,7 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "IC2203",
         "error",
         "rules shadowed by an older prefix",
-        "{winner} is older and matches {broad} on host {host} at gateway {gateway}, so rules of "
+        "{winner} {rank} and matches {broad} on host {host} at gateway {gateway}, so rules of "
         "{loser} are unreachable",
         "end the older prefix with a slash, or change the host of one of the routes",
         ("F9", "F100"),
@@ -650,8 +650,61 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "implicit retries",
         "{entry} retries a failed {method} up to {attempts} times, so the model may process a "
         "request more than once",
-        "set retries.attempts: 0 in {rule}",
+        "set {setting}: 0 in {rule}",
         ("F29", "F5"),
+    ),
+    FindingDefinition(
+        "IC3320",
+        "warning",
+        "subset not defined",
+        "no DestinationRule in the input defines subset {subset} of {host}; without one, the "
+        "gateway returns 503",
+        "add the subset to the host's DestinationRule, or correct its name",
+    ),
+    FindingDefinition(
+        "IC3321",
+        "warning",
+        "delegate not applied",
+        "{rule} delegates to {delegate}, but {why}",
+        "provide a delegate that has no hosts, is exported to this namespace and only narrows "
+        "the root's match",
+    ),
+    FindingDefinition(
+        "IC3322",
+        "warning",
+        "domain not claimed",
+        "Knative serves {host} only with a ClusterDomainClaim for namespace {namespace}, and {why}",
+        "create the claim, or map another domain",
+    ),
+    FindingDefinition(
+        "IC3323",
+        "warning",
+        "KServe and Knative use different local gateways",
+        "requests are forwarded to {entry}, but Knative binds its routes to {local}, so they "
+        "return 404",
+        "set ingress.localGateway and ingress.localGatewayService to the local gateway in "
+        "config-istio",
+    ),
+    FindingDefinition(
+        "IC3324",
+        "warning",
+        "Host not rewritten for Knative",
+        "{backend} leads to {entry}, where the input has no route for host {host}",
+        "rewrite the Host header to {backend}",
+    ),
+    FindingDefinition(
+        "IC3325",
+        "info",
+        "authorization result unknown",
+        "it is unknown whether the request passes {policy}: {why}",
+        "",
+    ),
+    FindingDefinition(
+        "IC3326",
+        "warning",
+        "route may not be exported to the gateway",
+        "exportTo must include the namespace of the pods of {entry}, which is unknown",
+        "add the gateway's Deployment or Service to the input",
     ),
     FindingDefinition(
         "IC4001",

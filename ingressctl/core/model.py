@@ -157,6 +157,8 @@ class Split(Value, frozen=True):
     role: Role = "stable"
     response_headers: Pairs = ()
     cookie: str = ""
+    subset: str = ""
+    """The DestinationRule subset of a backend that was read from a VirtualService."""
 
 
 class Retries(Value, frozen=True):

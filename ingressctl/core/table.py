@@ -98,6 +98,8 @@ class TableMatch:
     entries: tuple[str, ...] = ()
     port: int = 0
     never: str = ""
+    undecided: bool = False
+    """Whether `never` names a condition that cannot be evaluated, so the match may apply."""
 
 
 @dataclass(frozen=True, slots=True)

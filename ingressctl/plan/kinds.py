@@ -26,6 +26,14 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("apps", "Deployment", "deployments", ("v1",)),
     Resource("discovery.k8s.io", "EndpointSlice", "endpointslices", ("v1",)),
     *registry.RESOURCES,
+    Resource("serving.knative.dev", "DomainMapping", "domainmappings", ("v1beta1", "v1alpha1")),
+    Resource(
+        "networking.internal.knative.dev",
+        "ClusterDomainClaim",
+        "clusterdomainclaims",
+        ("v1alpha1",),
+        namespaced=False,
+    ),
     Resource("networking.istio.io", "VirtualService", "virtualservices", _ISTIO),
     Resource("networking.istio.io", "Gateway", "gateways", _ISTIO),
     Resource("networking.istio.io", "DestinationRule", "destinationrules", _ISTIO),
@@ -75,7 +83,7 @@ ROUTELESS: tuple[Kind, ...] = (
 _IGNORED_KINDS: Mapping[str, str] = {
     "serving.kserve.io": "LLMInferenceService LLMInferenceServiceConfig LocalModelCache "
     "LocalModelNamespaceCache LocalModelNode LocalModelNodeGroup TrainedModel",
-    "serving.knative.dev": "Configuration DomainMapping Revision Route",
+    "serving.knative.dev": "Configuration Revision Route",
     "networking.istio.io": "EnvoyFilter ProxyConfig Sidecar WorkloadEntry WorkloadGroup",
     "gateway.networking.k8s.io": "BackendLBPolicy BackendTLSPolicy BackendTrafficPolicy "
     "ListenerSet TCPRoute TLSRoute UDPRoute XBackendTrafficPolicy XListenerSet XMesh",

@@ -647,11 +647,22 @@ class HTTPRule(_Shape):
     retries: HTTPRetry | None = None
 
 
+class StreamMatch(HTTPMatch):
+    sniHosts: list[str] | None = None
+
+
+class StreamRule(_Shape):
+    match: list[StreamMatch] | None = None
+    route: list[HTTPDestination] | None = None
+
+
 class VirtualServiceSpec(_Shape):
     hosts: list[str] | None = None
     gateways: list[str] | None = None
     http: list[HTTPRule] | None = None
     exportTo: list[str] | None = None
+    tcp: list[StreamRule] | None = None
+    tls: list[StreamRule] | None = None
 
 
 class VirtualService(_Object):

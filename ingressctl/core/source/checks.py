@@ -6,13 +6,14 @@ Checks never reconcile. They only read the simulation's result.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.outcome import Fault, Finding, Outcome
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads, World
 
 
@@ -60,6 +61,8 @@ class CheckContext:
     steps: Mapping[Ref, ResultView]
     owners: Mapping[Ref, Ref]
     """Maps each desired object to the source object it is generated from."""
+    tables: dict[str, Table] = field(default_factory=dict, init=False)
+    """The route tables parsed so far, by provider."""
 
     @property
     def world(self) -> World:

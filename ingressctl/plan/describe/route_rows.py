@@ -52,7 +52,8 @@ class RouteRow:
 
 def build_tables(reads: Reads, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
     """Return all route tables of the snapshot."""
-    return HostTables(reads, extra_tables).build_all()
+    tables = HostTables(reads, extra_tables)
+    return (*tables.build_all(), *tables.build_standalone_knative())
 
 
 def list_rows(
@@ -169,6 +170,7 @@ def format_backend(split: Split, source: Ref) -> str:
     """Return ``name:port``, adding the namespace if it differs from the route's."""
     target = split.target
     port = f":{split.port}" if split.port else ""
+    port += f"({split.subset})" if split.subset else ""
     if not isinstance(target, Service):
         return f"{target.host}{port}"
     namespace_suffix = "" if target.namespace == source.namespace else f".{target.namespace}"

@@ -21,6 +21,7 @@ from ingressctl.core.model import (
     Filter,
     HeaderMatch,
     Match,
+    PathMatch,
     Redirect,
     RewriteHost,
     RewritePath,
@@ -33,6 +34,8 @@ NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""
 
 _PORT = re.compile(r":\d+$")
+
+_DEFAULT_PORTS = {"http": 80, "https": 443}
 
 _DOTS = re.compile(r"/(?:\.|%2[eE]){1,2}(?:/|$)")
 
@@ -107,6 +110,8 @@ class Refused:
     split: Split
     status: int
     reason: str
+    is_bad_reference: bool = False
+    """Whether the cause is something other than a missing Service or port."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,6 +135,10 @@ class TableRule:
     """A user-facing note about parts of the object that are not evaluated."""
     mirrors: tuple[tuple[Split, float], ...] = ()
     """Each backend that gets copies of requests, with the fraction that is copied."""
+    backend_filters: tuple[tuple[Filter, ...], ...] = ()
+    """The additional filters of each of `splits`. Empty if no backend has any."""
+    derives_port: bool = False
+    """Whether a redirect without a port uses that of its scheme, or else of the listener."""
 
     @property
     def status(self) -> int:
@@ -216,6 +225,13 @@ class Hop:
     path: str
     headers: Mapping[str, str]
     losers: tuple[Loss, ...] = ()
+    location: str = ""
+    """The Location header, if the rule redirects."""
+    backend_hops: tuple[Hop, ...] = ()
+
+    def for_backend(self, index: int) -> Hop:
+        """Return the hop after the filters of the backend at `index` in `rule.shares()`."""
+        return self.backend_hops[index] if index < len(self.backend_hops) else self
 
 
 @dataclass(frozen=True, slots=True)
@@ -474,7 +490,36 @@ def _build_hop(
 ) -> Hop:
     """Apply the rule's filters. Raises PatternError for an invalid rewrite."""
     host, path, headers = apply_filters(request, rule.filters, winning_match)
-    return Hop(request.entry, rule, pattern, host, path, headers)
+    location = _build_location(request, rule, path)
+    backend_hops = tuple(
+        _build_hop(request, _add_filters(rule, filters), winning_match, pattern)
+        for filters in rule.backend_filters
+    )
+    return Hop(request.entry, rule, pattern, host, path, headers, (), location, backend_hops)
+
+
+def _add_filters(rule: TableRule, filters: tuple[Filter, ...]) -> TableRule:
+    """Append a backend's filters. Its path rewrite replaces that of the rule."""
+    rewrites = any(isinstance(item, RewritePath) for item in filters)
+    kept = (item for item in rule.filters if not (rewrites and isinstance(item, RewritePath)))
+    return replace(rule, filters=(*kept, *filters), backend_filters=())
+
+
+def _build_location(request: Request, rule: TableRule, path: str) -> str:
+    """Return the URL that the rule redirects to, or "". `path` is the rewritten path."""
+    redirect = next((item for item in rule.filters if isinstance(item, Redirect)), None)
+    if redirect is None:
+        return ""
+    scheme, port = redirect.scheme or request.scheme, redirect.port
+    host = redirect.host or request.host.removesuffix(f":{_DEFAULT_PORTS[request.scheme]}")
+    if not port and rule.derives_port:
+        port = _DEFAULT_PORTS.get(redirect.scheme, request.port)
+    if port:
+        host = _PORT.sub("", host) + ("" if port == _DEFAULT_PORTS.get(scheme) else f":{port}")
+    if redirect.path:
+        _, mark, query = path.partition("?")
+        path = redirect.path if "?" in redirect.path else redirect.path + mark + query
+    return f"{scheme}://{host}/{path.removeprefix('/')}"
 
 
 def sources(tables: Iterable[Table]) -> frozenset[Ref]:
@@ -542,11 +587,11 @@ def rewrite_path(path: str, rewrite: RewritePath, winning_match: TableMatch | No
     bare, mark, query = path.partition("?")
     if rewrite.kind == "regex":
         return re2.replace_all(rewrite.pattern, rewrite.value, bare) + mark + query
-    path_match = winning_match.match.path if winning_match else None
-    matched = path_match.value if path_match is not None and path_match.kind != "regex" else bare
-    if rewrite.kind == "full" or path_match is None:
+    if rewrite.kind == "full":
         return rewrite.value + mark + query
-    if winning_match is not None and winning_match.prefix == "character":
+    path_match = (winning_match.match.path if winning_match else None) or PathMatch("prefix", "/")
+    matched = bare if path_match.kind == "regex" else path_match.value
+    if winning_match is None or winning_match.prefix == "character":
         return rewrite.value + bare[len(matched) :] + mark + query
     rest = bare[len(matched.rstrip("/")) :]
     joined = rewrite.value.rstrip("/") + rest if rest else rewrite.value

@@ -42,6 +42,10 @@ RESOURCES: tuple[Resource, ...] = (
         namespaced=False,
     ),
     Resource("gateway.networking.k8s.io", "ReferenceGrant", "referencegrants", ("v1", "v1beta1")),
+    Resource("gateway.networking.k8s.io", "ListenerSet", "listenersets", ("v1",)),
+    Resource("gateway.networking.x-k8s.io", "XListenerSet", "xlistenersets", ("v1alpha1",)),
+    Resource("inference.networking.k8s.io", "InferencePool", "inferencepools", ("v1",)),
+    Resource("inference.networking.x-k8s.io", "InferencePool", "inferencepools", ("v1alpha2",)),
     Resource("networking.k8s.io", "Ingress", "ingresses", ("v1",)),
     Resource("networking.k8s.io", "IngressClass", "ingressclasses", ("v1",), namespaced=False),
     Resource("autoscaling", "HorizontalPodAutoscaler", "horizontalpodautoscalers", ("v2",)),
@@ -78,7 +82,7 @@ _IGNORED_KINDS: Mapping[str, str] = {
     "serving.knative.dev": "Configuration DomainMapping Revision Route",
     "networking.istio.io": "EnvoyFilter ProxyConfig Sidecar WorkloadEntry WorkloadGroup",
     "gateway.networking.k8s.io": "BackendLBPolicy BackendTLSPolicy BackendTrafficPolicy "
-    "ListenerSet TCPRoute TLSRoute UDPRoute XBackendTrafficPolicy XListenerSet XMesh",
+    "TCPRoute TLSRoute UDPRoute XBackendTrafficPolicy XListenerSet XMesh",
 }
 """Valid kinds in the routing API groups that ingressctl does not read."""
 

@@ -448,6 +448,36 @@ class Timeouts(_Shape):
     backendRequest: Text = None
 
 
+class GRPCMethod(_Shape):
+    type: Text = None
+    service: Text = None
+    method: Text = None
+
+
+class GRPCMatch(_Shape):
+    method: GRPCMethod | None = None
+    headers: list[NameValue] | None = None
+
+
+class GRPCRule(_Shape):
+    name: Text = None
+    matches: list[GRPCMatch] | None = None
+    filters: list[RouteFilter] | None = None
+    backendRefs: list[BackendRef] | None = None
+    timeouts: Timeouts | None = None
+
+
+class GRPCRouteSpec(_Shape):
+    parentRefs: list[ParentRef] | None = None
+    hostnames: list[str] | None = None
+    rules: list[GRPCRule] | None = None
+
+
+class GRPCRoute(_Object):
+    spec: GRPCRouteSpec | None = None
+    status: HTTPRouteStatus | None = None
+
+
 class RouteRule(_Shape):
     name: Text = None
     matches: list[RouteMatch] | None = None
@@ -524,6 +554,16 @@ class Listener(_Shape):
 class GatewaySpec(_Shape):
     gatewayClassName: Text = None
     listeners: list[Listener] | None = None
+    allowedListeners: AllowedRoutes | None = None
+
+
+class ListenerSetSpec(_Shape):
+    parentRef: ParentRef | None = None
+    listeners: list[Listener] | None = None
+
+
+class ListenerSet(_Object):
+    spec: ListenerSetSpec | None = None
 
 
 class Gateway(_Object):
@@ -800,6 +840,9 @@ SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("gateway.networking.k8s.io", "Gateway"): Gateway,
     ("gateway.networking.k8s.io", "GatewayClass"): GatewayClass,
     ("gateway.networking.k8s.io", "HTTPRoute"): HTTPRoute,
+    ("gateway.networking.k8s.io", "GRPCRoute"): GRPCRoute,
+    ("gateway.networking.k8s.io", "ListenerSet"): ListenerSet,
+    ("gateway.networking.x-k8s.io", "XListenerSet"): ListenerSet,
     ("gateway.networking.k8s.io", "ReferenceGrant"): ReferenceGrant,
     ("networking.istio.io", "Gateway"): IstioGateway,
     ("networking.istio.io", "VirtualService"): VirtualService,

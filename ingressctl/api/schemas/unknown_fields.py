@@ -61,9 +61,9 @@ class UnknownField(NamedTuple):
     known: str
 
 
-def find(obj: Raw) -> Iterator[UnknownField]:
-    """Yield the object's unknown fields in document order."""
-    return _find_in(obj, FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
+def find(obj: Raw, tree: FieldTree | None = None) -> Iterator[UnknownField]:
+    """Yield the object's unknown fields in document order. KServe kinds need no `tree`."""
+    return _find_in(obj, tree or FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
 
 
 def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
@@ -84,6 +84,11 @@ def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
 
 def _make_tree(names: frozenset[str], **children: FieldTree) -> FieldTree:
     return FieldTree(names, children)
+
+
+def build_object_tree(spec: FieldTree) -> FieldTree:
+    """Return the tree of a Kubernetes object with the given spec."""
+    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
 
 
 def _get_field_names(*kinds: type[pods.StrictModel]) -> frozenset[str]:
@@ -119,7 +124,7 @@ def _build_service_tree() -> FieldTree:
         explainer=_build_component_tree(models.Explainer, art=art),
         canary=_make_tree(_get_field_names(models.Canary), predictor=predictor),
     )
-    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
+    return build_object_tree(spec)
 
 
 def _build_graph_tree() -> FieldTree:
@@ -135,7 +140,7 @@ def _build_graph_tree() -> FieldTree:
         routerTimeouts=_make_tree(_get_field_names(graphs.RouterTimeouts)),
         resources=_make_tree(frozenset({"requests", "limits", "claims"})),
     )
-    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
+    return build_object_tree(spec)
 
 
 UNCHECKED = FieldTree(frozenset(), {})

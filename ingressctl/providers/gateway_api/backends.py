@@ -1,8 +1,8 @@
-"""Resolve and validate the backendRefs of an HTTPRoute rule.
+"""Resolve and validate the backendRefs of an HTTPRoute or GRPCRoute rule.
 
 A backend returns 500 for its share of requests if its Service or port is missing, or if it is in
 another namespace without a ReferenceGrant. Offline input often has no Services, so one counts as
-missing only if its namespace has others.
+missing only if its namespace has others. The same goes for InferencePools.
 """
 
 from __future__ import annotations
@@ -19,16 +19,50 @@ REFERENCE_GRANT: Kind = ("gateway.networking.k8s.io", "ReferenceGrant")
 SERVICE: Kind = ("", "Service")
 INVALID_BACKEND_STATUS = 500
 
+_POOLS: tuple[Kind, ...] = (
+    ("inference.networking.k8s.io", "InferencePool"),
+    ("inference.networking.x-k8s.io", "InferencePool"),
+)
+_HOSTNAME: Kind = ("networking.istio.io", "Hostname")
+_ISTIO_KINDS = frozenset({SERVICE, _HOSTNAME, ("multicluster.x-k8s.io", "ServiceImport"), *_POOLS})
+_VENDOR_DOMAINS = (
+    "agentgateway.dev",
+    "envoyproxy.io",
+    "gke.io",
+    "k8s.aws",
+    "kgateway.dev",
+    "konghq.com",
+    "kuma.io",
+    "linkerd.io",
+    "solo.io",
+    "traefik.io",
+    "x-k8s.io",
+)
+"""API groups under these domains may define backend kinds, even if the input has no such object."""
+_WORKLOAD_GROUPS = frozenset({"", "apps", "serving.knative.dev", "serving.kserve.io"})
 
-def read(rule: Mapping[str, Any], ref: Ref, *, reads: Reads) -> Iterator[Split | Refused]:
-    """Yield each backendRef as valid or rejected. The default weight is 1."""
+
+def get_kind(backend: Raw) -> Kind:
+    """Return the group and kind of a backendRef."""
+    group = backend.get("group") or ""
+    return ("" if group == "core" else group, backend.get("kind") or "Service")
+
+
+def read(
+    rule: Mapping[str, Any],
+    ref: Ref,
+    *,
+    reads: Reads,
+    is_mesh: bool = False,
+    is_istio: bool = False,
+) -> Iterator[Split | Refused]:
+    """Yield each backendRef as valid or rejected. A mesh needs no ReferenceGrants."""
     for backend in rule.get("backendRefs") or ():
-        kind = (backend.get("group") or "", backend.get("kind") or "Service")
+        kind = get_kind(backend)
         namespace, name = str(backend.get("namespace") or ref.namespace), str(backend.get("name"))
-        service = kind == SERVICE
-        target: Target = (
-            Service(namespace, name) if service else External(f"{kind[1]} {namespace}/{name}")
-        )
+        target: Target = Service(namespace, name)
+        if kind != SERVICE:
+            target = External(name if kind == _HOSTNAME else f"{kind[1]} {namespace}/{name}")
         weight = backend.get("weight")
         split = Split(
             target,
@@ -36,8 +70,14 @@ def read(rule: Mapping[str, Any], ref: Ref, *, reads: Reads) -> Iterator[Split |
             1 if weight is None else int(weight),
             _read_headers(backend),
         )
-        reason = _check_backend(split, kind, namespace, name, ref, reads)
-        yield Refused(split, INVALID_BACKEND_STATUS, reason) if reason else split
+        referent = Ref(*kind, namespace, name)
+        reason = "" if is_mesh else _check_grant(referent, ref, reads)
+        if reason := reason or _check_kind(referent, reads, is_istio=is_istio):
+            yield Refused(split, INVALID_BACKEND_STATUS, reason, is_bad_reference=True)
+        elif reason := _check_service(split, kind, namespace, name, reads):
+            yield Refused(split, INVALID_BACKEND_STATUS, reason)
+        else:
+            yield split
 
 
 def read_mirrors(
@@ -63,14 +103,36 @@ def _read_headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     )
 
 
-def _check_backend(
-    split: Split, kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads
-) -> str:
-    if namespace != ref.namespace and not is_granted(kind, namespace, name, ref, reads):
-        return (
-            f"no ReferenceGrant in namespace {namespace} lets HTTPRoutes of {ref.namespace} "
-            f"refer to {kind[1]} {name}"
-        )
+def _check_grant(backend: Ref, route: Ref, reads: Reads) -> str:
+    namespace = backend.namespace
+    if namespace == route.namespace or is_granted(
+        backend[:2], namespace, backend.name, route, reads
+    ):
+        return ""
+    return (
+        f"no ReferenceGrant in namespace {namespace} lets {route.kind}s of {route.namespace} "
+        f"refer to {backend.kind} {backend.name}"
+    )
+
+
+def _check_kind(backend: Ref, reads: Reads, *, is_istio: bool) -> str:
+    """Return why a backend other than a Service cannot be resolved, or ""."""
+    kind = backend[:2]
+    if kind == SERVICE:
+        return ""
+    name = f"{backend.kind} {backend.namespace}/{backend.name} in group {backend.group or 'core'}"
+    is_extension = backend.group.endswith(_VENDOR_DOMAINS) or (
+        backend.group not in _WORKLOAD_GROUPS and reads.holds(kind)
+    )
+    if kind not in _ISTIO_KINDS and (is_istio or not is_extension):
+        return f"{name} is not a supported kind of backend"
+    similar = _POOLS if kind in _POOLS else (kind,)
+    if reads.get(backend) is None and any(reads.holds(item, backend.namespace) for item in similar):
+        return f"there is no {name}"
+    return ""
+
+
+def _check_service(split: Split, kind: Kind, namespace: str, name: str, reads: Reads) -> str:
     if kind != SERVICE or not reads.holds(SERVICE, namespace):
         return ""
     obj = reads.get(Ref(*SERVICE, namespace, name))

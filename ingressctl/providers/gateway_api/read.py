@@ -1,4 +1,4 @@
-"""Read HTTPRoutes into a route table, with Gateway API's precedence.
+"""Read HTTPRoutes and GRPCRoutes into a route table, with Gateway API's precedence.
 
 Each match becomes a separate rule. Rules are ordered by path (exact, then longest prefix), method,
 header count, query parameter count, route age, route name and rule position. Regex precedence is
@@ -10,26 +10,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.model import (
-    MESH,
-    Filter,
-    HeaderMatch,
-    Match,
-    PathMatch,
-    Redirect,
-    RewriteHost,
-    RewritePath,
-    SetHeaders,
-    Split,
-)
+from ingressctl.core.model import MESH, Match, PathMatch, Service, Split
 from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, Refused, Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.core.world import Reads
-from ingressctl.providers.gateway_api import backends, route_attachment
+from ingressctl.providers.gateway_api import (
+    implementations,
+    listeners,
+    route_attachment,
+    route_rules,
+)
 from ingressctl.providers.gateway_api.route_attachment import GATEWAY, GROUP, Attachment
+from ingressctl.providers.gateway_api.route_rules import GRPC_ROUTE
 
 HTTP_ROUTE = (GROUP, "HTTPRoute")
 
@@ -47,211 +41,171 @@ class ImplementationProfile:
 
 ENVOY = ImplementationProfile({"exact": 0, "regex": 1, "prefix": 2})
 ISTIO = ImplementationProfile({"exact": 0, "prefix": 1, "regex": 2}, retries=2)
+_MESH = ImplementationProfile(ISTIO.ranks)
+_ANY = TableMatch(Match())
+
+
+@dataclass(slots=True)
+class _RuleGroup:
+    """Rules that are sorted together. Groups of one host are tried in order of `rank`."""
+
+    rank: tuple[bool, str]
+    rules: list[TableRule] = field(default_factory=list)
+
+
+@dataclass(slots=True)
+class _HostBuilder:
+    groups: dict[tuple[str, ...], _RuleGroup] = field(default_factory=dict)
+    listeners: dict[str, None] = field(default_factory=dict)
+    owner: Ref | None = None
 
 
 @dataclass(slots=True)
 class _TableBuilder:
     reads: Reads
-    rules: dict[ListenerHostKey, list[TableRule]] = field(default_factory=dict)
-    listeners: dict[ListenerHostKey, dict[str, None]] = field(default_factory=dict)
+    hosts: dict[ListenerHostKey, _HostBuilder] = field(default_factory=dict)
+    profiles: dict[str, ImplementationProfile] = field(default_factory=dict)
+    listeners: route_attachment.ListenerCache = field(default_factory=dict)
     refusals: list[Refusal] = field(default_factory=list)
     findings: dict[Finding, None] = field(default_factory=dict)
 
+    def get_profile(self, entry: str) -> ImplementationProfile:
+        """Return a gateway's profile."""
+        if entry not in self.profiles:
+            self.profiles[entry] = detect_profile(entry, self.reads)
+        return self.profiles[entry]
+
+    def ensure_host(self, attached: Attachment, host: str) -> _HostBuilder:
+        """Return the builder of a host on the attachment's port."""
+        key = (attached.entry, attached.port, attached.scheme, host)
+        return self.hosts.setdefault(key, _HostBuilder(owner=attached.owner))
+
 
 def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
-    """Build a table from the HTTPRoutes among `objects`."""
+    """Build a table from the HTTPRoutes and GRPCRoutes among `objects`."""
     builder = _TableBuilder(reads)
-    http_routes = [obj for obj in objects if ref_of(obj)[:2] == HTTP_ROUTE]
-    for obj in sorted(http_routes, key=_rank_by_age):
+    routes = [obj for obj in objects if ref_of(obj)[:2] in (HTTP_ROUTE, GRPC_ROUTE)]
+    for obj in sorted(routes, key=listeners.rank_by_age):
         _add_route(obj, builder)
-    profiles = {host_key[0]: detect_profile(host_key[0], reads) for host_key in builder.rules}
     hosts = tuple(
-        VirtualHost(
-            (host_key[0],),
-            (host_key[3],),
-            _sort_rules(rules, profiles[host_key[0]]),
-            (host_key[1],) if host_key[1] else (),
-            scheme=host_key[2],  # type: ignore[arg-type]
-            listener=_describe_listener(host_key, builder),
-        )
-        for host_key, rules in sorted(builder.rules.items(), key=lambda item: item[0][1:3])
+        _build_host(key, builder.hosts[key], builder.get_profile(key[0]))
+        for key in sorted(builder.hosts, key=lambda key: key[1:3])
     )
     known = tuple(f"{ref.namespace}/{ref.name}" for ref in map(ref_of, reads.list(GATEWAY)))
     return Table("gateway_api", hosts, tuple(builder.refusals), tuple(builder.findings), known)
 
 
-def _describe_listener(host_key: ListenerHostKey, builder: _TableBuilder) -> str:
-    if host_key[0] == MESH.name:
-        return "the mesh route"
-    return f"listener {' and '.join(builder.listeners[host_key])} of Gateway {host_key[0]}"
-
-
 def detect_profile(entry: str, reads: Reads) -> ImplementationProfile:
     """Return a Gateway's implementation profile, based on its class's controllerName."""
-    namespace, _, name = entry.partition("/")
-    gateway = reads.get(Ref(*GATEWAY, namespace, name)) or {}
-    class_name = str((gateway.get("spec") or {}).get("gatewayClassName") or "")
-    known = reads.get(Ref(GROUP, "GatewayClass", "", class_name)) or {}
-    controller = str((known.get("spec") or {}).get("controllerName") or class_name)
-    return ISTIO if controller.partition("/")[0] in ("istio", "istio.io") else ENVOY
-
-
-def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
-    """Return a sort key with the oldest first and objects not yet created last."""
-    meta = obj["metadata"]
-    created = str(meta.get("creationTimestamp") or "")
-    return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
+    if entry == MESH.name:
+        return _MESH
+    return ISTIO if implementations.is_istio(entry, reads) else ENVOY
 
 
 def _add_route(obj: Raw, builder: _TableBuilder) -> None:
-    rules = tuple(_read_rules(obj, builder))
-    for attached in route_attachment.attach_route(obj, reads=builder.reads):
-        if isinstance(attached, Attachment):
-            for host in attached.hosts:
-                host_key = (attached.entry, attached.port, attached.scheme, host)
-                builder.rules.setdefault(host_key, []).extend(rules)
-                builder.listeners.setdefault(host_key, {})[attached.listener] = None
-        elif isinstance(attached, Refusal):
-            builder.refusals.append(attached)
+    by_entry: dict[str, tuple[TableRule, ...]] = {}
+    for result in route_attachment.attach_route(obj, reads=builder.reads, cache=builder.listeners):
+        if isinstance(result, Refusal):
+            builder.refusals.append(result)
+        elif isinstance(result, Finding):
+            builder.findings[result] = None
+        elif error := _find_error(obj, builder.get_profile(result.entry)):
+            builder.refusals.append(Refusal(ref_of(obj), result.entry, result.hosts, error))
         else:
-            builder.findings[attached] = None
+            if result.entry not in by_entry:
+                by_entry[result.entry] = _read_rules(obj, result.entry, builder)
+            _add_attachment(obj, result, by_entry[result.entry], builder)
 
 
-def _sort_rules(
-    rules: list[TableRule], implementation: ImplementationProfile
-) -> tuple[TableRule, ...]:
+def _find_error(obj: Raw, profile: ImplementationProfile) -> str:
+    """Return why the implementation rejects the whole route, or ""."""
+    rules = route_rules.list_specs(obj) if profile is ISTIO else ()
+    return next((error for rule in rules for error in implementations.iter_istio_errors(rule)), "")
+
+
+def _read_rules(obj: Raw, entry: str, builder: _TableBuilder) -> tuple[TableRule, ...]:
+    profile = builder.get_profile(entry)
+    rules = route_rules.read(
+        obj, builder.reads, is_mesh=profile is _MESH, is_istio=profile is ISTIO
+    )
+    return tuple(
+        replace(rule, retries=profile.retries) if profile.retries else rule for rule in rules
+    )
+
+
+def _add_attachment(
+    obj: Raw, attached: Attachment, rules: tuple[TableRule, ...], builder: _TableBuilder
+) -> None:
+    profile, namespace = builder.get_profile(attached.entry), ref_of(obj).namespace
+    if profile is _MESH and attached.owner and attached.owner.namespace != namespace:
+        never = f"applies only to clients in namespace {namespace}"
+        rules = tuple(
+            replace(rule, matches=(replace(rule.matches[0], never=never),)) for rule in rules
+        )
+    for name, key in _iter_group_keys(obj, attached, profile):
+        host = builder.ensure_host(attached, name)
+        group = host.groups.setdefault(key, _RuleGroup(listeners.rank_by_age(obj)[:2]))
+        group.rules.extend(rules)
+        host.listeners[attached.listener] = None
+    for name in attached.excluded_hosts:
+        builder.ensure_host(attached, name)
+
+
+def _iter_group_keys(
+    obj: Raw, attached: Attachment, profile: ImplementationProfile
+) -> Iterator[tuple[str, tuple[str, ...]]]:
+    """Yield each host with its rule group. Istio merges routes by the hostname as written."""
+    if profile is not ISTIO:
+        yield from ((host, ()) for host in attached.hosts)
+        return
+    for written in obj["spec"].get("hostnames") or ("*",):
+        names = () if written == "*" else (written.lower(),)
+        for host in route_attachment.intersect_hostnames(attached.hostname, names):
+            if host in attached.hosts:
+                yield host, (attached.listener, written)
+
+
+def _build_host(
+    key: ListenerHostKey, host: _HostBuilder, profile: ImplementationProfile
+) -> VirtualHost:
+    entry, port, scheme, name = key
+    rules, owner = _sort_rules(host, profile), host.owner
+    if profile is _MESH and owner and all(rule.matches[0].never for rule in rules):
+        # Clients in namespaces without a route of their own reach the Service directly.
+        split = Split(Service(owner.namespace, owner.name), port)
+        rules += (TableRule(owner, "default", (_ANY,), (split,)),)
+    listener = f"listener {' and '.join(host.listeners)} of Gateway {entry}"
+    return VirtualHost(
+        (entry,),
+        (name,),
+        rules,
+        (port,) if port else (),
+        scheme=scheme,  # type: ignore[arg-type]
+        listener="the mesh route" if profile is _MESH else listener,
+    )
+
+
+def _sort_rules(host: _HostBuilder, profile: ImplementationProfile) -> tuple[TableRule, ...]:
     """Sort rules by match precedence. The stable sort keeps age, name and rule order.
 
-    Duplicates from attaching to several listeners on one port are removed.
+    A group's catch-all rule, and the rules that it hides, follow the rules of all other groups.
     """
-    found = [
-        rule if implementation.retries is None else replace(rule, retries=implementation.retries)
-        for rule in dict.fromkeys(rules)
-    ]
-    return tuple(sorted(found, key=lambda rule: _rank_match(rule.matches[0], implementation)))
+    first: list[TableRule] = []
+    last: list[TableRule] = []
+    for _, group in sorted(host.groups.items(), key=lambda item: (item[1].rank, item[0])):
+        rules = sorted(group.rules, key=lambda rule: _rank_rule(rule, profile))
+        end = next((i for i, rule in enumerate(rules) if rule.matches[0] == _ANY), len(rules))
+        first += rules[:end]
+        last += rules[end:]
+    return tuple(dict.fromkeys((*first, *last)))
 
 
-def _rank_match(match: TableMatch, implementation: ImplementationProfile) -> tuple[int, ...]:
-    path = match.match.path or PathMatch("prefix", "/")
-    headers, query = len(match.match.headers), len(match.query)
-    return (
-        implementation.ranks[path.kind],
-        -len(path.value),
-        not match.match.method,
-        -headers,
-        -query,
-    )
-
-
-def _read_rules(obj: Raw, builder: _TableBuilder) -> Iterator[TableRule]:
-    ref = ref_of(obj)
-    for index, rule in enumerate((obj.get("spec") or {}).get("rules") or ()):
-        found = tuple(backends.read(rule, ref, reads=builder.reads))
-        splits = tuple(item for item in found if isinstance(item, Split))
-        refused = tuple(item for item in found if isinstance(item, Refused))
-        filters = tuple(_read_filters(rule))
-        served = any(split.weight for split in splits) or any(
-            invalid.split.weight for invalid in refused
-        )
-        name = str(rule.get("name") or f"rules[{index}]")
-        matches = rule.get("matches") or [{}]
-        for position, raw in enumerate(matches):
-            yield TableRule(
-                source=ref,
-                name=f"{name}.matches[{position}]" if len(matches) > 1 else name,
-                matches=(_read_match(raw),),
-                splits=splits,
-                filters=filters,
-                timeout=_read_timeout(rule),
-                direct_status=0 if served else backends.INVALID_BACKEND_STATUS,
-                refused=refused,
-                note=", ".join(_iter_unevaluated_features(rule)),
-                mirrors=tuple(backends.read_mirrors(rule, ref, reads=builder.reads)),
-            )
-
-
-def _read_timeout(rule: Mapping[str, Any]) -> str:
-    timeouts = rule.get("timeouts") or {}
-    return str(timeouts.get("request") or timeouts.get("backendRequest") or "")
-
-
-_PATHS = {"Exact": "exact", "PathPrefix": "prefix", "RegularExpression": "regex"}
-
-
-def _read_match(raw: Mapping[str, Any]) -> TableMatch:
-    path = raw.get("path") or {}
-    kind = _PATHS.get(path.get("type") or "PathPrefix", "prefix")
-    headers = tuple(_read_value_match(item) for item in raw.get("headers") or ())
-    query = tuple(_read_value_match(item) for item in raw.get("queryParams") or ())
-    value = str(path.get("value") or "/")
-    is_catch_all = kind == "prefix" and value == "/"
-    return TableMatch(
-        match=Match(
-            None if is_catch_all else PathMatch(kind, value),  # type: ignore[arg-type]
-            headers,
-            str(raw.get("method") or ""),
-        ),
-        query=query,
-    )
-
-
-def _read_value_match(item: Mapping[str, Any]) -> HeaderMatch:
-    regex = item.get("type") == "RegularExpression"
-    return HeaderMatch(str(item.get("name")), "regex" if regex else "exact", str(item.get("value")))
-
-
-def _read_filters(rule: Mapping[str, Any]) -> Iterator[Filter]:
-    for item in rule.get("filters") or ():
-        modifier = item.get("requestHeaderModifier")
-        rewrite = item.get("urlRewrite") or {}
-        if modifier:
-            yield SetHeaders(
-                _read_header_pairs(modifier.get("set")),
-                tuple(modifier.get("remove") or ()),
-                _read_header_pairs(modifier.get("add")),
-            )
-        if rewrite.get("hostname"):
-            yield RewriteHost(str(rewrite["hostname"]))
-        if rewrite.get("path"):
-            yield _read_rewrite(rewrite["path"])
-        if item.get("requestRedirect") is not None:
-            yield _read_redirect(item["requestRedirect"])
-
-
-def _read_header_pairs(items: Iterable[Mapping[str, Any]] | None) -> tuple[tuple[str, str], ...]:
-    return tuple((str(item.get("name")), str(item.get("value"))) for item in items or ())
-
-
-def _read_rewrite(path: Mapping[str, Any]) -> RewritePath:
-    if path.get("type") == "ReplacePrefixMatch":
-        return RewritePath("prefix", str(path.get("replacePrefixMatch") or "/"))
-    return RewritePath("full", str(path.get("replaceFullPath") or "/"))
-
-
-def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
-    path = raw.get("path") or {}
-    return Redirect(
-        scheme=str(raw.get("scheme") or ""),
-        host=str(raw.get("hostname") or ""),
-        port=int(raw.get("port") or 0),
-        status=int(raw.get("statusCode") or 302),
-        path=str(path.get("replaceFullPath") or path.get("replacePrefixMatch") or ""),
-    )
-
-
-_KNOWN_FILTERS = frozenset(
-    {
-        "RequestHeaderModifier",
-        "ResponseHeaderModifier",
-        "URLRewrite",
-        "RequestRedirect",
-        "RequestMirror",
-    }
-)
-
-
-def _iter_unevaluated_features(rule: Mapping[str, Any]) -> Iterator[str]:
-    kinds = (str(item.get("type")) for item in rule.get("filters") or ())
-    yield from sorted({kind for kind in kinds if kind not in _KNOWN_FILTERS})
-    if rule.get("sessionPersistence"):
-        yield "sessionPersistence"
+def _rank_rule(rule: TableRule, profile: ImplementationProfile) -> tuple[int, ...]:
+    match = rule.matches[0].match
+    path = match.path or PathMatch("prefix", "/")
+    rank, length = profile.ranks[path.kind], len(path.value)
+    if rule.source[:2] == GRPC_ROUTE:
+        rank = ISTIO.ranks[path.kind] if match.path else len(ISTIO.ranks)
+    elif profile is not ENVOY and path.kind == "prefix":
+        length = len(path.value.removesuffix("/"))
+    return (rank, -length, not match.method, -len(match.headers), -len(rule.matches[0].query))

@@ -1,4 +1,4 @@
-"""Determine which Gateway listeners accept an HTTPRoute, and for which hostnames.
+"""Determine which Gateway listeners accept a route, and for which hostnames.
 
 This follows Gateway API's rules for parentRefs (sectionName, port), protocol, allowedRoutes and
 hostname intersection. A Gateway missing from the snapshot is assumed to accept everything, and a
@@ -16,7 +16,8 @@ from ingressctl.core.model import MESH
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Refusal, host_matches
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.gateway_api import service_parents
+from ingressctl.providers.gateway_api import implementations, listeners, service_parents
+from ingressctl.providers.gateway_api.listeners import Listener
 
 GROUP = "gateway.networking.k8s.io"
 GATEWAY: Kind = (GROUP, "Gateway")
@@ -39,55 +40,125 @@ class Attachment:
     port: int
     scheme: Literal["", "http", "https"]
     hosts: tuple[str, ...]
+    owner: Ref | None = None
+    """The Gateway, ListenerSet or Service that the route names as its parent."""
+    hostname: str = ""
+    """The listener's hostname."""
+    excluded_hosts: tuple[str, ...] = ()
+    """Hostnames within `hosts` whose requests go to a more specific listener."""
 
 
 AttachmentResult = Attachment | Refusal | Finding
 
 
-def attach_route(route: Raw, *, reads: Reads) -> Iterator[AttachmentResult]:
+ListenerCache = dict[Ref, list[Listener]]
+"""The merged listeners of each Gateway."""
+
+
+def attach_route(
+    route: Raw, *, reads: Reads, cache: ListenerCache | None = None
+) -> Iterator[AttachmentResult]:
     """Yield an attachment, a rejection or a finding for each parent's listeners."""
+    cache = {} if cache is None else cache
     ref = ref_of(route)
     spec = route.get("spec") or {}
     hostnames = tuple(str(host).lower() for host in spec.get("hostnames") or ())
     for parent in spec.get("parentRefs") or ():
-        kind = (parent.get("group", GROUP), parent.get("kind") or "Gateway")
-        if service_parents.is_producer(parent, ref):
-            service = Ref("", "Service", ref.namespace, str(parent.get("name")))
-            port = service_parents.resolve_port(parent, service, reads)
-            yield Attachment(MESH.name, "", port, "", service_parents.list_hosts(service, reads))
-            continue
-        if kind != GATEWAY:
-            yield Finding.of("IC3304", ref, what=f"parent {kind[1]} {parent.get('name')}")
-            continue
-        yield from _attach_to_parent(parent, ref, hostnames, reads)
+        owner = _resolve_parent(parent, ref)
+        if service_parents.is_service(parent):
+            yield from _attach_to_service(parent, ref, reads)
+        elif owner[:2] in (GATEWAY, *listeners.LISTENER_SETS):
+            yield from _attach_to_gateway(parent, ref, hostnames, reads, cache)
+        else:
+            yield Finding.of("IC3304", ref, what=f"parent {owner.kind} {owner.name}")
 
 
-def _attach_to_parent(
-    parent: Mapping[str, Any], ref: Ref, hostnames: tuple[str, ...], reads: Reads
+def _resolve_parent(parent: Raw, route: Ref) -> Ref:
+    group = GROUP if parent.get("group") is None else parent["group"]
+    namespace = parent.get("namespace") or route.namespace
+    return Ref(group, parent.get("kind") or "Gateway", namespace, str(parent.get("name")))
+
+
+def _attach_to_service(parent: Raw, ref: Ref, reads: Reads) -> Iterator[AttachmentResult]:
+    service = _resolve_parent(parent, ref)._replace(group="")
+    port = service_parents.resolve_port(parent, service, reads)
+    yield Attachment(MESH.name, "", port, "", service_parents.list_hosts(service, reads), service)
+    if service.namespace != ref.namespace:
+        what = f"the client's namespace is unknown: this route for clients in {ref.namespace}"
+        yield Finding.of("IC3304", ref, what=what)
+
+
+def _attach_to_gateway(
+    parent: Raw, ref: Ref, hostnames: tuple[str, ...], reads: Reads, cache: ListenerCache
 ) -> Iterator[AttachmentResult]:
-    gateway_ref = Ref(*GATEWAY, parent.get("namespace") or ref.namespace, str(parent.get("name")))
+    owner = _resolve_parent(parent, ref)
+    listener_set = None if owner[:2] == GATEWAY else reads.get(owner)
+    gateway_ref = listeners.get_gateway_ref(listener_set) if listener_set else owner
     entry = f"{gateway_ref.namespace}/{gateway_ref.name}"
     gateway = reads.get(gateway_ref)
     if gateway is None:
         yield Finding.of("IC5002", gateway_ref, gateway=entry)
-        yield Attachment(entry, "", 0, "", hostnames or ("*",))
-        return
-    listeners = (gateway.get("spec") or {}).get("listeners") or ()
-    chosen = [listener for listener in listeners if _is_selected(parent, listener)]
+        if listener_set is None:
+            yield Attachment(entry, "", 0, "", hostnames or ("*",))
+            return
+    elif gateway_ref not in cache:
+        cache[gateway_ref] = listeners.merge(gateway, _iter_listener_sets(gateway, reads))
+    merged = cache[gateway_ref] if gateway else listeners.merge(listener_set or {}, ())
+    chosen = [item for item in merged if item.owner == owner and _is_selected(parent, item.spec)]
     if not chosen:
+        name = f"{owner.kind} {owner.namespace}/{owner.name}"
         required = parent.get("sectionName") or f"on port {parent.get('port')}"
-        reason = f"Gateway {entry} has no listener {required}"
+        reason = f"{name} has no listener {required}"
+        if gateway and listener_set and not _is_allowed(owner, gateway, reads):
+            reason = f"spec.allowedListeners of Gateway {entry} does not allow {name}"
         yield Refusal(ref, entry, hostnames or ("*",), reason)
     for listener in chosen:
-        reason = check_listener(listener, ref, gateway_ref.namespace, reads)
-        hosts = intersect_hostnames(str(listener.get("hostname") or ""), hostnames)
-        if not reason and not hosts:
-            reason = f"admits only {listener.get('hostname')}"
-        if reason:
-            text = f"listener {listener.get('name')} of Gateway {entry} {reason}"
-            yield Refusal(ref, entry, hostnames or ("*",), text)
-        else:
-            yield _build_attachment(entry, listener, hosts)
+        yield from _attach_to_listener(listener, merged, entry, ref, hostnames, reads)
+
+
+def _iter_listener_sets(gateway: Raw, reads: Reads) -> Iterator[Raw]:
+    if not (gateway.get("spec") or {}).get("allowedListeners"):
+        return
+    for obj in (obj for kind in listeners.LISTENER_SETS for obj in reads.list(kind)):
+        is_child = listeners.get_gateway_ref(obj) == ref_of(gateway)
+        if is_child and _is_allowed(ref_of(obj), gateway, reads):
+            yield obj
+
+
+def _is_allowed(listener_set: Ref, gateway: Raw, reads: Reads) -> bool:
+    rule = ((gateway.get("spec") or {}).get("allowedListeners") or {}).get("namespaces") or {}
+    namespace = ref_of(gateway).namespace
+    return bool(rule.get("from")) and not _check_namespace(rule, listener_set, namespace, reads)
+
+
+def _attach_to_listener(
+    listener: Listener,
+    merged: list[Listener],
+    entry: str,
+    ref: Ref,
+    hostnames: tuple[str, ...],
+    reads: Reads,
+) -> Iterator[AttachmentResult]:
+    owner, hostname = listener.owner, str(listener.spec.get("hostname") or "")
+    reason = listener.conflict or check_listener(listener.spec, ref, owner.namespace, reads)
+    hosts = intersect_hostnames(hostname, hostnames)
+    if reason or not hosts:
+        reason = reason or f"admits only {hostname}"
+        yield Refusal(ref, entry, hostnames or ("*",), f"{listener} {reason}")
+        return
+    excluded = []
+    for other in listeners.list_narrower(listener, merged):
+        # Istio serves all plaintext listeners of a port from one table, and isolates them partly.
+        is_shared = listener.protocol == "HTTP" and implementations.is_istio(entry, reads)
+        taken = tuple(host for host in hosts if host_matches(other.hostname, host))
+        if taken and (other.owner == owner or not is_shared):
+            yield Refusal(ref, entry, taken, f"{listener} is less specific than {other}")
+            hosts = tuple(host for host in hosts if host not in taken)
+        if not is_shared and any(host_matches(host, other.hostname) for host in hosts):
+            excluded.append(other.hostname)
+    scheme: Literal["http", "https"] = "https" if listener.protocol == "HTTPS" else "http"
+    name = str(listener.spec.get("name") or "")
+    yield Attachment(entry, name, listener.port, scheme, hosts, owner, hostname, tuple(excluded))
 
 
 def _is_selected(parent: Mapping[str, Any], listener: Mapping[str, Any]) -> bool:
@@ -97,27 +168,15 @@ def _is_selected(parent: Mapping[str, Any], listener: Mapping[str, Any]) -> bool
     )
 
 
-def _build_attachment(
-    entry: str, listener: Mapping[str, Any], hosts: tuple[str, ...]
-) -> Attachment:
-    scheme: Literal["http", "https"] = "https" if listener.get("protocol") == "HTTPS" else "http"
-    name, port = str(listener.get("name") or ""), int(listener.get("port") or 0)
-    return Attachment(entry, name, port, scheme, hosts)
-
-
 def check_listener(listener: Mapping[str, Any], ref: Ref, namespace: str, reads: Reads) -> str:
     """Return why a listener of a Gateway in `namespace` rejects the route, or ""."""
     if listener.get("protocol") not in ("HTTP", "HTTPS"):
-        return f"uses protocol {listener.get('protocol')}, which does not support HTTPRoutes"
+        return f"uses protocol {listener.get('protocol')}, which does not support {ref.kind}s"
     allowed = listener.get("allowedRoutes") or {}
     kinds = allowed.get("kinds") or ()
-    if kinds and not any(_is_http_route(kind) for kind in kinds):
+    if kinds and not any((kind.get("group", GROUP), kind.get("kind")) == ref[:2] for kind in kinds):
         return f"allows only {', '.join(str(kind.get('kind')) for kind in kinds)}"
     return _check_namespace(allowed.get("namespaces") or {}, ref, namespace, reads)
-
-
-def _is_http_route(kind: Mapping[str, Any]) -> bool:
-    return kind.get("group", GROUP) == GROUP and kind.get("kind") == "HTTPRoute"
 
 
 def _check_namespace(rule: Mapping[str, Any], ref: Ref, namespace: str, reads: Reads) -> str:

@@ -20,13 +20,9 @@ def get_name(group: Group) -> str:
     return group.hosts[0].name.partition(".")[0]
 
 
-def is_producer(parent: Raw, route: Ref) -> bool:
-    """Return whether the parent is a Service in the route's namespace.
-
-    A route in another namespace applies only to the clients in that namespace.
-    """
-    is_service = parent.get("group") in ("", "core") and parent.get("kind") == "Service"
-    return is_service and (parent.get("namespace") or route.namespace) == route.namespace
+def is_service(parent: Raw) -> bool:
+    """Return whether a parentRef names a Service."""
+    return parent.get("group") in ("", "core") and parent.get("kind") == "Service"
 
 
 def list_hosts(service: Ref, reads: Reads) -> tuple[str, ...]:

@@ -1,0 +1,29 @@
+"""Check user-written Gateway API routes for backendRefs that the gateway cannot resolve."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.core.kinds import HTTP_ROUTE
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext
+
+_GRPC_ROUTE = (HTTP_ROUTE[0], "GRPCRoute")
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report invalid references. `backends` covers the Services and ports of HTTPRoutes."""
+    provider = context.reads.providers.get("gateway_api")
+    routes = [
+        obj
+        for kind in (HTTP_ROUTE, _GRPC_ROUTE)
+        for ref, obj in context.list_objects(kind)
+        if ref not in context.owners
+    ]
+    if provider is None or not routes:
+        return
+    table = provider.read(routes, reads=context.reads)
+    for rule in (rule for host in table.hosts for rule in host.rules):
+        for item in rule.refused:
+            if item.is_bad_reference or rule.source[:2] == _GRPC_ROUTE:
+                yield Finding.of("IC3307", rule.source, backend=item.reason, status=item.status)

@@ -1,0 +1,90 @@
+"""Merge the listeners of a Gateway with those of its ListenerSets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.table import host_matches
+from ingressctl.core.world import Kind
+
+LISTENER_SETS: tuple[Kind, ...] = (
+    ("gateway.networking.k8s.io", "ListenerSet"),
+    ("gateway.networking.x-k8s.io", "XListenerSet"),
+)
+
+
+class Listener(NamedTuple):
+    """A listener and the object that declares it. `conflict` explains why it is not served."""
+
+    owner: Ref
+    spec: Raw
+    port: int
+    protocol: str
+    hostname: str
+    conflict: str = ""
+
+    def __str__(self) -> str:
+        owner = self.owner
+        return f"listener {self.spec.get('name')} of {owner.kind} {owner.namespace}/{owner.name}"
+
+
+def get_gateway_ref(listener_set: Raw) -> Ref:
+    """Return the Gateway that a ListenerSet extends."""
+    parent = (listener_set.get("spec") or {}).get("parentRef") or {}
+    namespace = parent.get("namespace") or ref_of(listener_set).namespace
+    return Ref(*GATEWAY, namespace, str(parent.get("name")))
+
+
+def rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
+    """Return a sort key with the oldest first and objects not yet created last."""
+    meta = obj["metadata"]
+    created = str(meta.get("creationTimestamp") or "")
+    return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
+
+
+def merge(gateway: Raw, listener_sets: Iterable[Raw]) -> list[Listener]:
+    """Return all listeners. In a conflict the Gateway wins, then the oldest ListenerSet."""
+    merged = _read(gateway)
+    for obj in sorted(listener_sets, key=rank_by_age):
+        for listener in _read(obj):
+            winner = next((other for other in merged if _is_conflict(listener, other)), None)
+            merged.append(listener._replace(conflict=f"conflicts with {winner}" if winner else ""))
+    return merged
+
+
+def _read(obj: Raw) -> list[Listener]:
+    return [
+        Listener(
+            ref_of(obj),
+            spec,
+            int(spec.get("port") or 0),
+            str(spec.get("protocol")),
+            str(spec.get("hostname") or "*").lower(),
+        )
+        for spec in (obj.get("spec") or {}).get("listeners") or ()
+    ]
+
+
+def _is_conflict(listener: Listener, other: Listener) -> bool:
+    if other.conflict or listener.port != other.port:
+        return False
+    protocols = {listener.protocol, other.protocol}
+    if len(protocols) == 1 or protocols == {"HTTPS", "TLS"}:
+        return listener.hostname == other.hostname
+    return "UDP" not in protocols
+
+
+def list_narrower(listener: Listener, others: Iterable[Listener]) -> list[Listener]:
+    """Return the listeners that take some of this one's requests by being more specific."""
+    return [
+        other
+        for other in others
+        if other.port == listener.port
+        and other.protocol == listener.protocol
+        and other.hostname != listener.hostname
+        and not other.conflict
+        and host_matches(listener.hostname, other.hostname)
+    ]

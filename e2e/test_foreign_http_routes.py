@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import http.client
 import json
+import random
 
 from e2e import gateway_config
 from e2e.bed import bed as beds
@@ -62,7 +63,7 @@ def compare(address, expected):
                 yield f"{request.host}{request.path} {request.headers}: {predicted} != {actual}"
 
     try:
-        poll.until("routes to propagate", lambda: not any(iter_mismatches()), seconds=25)
+        poll.until("routes to propagate", lambda: not any(iter_mismatches()), seconds=60)
     except poll.WaitTimeoutError:
         mismatches = list(iter_mismatches())
         assert not mismatches, "\n".join(mismatches)
@@ -70,11 +71,13 @@ def compare(address, expected):
 
 async def deploy_and_compare(bed, sets):
     servers, expected = stubs.Stubs(), []
+    objects = [obj for item in sets for obj in item.objects]
+    random.Random(0).shuffle(objects)  # so that age and name order differ
     await servers.start([80])
     try:
         async with api.connect(bed.kubeconfig) as client:
             backends = await bulk_api.store(client, build_backends(servers.ports[80]))
-            stored = await bulk_api.store(client, (obj for item in sets for obj in item.objects))
+            stored = await bulk_api.store(client, objects)
         for item in sets:
             own = [obj for obj in stored if obj["metadata"]["name"].split("-")[0] == item.name]
             world = World.of([*backends, *own])

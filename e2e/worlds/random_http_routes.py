@@ -39,6 +39,8 @@ class RouteSet:
         self._parents: list[Json] = []
         self.objects = list(self._build_parents())
         self.objects += [self._build_route(i) for i in range(self._random.randint(2, 4))]
+        if self._has(0.2):
+            self.objects.append(self._build_grpc_route())
         self.requests = [self._build_request() for _ in range(12)]
 
     def _pick(self, *options: Any) -> Any:
@@ -83,6 +85,19 @@ class RouteSet:
             parentRefs=[self._pick(*self._parents)],
             hostnames=[f"{label}.{self._domain}" for label in labels],
             rules=[self._build_rule() for _ in range(self._random.randint(1, 3))],
+        )
+
+    def _build_grpc_route(self) -> Json:
+        method = self._pick(
+            {"service": "v1", "method": "models"}, {"service": "v2"}, {"method": "a"}
+        )
+        rule = {
+            "matches": self._pick([], [{"method": method}], [{"method": method}]),
+            "backendRefs": [{"name": self._pick(*BACKENDS), "port": 80}],
+        }
+        parents = [self._pick(*self._parents)]
+        return _build_object(
+            "GRPCRoute", NAMESPACE, f"{self.name}-grpc", parentRefs=parents, rules=[rule]
         )
 
     def _build_match(self) -> Json:

@@ -55,7 +55,7 @@ class _RuleGroup:
 
 @dataclass(slots=True)
 class _HostBuilder:
-    groups: dict[tuple[str, ...], _RuleGroup] = field(default_factory=dict)
+    groups: dict[str, _RuleGroup] = field(default_factory=dict)
     listeners: dict[str, None] = field(default_factory=dict)
     owner: Ref | None = None
 
@@ -153,16 +153,18 @@ def _add_attachment(
 
 def _iter_group_keys(
     obj: Raw, attached: Attachment, profile: ImplementationProfile
-) -> Iterator[tuple[str, tuple[str, ...]]]:
+) -> Iterator[tuple[str, str]]:
     """Yield each host with its rule group. Istio merges routes by the hostname as written."""
     if profile is not ISTIO:
-        yield from ((host, ()) for host in attached.hosts)
+        yield from ((host, "") for host in attached.hosts)
         return
+    # Groups of equal age are ordered by the name of istiod's internal VirtualService.
+    owner = f"{attached.owner.namespace}~{attached.owner.name}" if attached.owner else ""
     for written in obj["spec"].get("hostnames") or ("*",):
         names = () if written == "*" else (written.lower(),)
         for host in route_attachment.intersect_hostnames(attached.hostname, names):
             if host in attached.hosts:
-                yield host, (attached.listener, written)
+                yield host, f"{owner}~{attached.listener}~{written}"
 
 
 def _build_host(

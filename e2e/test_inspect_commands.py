@@ -29,7 +29,13 @@ LOOKED_AT = {
     "serving.knative.dev": ["services", "configurations", "revisions", "routes"],
     "networking.internal.knative.dev": ["ingresses"],
     "networking.istio.io": ["virtualservices", "gateways", "destinationrules", "serviceentries"],
-    "gateway.networking.k8s.io": ["httproutes", "grpcroutes", "gateways", "referencegrants"],
+    "gateway.networking.k8s.io": [
+        "httproutes",
+        "grpcroutes",
+        "gateways",
+        "listenersets",
+        "referencegrants",
+    ],
     "networking.k8s.io": ["ingresses"],
 }
 

@@ -114,6 +114,8 @@ class Traits(Value, frozen=True):
     in_cluster_split: InClusterSplit = ""
     """What can split in-cluster traffic: a "mesh" (groups with a `mesh_port`), or the "gateway"
     (a cluster-local listener behind the route's alias)."""
+    extra_route_kinds: tuple[Kind, ...] = ()
+    """Route kinds that `read` understands, but that the controller neither writes nor watches."""
 
 
 _DEFAULT_TRAITS = Traits()
@@ -123,6 +125,11 @@ def get_traits(provider: object) -> Traits:
     """Return a provider's traits, or the defaults if it declares none."""
     traits = getattr(provider, "traits", None)
     return traits if isinstance(traits, Traits) else _DEFAULT_TRAITS
+
+
+def list_route_kinds(provider: Provider) -> tuple[Kind, ...]:
+    """Return the kinds whose objects make up a provider's route table."""
+    return (*provider.kinds, *get_traits(provider).extra_route_kinds)
 
 
 class Provider(Protocol):

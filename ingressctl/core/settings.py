@@ -34,3 +34,5 @@ class Settings:
     absent: frozenset[tuple[str, str]] = frozenset()
     fresh: frozenset[Ref] = frozenset()
     selector: Selector = EVERYTHING
+    listed: frozenset[tuple[str, str]] = frozenset()
+    """Kinds listed cluster-wide, so that an object missing from the snapshot does not exist."""

@@ -43,6 +43,8 @@ class BaseSnapshot:
     is_directory: bool = False
     is_empty: bool = False
     forbidden: frozenset[Kind] = frozenset()
+    listed: frozenset[Kind] = frozenset()
+    """The kinds that were read from all namespaces of a cluster."""
 
 
 def to_kubeconfig_selection(base: options.ConnectionFlags) -> KubeOptions:
@@ -87,6 +89,10 @@ def read(
         forbidden=frozenset(
             item.resource.identity for item in result.refused if not item.fallback_namespace
         ),
+        listed=frozenset(
+            item.resource.identity for item in queries if item == lister.ListRequest(item.resource)
+        )
+        - {item.resource.identity for item in result.refused},
     )
 
 

@@ -80,7 +80,7 @@ def build(
         raise CommandError.of(
             "no input specified", "pass files with -f, or use --against or a kubeconfig"
         )
-    settings = replace(settings, absent=baseline.absent)
+    settings = replace(settings, absent=baseline.absent, listed=baseline.listed)
     documents = (
         *sources.documents,
         *build_overrides(reconcile_flags, baseline, sources.documents, settings),

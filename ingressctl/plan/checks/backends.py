@@ -34,7 +34,7 @@ def list_backends(context: CheckContext) -> Iterator[RouteBackend]:
     for ref, obj in context.list_objects(HTTP_ROUTE):
         for rule in get_spec(obj).get("rules") or ():
             for backend in rule.get("backendRefs") or ():
-                if backend.get("kind", "Service") == "Service":
+                if backend.get("kind", "Service") == "Service" and not backend.get("group"):
                     namespace = str(backend.get("namespace") or ref.namespace)
                     target = Ref(*SERVICE, namespace, str(backend.get("name")))
                     yield RouteBackend(ref, target, int(backend.get("port") or 0))

@@ -1,7 +1,7 @@
 """Check that the gateways and classes that routes refer to exist and are usable.
 
-A missing gateway is an error only if the snapshot has other gateways of that kind. Otherwise the
-input may simply not include gateways.
+A missing gateway is an error only on a cluster, or if the input has other gateways of that kind.
+Otherwise the input may simply not include gateways.
 """
 
 from __future__ import annotations
@@ -23,12 +23,16 @@ from ingressctl.core.world import Kind
 from ingressctl.providers.istio import gateways as istio
 
 GATEWAY_CLASS: Kind = ("gateway.networking.k8s.io", "GatewayClass")
+GRPC_ROUTE: Kind = ("gateway.networking.k8s.io", "GRPCRoute")
+LISTENER_SET: Kind = ("gateway.networking.k8s.io", "ListenerSet")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report missing or unhealthy gateways and missing classes."""
     yield from _check_parents_exist(_list_istio_parents(context), ISTIO_GATEWAY, context)
     yield from _check_parents_exist(_list_gateway_api_parents(context), GATEWAY, context)
+    listener_sets = _list_gateway_api_parents(context, LISTENER_SET)
+    yield from _check_parents_exist(listener_sets, LISTENER_SET, context)
     yield from _check_ingress_classes(context)
     yield from _check_gateway_health(context)
 
@@ -40,10 +44,15 @@ def _list_istio_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
                 yield ref, istio.qualify_name(str(gateway), ref.namespace)
 
 
-def _list_gateway_api_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
-    for ref, obj in context.list_objects(HTTP_ROUTE):
-        for parent in get_spec(obj).get("parentRefs") or ():
-            if parent.get("kind", "Gateway") == "Gateway":
+def _list_gateway_api_parents(
+    context: CheckContext, kind: Kind = GATEWAY
+) -> Iterator[tuple[Ref, str]]:
+    children = (HTTP_ROUTE, GRPC_ROUTE, LISTENER_SET)
+    for ref, obj in (item for child in children for item in context.list_objects(child)):
+        spec = get_spec(obj)
+        parents = [spec.get("parentRef")] if ref[:2] == LISTENER_SET else spec.get("parentRefs")
+        for parent in parents or ():
+            if parent and parent.get("kind", "Gateway") == kind[1]:
                 yield ref, f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
 
 
@@ -51,7 +60,7 @@ def _check_parents_exist(
     parents: Iterable[tuple[Ref, str]], kind: Kind, context: CheckContext
 ) -> Iterator[Finding]:
     """Report an error per route, or a note per gateway if the input has no gateways."""
-    known = bool(context.world.list(kind))
+    known = kind in context.settings.listed or context.world.holds(kind)
     absent: dict[Ref, dict[Ref, None]] = {}
     for route, gateway in parents:
         namespace, _, name = gateway.rpartition("/")

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import get_traits
+from ingressctl.core.ports import get_traits, list_route_kinds
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
@@ -29,7 +29,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
         traits = get_traits(provider)
         if not traits.check_routes:
             continue
-        objects = [obj for kind in provider.kinds for obj in context.world.list(kind)]
+        objects = [obj for kind in list_route_kinds(provider) for obj in context.world.list(kind)]
         if not objects or (
             traits.check_requires and not context.world.holds(traits.check_requires)
         ):

@@ -6,6 +6,7 @@ The result is sorted so that the output is deterministic.
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.outcome import Finding
@@ -13,7 +14,15 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
-from ingressctl.plan.checks import backends, finding_report, gateways, inputs, listeners, shadowing
+from ingressctl.plan.checks import (
+    backend_refs,
+    backends,
+    finding_report,
+    gateways,
+    inputs,
+    listeners,
+    shadowing,
+)
 from ingressctl.plan.guard import approval
 from ingressctl.plan.simulate import admission_review
 from ingressctl.plan.simulate.engine import Simulation
@@ -25,6 +34,7 @@ CHECKS: tuple[Check, ...] = (
     listeners.check,
     shadowing.check,
     backends.check,
+    backend_refs.check,
     *source_registry.CHECKS,
     approval.check,
 )
@@ -46,6 +56,8 @@ def check_objects(
 ) -> tuple[Finding, ...]:
     """Return the check findings for `refs` and the objects generated from them."""
     owners = map_owners(simulation)
+    # Only `check` fails on a cluster whose gateways are not installed yet.
+    settings = replace(settings, listed=frozenset())
     findings = (
         finding
         for finding in _run_checks(simulation, base, settings)

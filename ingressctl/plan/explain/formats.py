@@ -7,7 +7,7 @@ from typing import Any
 
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Hop, Loss, NoRoute
+from ingressctl.core.table import Hop, Loss, NoRoute, Request
 from ingressctl.plan.explain import hop_timeouts
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
 
@@ -41,8 +41,10 @@ def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]
         yield f"{inner}{answer.status}: {_format_no_route(answer)}"
     if isinstance(answer, Hop):
         yield from (f"{inner}{line}" for line in _format_hop(attempt, answer))
-        for branch in attempt.branches:
-            yield from _format_branch(branch, inner, trace)
+        for index, branch in enumerate(attempt.branches):
+            backend, *next_hops = _format_branch(branch, inner, trace)
+            changes = _format_changes(answer, answer.for_backend(index))
+            yield from (backend, *(f"{inner}       {line}" for line in changes), *next_hops)
     if trace:
         yield from (f"{inner}skipped: {line}" for line in map(_format_skipped_rule, answer.losers))
 
@@ -57,19 +59,26 @@ def _format_no_route(answer: NoRoute) -> str:
 def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
     rule, request = hop.rule, attempt.request
     yield f"rule     {rule.source} {rule.name}, host {hop.virtual_host}"
-    if hop.host != request.host:
-        yield f"host     {request.host} -> {hop.host}"
-    if hop.path != request.path:
-        yield f"path     {request.path} -> {hop.path}"
-    for name, value in hop.headers.items():
-        if request.headers.get(name) != value:
-            yield f"header   {name}: {value}"
+    yield from _format_changes(request, hop)
     for backend, share in attempt.mirrors:
         yield f"mirror   {_format_percent(share)} to {backend}; its responses are dropped"
     if rule.status:
         yield f"returns  {rule.status}"
+        if hop.location:
+            yield f"location {hop.location}"
     elif attempt.limit is not None:
         yield f"timeout  {attempt.limit.text}"
+
+
+def _format_changes(before: Request | Hop, hop: Hop) -> Iterator[str]:
+    if hop.host != before.host:
+        yield f"host     {before.host} -> {hop.host}"
+    if hop.path != before.path:
+        yield f"path     {before.path} -> {hop.path}"
+    for name, value in hop.headers.items():
+        if before.headers.get(name) != value:
+            yield f"header   {name}: {value}"
+    yield from (f"header   {name} removed" for name in before.headers if name not in hop.headers)
 
 
 def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
@@ -152,6 +161,11 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
             "limitSeconds": attempt.limit.seconds if attempt.limit else None,
             "backends": [_branch_to_json(branch) for branch in attempt.branches],
         }
+        if answer.location:
+            body["location"] = answer.location
+        for backend, hop in zip(body["backends"], answer.backend_hops, strict=False):
+            if hop.path != answer.path:
+                backend["path"] = hop.path
     if attempt.unknown:
         body["unknown"] = attempt.unknown
     if attempt.mirrors:

@@ -142,13 +142,17 @@ def _trace_answer(
 
 
 def _trace_branches(
-    table: Table, request: Request, hop: Hop, trace: _Trace, seen: Seen
+    table: Table, request: Request, rule_hop: Hop, trace: _Trace, seen: Seen
 ) -> Iterator[Branch]:
-    refused = {item.split: item for item in hop.rule.refused}
-    for split, share in hop.rule.shares():
+    refused = {item.split: item for item in rule_hop.rule.refused}
+    for index, (split, share) in enumerate(rule_hop.rule.shares()):
+        hop = rule_hop.for_backend(index)
         headers = dict(hop.headers)
         host = set_headers(headers, SetHeaders(split.headers), hop.host)
         branch = Branch(split, share, backend_name(split, trace.reads), host, headers)
+        if hop.location:
+            yield replace(branch, status=hop.rule.status, reason=f"Location: {hop.location}")
+            continue
         rejection = refused.get(split)
         if rejection is not None:
             finding = Finding.of(

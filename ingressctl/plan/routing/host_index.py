@@ -78,6 +78,7 @@ def _list_ingress_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
 _HOSTS: Mapping[Kind, Callable[[Mapping[str, Any]], Iterator[str]]] = {
     ("networking.istio.io", "VirtualService"): _list_virtual_service_hosts,
     ("gateway.networking.k8s.io", "HTTPRoute"): _list_http_route_hosts,
+    ("gateway.networking.k8s.io", "GRPCRoute"): _list_http_route_hosts,
     ("networking.k8s.io", "Ingress"): _list_ingress_hosts,
     ("", "Service"): lambda _: iter(()),
 }

@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import list_route_kinds
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request, Table
 from ingressctl.core.world import Reads, World
@@ -50,7 +51,8 @@ class HostTables:
         domain = reads.settings.cluster_domain
         self._indexes = {
             name: HostIndex(
-                (obj for kind in provider.kinds for obj in reads.list(kind)), cluster_domain=domain
+                (obj for kind in list_route_kinds(provider) for obj in reads.list(kind)),
+                cluster_domain=domain,
             )
             for name, provider in sorted(reads.providers.items())
             if provider.kinds
@@ -81,7 +83,8 @@ class HostTables:
         """Return one table per provider, covering all hosts."""
         tables = (
             self._build_table(
-                name, tuple(obj for kind in provider.kinds for obj in self.reads.list(kind))
+                name,
+                tuple(obj for kind in list_route_kinds(provider) for obj in self.reads.list(kind)),
             )
             for name, provider in sorted(self.reads.providers.items())
             if provider.kinds

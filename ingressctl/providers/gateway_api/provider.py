@@ -23,7 +23,7 @@ from ingressctl.core.ports import (
 )
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.gateway_api import backends, emit, overflow, read, status
+from ingressctl.providers.gateway_api import backends, emit, overflow, read, route_rules, status
 
 HTTP_ROUTE: Kind = ("gateway.networking.k8s.io", "HTTPRoute")
 
@@ -40,6 +40,7 @@ class GatewayAPI:
         gateway_kinds=(GATEWAY,),
         check_requires=GATEWAY,
         in_cluster_split="mesh",
+        extra_route_kinds=(route_rules.GRPC_ROUTE,),
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
         "regex-rewrite",

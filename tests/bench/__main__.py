@@ -132,6 +132,19 @@ BENCHMARKS = (
         ),
     ),
     Benchmark(
+        "traffic",
+        ("-m", "tests.bench.traffic", "1000", "10000"),
+        tuple(
+            row
+            for case in ("new", "edit", "domain")
+            for row in (
+                (f"{case}_added", f"traffic report, 1,000 services, {case}: added", "%", "<= 30"),
+                (f"{case}_growth", f"preview with report, {case}: 10,000 / 1,000", "", "<= 12"),
+            )
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "envoy",
         ("-m", "tests.bench.envoy_change"),
         (

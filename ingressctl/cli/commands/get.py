@@ -19,6 +19,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import printer_columns, table_format
 from ingressctl.cli.output.console import Printer, wrap_in_list
 from ingressctl.cli.output.printer_columns import TextTable
+from ingressctl.cli.output.progress import Progress
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan import kind_names, registry
 from ingressctl.plan.describe import route_rows, tag_routes
@@ -30,6 +31,8 @@ from ingressctl.plan.routing.effective_state import EffectiveState
 
 ROUTES = "routes"
 """A pseudo-kind that selects the routes of every provider."""
+
+HTML = "html"
 
 NOT_ROUTES: frozenset[Kind] = frozenset({("", "Service")})
 """Kinds that providers write but that are not routes."""
@@ -48,8 +51,8 @@ class ListFlags:
         typer.Option(
             "-o",
             "--output",
-            metavar="wide|name|json|yaml|jsonpath=",
-            autocompletion=options.complete_from(*table_format.FORMS),
+            metavar="wide|name|json|yaml|html|jsonpath=",
+            autocompletion=options.complete_from(*table_format.FORMS, HTML),
             help="Output format [default: a table].",
         ),
     ] = ""
@@ -95,24 +98,31 @@ def command(
       ingressctl get isvc/model -f model.yaml -o yaml --against none
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        table_format.validate_format(table.form)
+        if table.form != HTML:
+            table_format.validate_format(table.form)
+        elif kind != ROUTES:
+            raise CommandError.of(
+                "-o html only applies to routes", "run ingressctl get routes -o html"
+            )
         selector = label_selector.parse(table.selector)
         requested_kinds, object_name = _parse_arguments(kind, name)
-        context = command_context.build(
-            input_flags,
-            reconcile_flags,
-            provider_flags,
-            base,
-            printer,
-            need_files=False,
-            whole=True,
-            with_descendants=any(
-                item.identity in requested_kinds for item in kind_names.DESCENDANT_RESOURCES
-            ),
-        )
-        state = effective_state.compute(
-            context.overlay, context.settings, now=context.now, providers=context.providers
-        )
+        with Progress("Reading objects", quiet=printer.quiet) as progress:
+            context = command_context.build(
+                input_flags,
+                reconcile_flags,
+                provider_flags,
+                base,
+                printer,
+                need_files=False,
+                whole=True,
+                with_descendants=any(
+                    item.identity in requested_kinds for item in kind_names.DESCENDANT_RESOURCES
+                ),
+            )
+            progress.step = "Reconciling"
+            state = effective_state.compute(
+                context.overlay, context.settings, now=context.now, providers=context.providers
+            )
         failed = diagnostics.report_failures(state, context, printer)
         namespace = _select_namespace(input_flags, context, table.all_namespaces)
         query = _Query(context, state, requested_kinds, object_name, selector, namespace)
@@ -259,12 +269,43 @@ def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
             )
         for line in tag_routes.format_sections(query.tags):  # stdout stays a plain table
             printer.info(line)
+    elif output_format == HTML:
+        with Progress("Checking routes", quiet=printer.quiet):
+            text = _render_route_map(query)
+        printer.print_raw(text)
     elif output_format == "name":
         printer.print_lines(map(_format_name, query.objects))
     else:
         table_format.print_structured(
             wrap_in_list(map(_strip_managed_fields, query.objects)), output_format, printer
         )
+
+
+def _render_route_map(query: _Query) -> str:
+    from ingressctl.cli.output.route_map import content, page
+    from ingressctl.plan.checks import runner
+    from ingressctl.plan.simulate import engine
+    from ingressctl.plan.traffic import snapshots
+
+    def is_included(ref: Ref) -> bool:
+        objects = (state.reads.world.get(item) or {} for item in (ref, state.find_owner(ref)))
+        return query.namespace in ("", ref.namespace) and query.selector.selects(
+            {key: value for obj in objects for key, value in labels_of(obj).items()}
+        )
+
+    context = query.context
+    state = snapshots.read_state(query.reads, query.state.extra_tables)
+    simulation = engine.run(
+        query.state.world, context.settings, now=context.now, providers=context.providers
+    )
+    found = runner.collect_findings(
+        simulation, base=context.overlay.world, settings=context.settings
+    )
+    selected = (item for item in found if any(map(is_included, item.refs)))
+    findings = diagnostics.prepare_findings(selected, context, options.ExitFlags())
+    return page.render(
+        content.build(state, tags=query.tags, findings=findings, include=is_included)
+    )
 
 
 def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterable[TextTable]:

@@ -8,14 +8,19 @@ import typer
 
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs import command_context
-from ingressctl.cli.output import console, preview_format
+from ingressctl.cli.output import console, preview_format, traffic_format
+from ingressctl.cli.output.progress import Progress
+from ingressctl.cli.output.route_map import content, page
 from ingressctl.core import lowering
 from ingressctl.core.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import builder, redaction
 from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.traffic import report
 
-OutputFormat = Literal["diff", "human", "summary", "yaml", "json", "github"]
+OutputFormat = Literal[
+    "diff", "human", "summary", "yaml", "json", "github", "traffic", "traffic-json", "html"
+]
 
 
 @options.command
@@ -23,13 +28,21 @@ def command(
     *,
     input_flags: options.InputFlags,
     output_format: Annotated[
-        OutputFormat, typer.Option("-o", "--output", help="Output format.")
+        OutputFormat,
+        typer.Option(
+            "-o",
+            "--output",
+            metavar="FORMAT",
+            help="Output format: diff, human, summary, traffic, traffic-json, html, github, "
+            "yaml or json.",
+        ),
     ] = "diff",
     show_all: Annotated[
         bool,
         typer.Option(
             "--show-all",
-            help="Include status, server metadata, API defaults and findings about defaults.",
+            help="Include status, server metadata, API defaults, findings about defaults "
+            "and every affected URL.",
         ),
     ] = False,
     reconcile_flags: options.SimulationFlags,
@@ -43,6 +56,7 @@ def command(
     The objects in the files are reconciled and compared with a cluster, a directory or an empty
     state. The cluster is never modified. Each input object is listed with the objects generated
     from it. A change caused by a compatibility switch is labeled with that switch.
+    -o traffic reports the effect on requests instead, and -o html draws it on a route map.
 
     Exits with 1 if anything would change or a finding reaches the --fail-on level, and with 2 if
     an object is rejected or fails to reconcile.
@@ -54,16 +68,31 @@ def command(
       ingressctl preview -f model.yaml --set config-domain.data.example.org=
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        context = command_context.build(input_flags, reconcile_flags, provider_flags, base, printer)
-        result = builder.build_preview(
-            context.overlay,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            everything=show_all,
-        )
+        with Progress("Reading manifests", quiet=printer.quiet) as progress:
+            context = command_context.build(
+                input_flags, reconcile_flags, provider_flags, base, printer
+            )
+            progress.step = f"Reconciling {len(context.overlay.inputs):,} objects"
+            result = builder.build_preview(
+                context.overlay,
+                context.settings,
+                now=context.now,
+                providers=context.providers,
+                everything=show_all,
+            )
+            progress.step = "Comparing routes"
+            traffic = report.build_report(
+                result, context.settings, now=context.now, providers=context.providers
+            )
         findings = diagnostics.prepare_findings(
-            (*context.overlay.duplicates, *result.rejections, *result.findings), context, exit_flags
+            (
+                *context.overlay.duplicates,
+                *result.rejections,
+                *result.findings,
+                *report.iter_findings(traffic.changes),
+            ),
+            context,
+            exit_flags,
         )
         findings = tuple(
             finding
@@ -80,7 +109,7 @@ def command(
             or finding_report.has_provider_failure(result.findings)
         )
         if not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
-            _print(result, findings, output_format, printer, everything=show_all)
+            _print(result, traffic, findings, output_format, printer, everything=show_all)
         diagnostics.exit_command(
             failed=failed,
             has_changes=any(True for _ in result.iter_changes()),
@@ -103,6 +132,7 @@ def _is_about_defaults(finding: Finding, context: command_context.CommandContext
 
 def _print(
     result: Preview,
+    traffic: report.TrafficReport,
     findings: tuple[Finding, ...],
     output_format: OutputFormat,
     printer: console.Printer,
@@ -115,7 +145,22 @@ def _print(
         printer.info(preview_format.format_totals(result, findings))
         return
     if output_format == "github":
-        printer.print_lines(preview_format.format_github(result, findings))
+        printer.print_lines(preview_format.format_github(result, findings, traffic.changes))
+        return
+    if output_format == "traffic":
+        printer.print_lines(
+            traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
+        )
+        printer.print_lines([preview_format.format_totals(result, findings)])
+        return
+    if output_format == "traffic-json":
+        printer.print_json(traffic_format.to_json(traffic.changes, findings))
+        return
+    if output_format == "html":
+        data = content.build(
+            traffic.after, tags=result.tags, findings=findings, changes=traffic.changes
+        )
+        printer.print_raw(page.render(data))
         return
     formatter = {
         "diff": preview_format.format_diff,
@@ -125,4 +170,6 @@ def _print(
     printer.print_lines(formatter(result, printer.paint))
     if output_format != "summary":
         printer.print_lines(preview_format.format_sample_requests(result))
+    if output_format == "diff":
+        printer.print_lines(traffic_format.format_summary(traffic.changes, printer.paint))
     printer.print_lines([preview_format.format_totals(result, findings)])

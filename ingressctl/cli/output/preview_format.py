@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import html
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.cli.output import markdown, traffic_format
 from ingressctl.cli.output.console import Colorizer, format_finding, pluralize
 from ingressctl.core import differences
 from ingressctl.core.outcome import Finding
@@ -14,6 +16,7 @@ from ingressctl.plan.manifests import yaml_writer
 from ingressctl.plan.preview import diff
 from ingressctl.plan.preview.builder import Preview, Section
 from ingressctl.plan.preview.diff import Change, FieldChange
+from ingressctl.plan.traffic.model import TrafficChange
 
 COLORS: Mapping[str, str] = {"+": "green", "-": "red", "~": "yellow", "@": "cyan"}
 BodyFormatter = Callable[[Change, str], Iterable[str]]
@@ -35,12 +38,22 @@ def format_summary(preview: Preview, paint: Colorizer) -> Iterator[str]:
     return _format_sections(preview, lambda *_: (), paint)
 
 
-def format_github(preview: Preview, findings: tuple[Finding, ...]) -> Iterator[str]:
-    """Format a Markdown comment with totals, findings and collapsed diffs."""
+def format_github(
+    preview: Preview, findings: tuple[Finding, ...], traffic: tuple[TrafficChange, ...] = ()
+) -> Iterator[str]:
+    """Format a Markdown comment with totals, traffic changes, findings and collapsed diffs."""
     yield f"### ingressctl preview: {format_totals(preview, findings)}"
     yield ""
-    for finding in findings:
-        yield f"- {' '.join(format_finding(finding, Colorizer(False)))}"
+    if traffic:
+        yield from ("#### Traffic", "")
+        yield from markdown.format_block(
+            traffic_format.format_report(traffic, Colorizer(False)), "text"
+        )
+        yield ""
+    for group in finding_report.group_findings(findings):
+        text = markdown.format_code(" ".join(format_finding(group.finding, Colorizer(False))))
+        others = f" and {pluralize(len(group.others), 'other object')}" if group.others else ""
+        yield f"- {text}{others}"
     for line in format_switches(preview):
         yield f"- {line}"
     for section in preview.sections:
@@ -52,17 +65,21 @@ def _format_collapsed(section: Section) -> Iterator[str]:
     title = _format_title(section.own, Colorizer(False)) if section.own else str(section.ref)
     yield f"<details><summary>{_escape_html(title)}</summary>"
     yield ""
-    yield "```diff"
+    yield from markdown.format_block(_format_diffs(section), "diff")
+    yield from ("", "</details>", "")
+
+
+def _format_diffs(section: Section) -> Iterator[str]:
     for change in section.iter_changes():
         if change is not section.own:
             yield f"# {_format_title(change, Colorizer(False))}"
         if change is not section.own or change.action != "created":
             yield from diff.format_unified(change)
-    yield from ("```", "", "</details>", "")
 
 
 def _escape_html(text: str) -> str:
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
+    """Escape text and keep it on one line, because a blank line ends an HTML block."""
+    return html.escape(" ".join(text.splitlines()), quote=False)
 
 
 def format_totals(preview: Preview, findings: tuple[Finding, ...]) -> str:

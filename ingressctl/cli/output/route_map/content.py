@@ -1,0 +1,136 @@
+"""Collect the rows of the route map: one for each gateway, host and owner."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from ingressctl.api.formats import re2
+from ingressctl.api.refs import Ref
+from ingressctl.cli.output import traffic_format
+from ingressctl.cli.output.console import Colorizer, format_findings
+from ingressctl.core import findings as definitions
+from ingressctl.core.outcome import Finding
+from ingressctl.core.table import TableMatch, TableRule, header_matches
+from ingressctl.plan.describe import route_rows
+from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.routing_state import RoutingState, format_backend, format_response
+
+
+@dataclass
+class _Row:
+    """`notes` maps a text to its CSS class."""
+
+    gateway: str
+    host: str
+    owner: str
+    visibility: str
+    rules: list[dict[str, Any]] = field(default_factory=list)
+    tags: list[str] = field(default_factory=list)
+    notes: dict[str, str] = field(default_factory=dict)
+
+
+class _Rows(dict[tuple[str, str, Ref], _Row]):
+    """Rows by gateway, host and owner, created on first use."""
+
+    def __init__(self, state: RoutingState) -> None:
+        super().__init__()
+        self._state = state
+
+    def __missing__(self, key: tuple[str, str, Ref]) -> _Row:
+        gateway, host, owner = key
+        visibility = "public" if self._state.is_public(gateway) else "cluster-local"
+        return self.setdefault(key, _Row(gateway or "default", host, str(owner), visibility))
+
+
+def build(
+    state: RoutingState,
+    *,
+    tags: Iterable[TagRoute],
+    findings: tuple[Finding, ...],
+    changes: tuple[TrafficChange, ...] = (),
+    include: Callable[[Ref], bool] = lambda _: True,
+) -> dict[str, Any]:
+    """Return the page's data. `include` selects routes by the object that defines them."""
+    rows = _Rows(state)
+    for gateway, host, rule in _iter_rules(state):
+        if include(rule.source) and (described := _describe_rule(rule, gateway, host, state)):
+            rules = rows[gateway, host, state.find_owner(rule.source)].rules
+            if described not in rules:
+                rules.append(described)
+    for refusal in (
+        item for table in state.tables for item in table.refusals if include(item.source)
+    ):
+        for host in refusal.hosts or ("*",):
+            row = rows[refusal.entry, host, state.find_owner(refusal.source)]
+            row.notes[f"Rejected: {refusal.reason}"] = "error"
+    for change in changes:
+        if destination := change.after or change.before:
+            text = f"{traffic_format.TITLES[change.kind]}: {change.detail or change.subject}"
+            rows[destination.gateway, change.host, change.owner].notes[text] = change.kind
+    _annotate(rows, state, tags, findings)
+    ordered = sorted(
+        rows.values(),
+        key=lambda row: (not row.notes, row.visibility != "public", row.gateway, row.host),
+    )
+    return {
+        "rows": [vars(row) for row in ordered],
+        "traffic": list(traffic_format.format_report(changes, Colorizer(False))) if changes else [],
+        "findings": list(format_findings(findings, Colorizer(False))),
+    }
+
+
+def _iter_rules(state: RoutingState) -> Iterator[tuple[str, str, TableRule]]:
+    for host, items in state.hosts.items():
+        for item in () if state.is_short_form(host) else items:
+            for gateway in item.entries or ("",):
+                yield from ((gateway, host, rule) for rule in item.rules)
+
+
+def _describe_rule(rule: TableRule, gateway: str, host: str, state: RoutingState) -> dict[str, Any]:
+    """Return nothing if the rule only applies to other gateways or hosts."""
+    matches = [item for item in rule.matches if _is_applicable(item, gateway, host)]
+    if rule.matches and not matches:
+        return {}
+    errors = {item.split: f" ({item.reason})" for item in rule.refused}
+    backends = [
+        (format_backend(split) + errors.get(split, ""), round(share * 100, 2))
+        for split, share in rule.shares()
+    ]
+    return {
+        "matches": list(dict.fromkeys(map(route_rows.format_match, matches))) or ["/*"],
+        "backends": [(format_response(rule), 100)] if rule.status else backends,
+        "details": [
+            *(f"continues at {name}" for name in state.list_next_hosts(rule, host)),
+            *(f"mirrors {share:.0%} to {format_backend(split)}" for split, share in rule.mirrors),
+            *filter(None, (rule.timeout and f"timeout {rule.timeout}", rule.note)),
+        ],
+    }
+
+
+def _is_applicable(match: TableMatch, gateway: str, host: str) -> bool:
+    if match.entries and gateway not in match.entries:
+        return False
+    authorities = (item for item in match.match.headers if item.name in route_rows.HOST_HEADERS)
+    with suppress(re2.PatternError):
+        return "*" in host or all(header_matches(item, host) for item in authorities)
+    return True
+
+
+def _annotate(
+    rows: _Rows, state: RoutingState, tags: Iterable[TagRoute], findings: tuple[Finding, ...]
+) -> None:
+    tags_by_host: dict[tuple[str, Ref], set[str]] = {}
+    for tag in tags:
+        tags_by_host.setdefault((tag.host, tag.service), set()).add(tag.tag)
+    notes: dict[Ref, dict[str, str]] = {}
+    for finding in filter(definitions.is_warning_or_error, findings):
+        text = f"{finding.code}: {definitions.format_message(finding)}"
+        for ref in finding.refs:
+            notes.setdefault(state.find_owner(ref), {})[text] = definitions.get_level(finding)
+    for (_, host, owner), row in rows.items():
+        row.tags = sorted(tags_by_host.get((host, owner), ()))
+        row.notes |= notes.get(owner, {})

@@ -1,0 +1,61 @@
+"use strict";
+const PAGE_SIZE = 200;
+const byId = (id) => document.getElementById(id);
+const data = JSON.parse(byId("data").textContent);
+const searchTexts = data.rows.map((row) =>
+  [row.gateway, row.host, row.owner, row.visibility, row.tags, Object.keys(row.notes), row.rules.map(Object.values)]
+    .flat(Infinity).join(" ").toLowerCase());
+
+// append() turns strings into text nodes, so input is never parsed as HTML.
+function element(tag, className, ...children) {
+  const node = document.createElement(tag);
+  if (className) node.className = className;
+  node.append(...children);
+  return node;
+}
+
+function renderBackend([name, percent]) {
+  const meter = Object.assign(element("meter", ""), { max: 100, value: percent });
+  return element("div", "", meter, `${percent}% ${name}`);
+}
+
+function renderRule(rule) {
+  return element("div", "rule",
+    element("div", "", ...rule.matches.map((match) => element("code", "", match))),
+    element("div", "", ...rule.backends.map(renderBackend), element("div", "muted", rule.details.join(", "))));
+}
+
+function renderRow(row) {
+  const tags = row.tags.map((tag) => element("span", "badge", `tag ${tag}`));
+  return element("article", "",
+    element("div", "", element("strong", "", row.host), element("div", "muted", row.owner), ...tags),
+    element("div", "", ...row.rules.map(renderRule)),
+    ...Object.entries(row.notes).map(([text, kind]) => element("div", `note ${kind}`, text)));
+}
+
+function render(limit) {
+  const words = byId("search").value.toLowerCase().split(/\s+/);
+  const onlyFlagged = byId("flagged").checked;
+  const rows = data.rows.filter((row, index) =>
+    (!onlyFlagged || Object.keys(row.notes).length) && words.every((word) => searchTexts[index].includes(word)));
+  const sections = new Map();
+  for (const row of rows.slice(0, limit)) {
+    if (!sections.has(row.gateway)) {
+      const title = element("h2", "", `Gateway ${row.gateway} `, element("span", "badge", row.visibility));
+      sections.set(row.gateway, element("section", "", title));
+    }
+    sections.get(row.gateway).append(renderRow(row));
+  }
+  byId("routes").replaceChildren(...(rows.length ? sections.values() : ["No routes found."]));
+  byId("count").textContent = `${rows.length} of ${data.rows.length} routes`;
+  byId("more").hidden = rows.length <= limit;
+  byId("more").onclick = () => render(limit + PAGE_SIZE);
+}
+
+for (const id of ["traffic", "findings"]) {
+  byId(id).hidden = !data[id].length;
+  byId(id).querySelector("pre").textContent = data[id].join("\n");
+}
+for (const id of ["search", "flagged"]) byId(id).addEventListener("input", () => render(PAGE_SIZE));
+byId("search").value = new URLSearchParams(location.hash.slice(1)).get("q") ?? "";
+byId("search").dispatchEvent(new Event("input"));

@@ -1,0 +1,1 @@
+"""Report what a change does to traffic, by comparing route tables."""

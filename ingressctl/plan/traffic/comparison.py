@@ -1,0 +1,295 @@
+"""Compare two routing states by evaluating the same requests against both.
+
+Only hosts whose rules differ at some hop are probed. A change is reported only with a request that
+demonstrates it, so renaming or reordering rules without effect reports nothing.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Literal
+
+from ingressctl.api.refs import is_alias
+from ingressctl.core import values
+from ingressctl.core.table import Request, TableMatch, VirtualHost, host_matches
+from ingressctl.plan.describe.route_rows import HOST_HEADERS
+from ingressctl.plan.routing import cluster_dns
+from ingressctl.plan.routing.gateway_topology import MESH
+from ingressctl.plan.traffic import probes
+from ingressctl.plan.traffic.exposure import Exposure
+from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange, format_shares
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+Listener = tuple[Literal["http", "https"], int]
+Effect = tuple[ChangeKind, str]
+Answers = dict[str, Destination]
+"""The destination of one request at each gateway that answers it."""
+
+_DEFAULT_LISTENERS: tuple[Listener, ...] = (("http", 80), ("https", 443))
+_WILDCARD_LABEL = "any-host"
+
+
+def compare(before: RoutingState, after: RoutingState) -> tuple[TrafficChange, ...]:
+    """Return the route changes, sorted by host."""
+    comparison = _Comparison(before, after)
+    return tuple(
+        change for host in comparison.list_hosts() for change in comparison.compare_host(host)
+    )
+
+
+class _Comparison:
+    def __init__(self, before: RoutingState, after: RoutingState) -> None:
+        self.before, self.after = before, after
+        self.hosts = before.hosts.keys() | after.hosts.keys()
+        self.exposure = Exposure(before, after)
+
+    def list_hosts(self) -> list[str]:
+        """Return the host patterns, and the hosts that rules single out below a wildcard."""
+        authorities = {
+            value.partition(":")[0]
+            for state in (self.before, self.after)
+            for host, items in state.hosts.items()
+            if host.startswith("*")
+            for match in _list_matches(items)
+            for header in match.match.headers
+            if header.name in HOST_HEADERS
+            for value in probes.list_values(header)
+            if host_matches(host, value)
+        }
+        return sorted(
+            host
+            for host in self.hosts | authorities
+            if not self.before.is_short_form(host) and not self.after.is_short_form(host)
+        )
+
+    def compare_host(self, host: str) -> Iterator[TrafficChange]:
+        old, new = _collect_hops(self.before, host), _collect_hops(self.after, host)
+        if old == new and self.before.topology.private == self.after.topology.private:
+            return
+        matches = _list_matches(old + new)
+        for is_public in (True, False):
+            sides = (
+                _group_by_gateway(self.before, host, is_public),
+                _group_by_gateway(self.after, host, is_public),
+            )
+            if not any(sides):
+                continue
+            listening = [
+                item
+                for side in sides
+                for name in side
+                if is_public or name == MESH
+                for item in side[name]
+            ]
+            for scheme, port in _list_listeners(listening, matches):
+                name = host.replace("*", _WILDCARD_LABEL)
+                requests = [
+                    Request(probe.method, name, probe.path, probe.headers, "", scheme, port)
+                    for probe in probes.list_probes(matches)
+                ]
+                yield from self._compare_requests(host, is_public, requests, *map(list, sides))
+
+    def _compare_requests(
+        self,
+        host: str,
+        is_public: bool,
+        requests: list[Request],
+        old_gateways: list[str],
+        new_gateways: list[str],
+    ) -> Iterator[TrafficChange]:
+        found: dict[object, TrafficChange] = {}
+        still_served: set[str] = set()
+        for request in requests:
+            before = self._resolve(self.before, request, old_gateways)
+            after = self._resolve(self.after, request, new_gateways)
+            if after:
+                still_served.update(item.match for item in before.values())
+            for old, new in _pair(before, after):
+                effects = self._list_effects(request, old, new, is_public)
+                for kind, detail in (*effects, *_compare_gateways(before, after)):
+                    main = (old if kind == "shadowed" else new) or old
+                    assert main is not None
+                    texts = (old.match if old else "", new.match if new else "")
+                    key = (kind, main.owner, texts, "" if kind == "rewrite" else detail)
+                    if key not in found:
+                        url = _format_url(host, request, texts)
+                        found[key] = TrafficChange(
+                            kind, main.owner, url, detail, host, is_public, request, old, new
+                        )
+        for change in found.values():
+            is_partial = (
+                change.kind == "lost" and change.before and change.before.match in still_served
+            )
+            yield values.replace(change, detail="some requests only") if is_partial else change
+
+    def _resolve(self, state: RoutingState, request: Request, gateways: list[str]) -> Answers:
+        answers = {}
+        for gateway in gateways:
+            # The Service of a private gateway may map any port to its listener.
+            port = request.port if gateway == MESH or state.is_public(gateway) else 0
+            sent = Request(
+                request.method,
+                request.host,
+                request.path,
+                request.headers,
+                gateway,
+                request.scheme,
+                port,
+            )
+            if destination := state.resolve(sent, self.hosts):
+                answers[gateway] = destination
+        return answers
+
+    def _list_effects(
+        self, request: Request, old: Destination | None, new: Destination | None, is_public: bool
+    ) -> Iterator[Effect]:
+        if new is None:
+            if old and _is_called_directly(self.after, request, old):
+                yield "backend", f"{format_shares(old.backends)} -> the host itself"
+            else:
+                yield "lost", ""
+            return
+        is_exposed = is_public and self._was_private(request, old, new)
+        if is_exposed:
+            yield "public", ""
+        if old is not None:
+            if old.owner != new.owner and self._is_still_defined(old, request):
+                yield "shadowed", f"by {new.owner}"
+            yield from _compare_destinations(old, new)
+        elif _is_called_directly(self.before, request, new):
+            yield "backend", f"the host itself -> {format_shares(new.backends)}"
+        elif not is_exposed:
+            yield "new", ""
+
+    def _was_private(self, request: Request, old: Destination | None, new: Destination) -> bool:
+        if old is not None:
+            return old.services != new.services and self.exposure.was_private(new, is_new_url=False)
+        private = self._resolve(
+            self.before, request, list(_group_by_gateway(self.before, request.host, False))
+        )
+        if any(
+            item.owner == new.owner or item.backends == new.backends for item in private.values()
+        ):
+            public = list(_group_by_gateway(self.before, request.host, True))
+            return not self._resolve(self.before, replace(request, port=0), public)
+        return self.exposure.was_private(new, is_new_url=True)
+
+    def _is_still_defined(self, old: Destination, request: Request) -> bool:
+        stored = self.after.reads.world.get(old.rule.source)
+        previous = self.before.reads.world.get(old.rule.source)
+        return bool(stored and previous and stored.get("spec") == previous.get("spec")) or any(
+            (rule.source, rule.matches) == (old.rule.source, old.rule.matches)
+            for item in self.after.find_virtual_hosts(request.host)
+            for rule in item.rules
+        )
+
+
+def _is_called_directly(state: RoutingState, request: Request, routed: Destination) -> bool:
+    """Return whether mesh clients reach the host in a state that has no route for it."""
+    if routed.gateway != MESH or MESH in _group_by_gateway(state, request.host, False):
+        return False
+    ref = cluster_dns.parse_service_host(request.host, state.reads.settings.cluster_domain)
+    if ref and (service := state.reads.world.get(ref)):
+        return not is_alias(service)
+    # The Service behind a route that a user wrote is often not part of the input.
+    return any(routed.owner[:2] in provider.kinds for provider in state.reads.providers.values())
+
+
+def _collect_hops(state: RoutingState, host: str) -> list[VirtualHost]:
+    """Return the virtual hosts of the host and of every host that it forwards to."""
+    found, pending, seen = [], [host], {host}
+    while pending:
+        current = pending.pop()
+        for item in state.find_virtual_hosts(current):
+            found.append(item)
+            names = {name for rule in item.rules for name in state.list_next_hosts(rule, current)}
+            pending += sorted(names - seen)
+            seen |= names
+    return found
+
+
+def _list_matches(items: list[VirtualHost]) -> tuple[TableMatch, ...]:
+    return tuple({match: None for item in items for rule in item.rules for match in rule.matches})
+
+
+def _group_by_gateway(
+    state: RoutingState, host: str, is_public: bool
+) -> dict[str, list[VirtualHost]]:
+    found: dict[str, list[VirtualHost]] = {}
+    for item in state.find_virtual_hosts(host):
+        for gateway in item.entries or ("",):
+            if state.is_public(gateway) == is_public:
+                found.setdefault(gateway, []).append(item)
+    return found
+
+
+def _list_listeners(items: list[VirtualHost], matches: tuple[TableMatch, ...]) -> list[Listener]:
+    found: set[Listener] = {
+        (item.scheme or ("https" if port == 443 else "http"), port)
+        for item in items
+        for port in item.ports
+    }
+    if not found:
+        found = {("http", match.port) for match in matches if match.port}
+        found.add(_DEFAULT_LISTENERS[0])
+    return sorted(found)
+
+
+def _pair(
+    before: Answers, after: Answers
+) -> Iterator[tuple[Destination | None, Destination | None]]:
+    """Pair answers by gateway. A URL that moves to another gateway is neither lost nor new."""
+    added = [item for gateway, item in after.items() if gateway not in before]
+    for gateway, old in before.items():
+        yield old, after.get(gateway) or next(iter(added or after.values()), None)
+    for new in added:
+        yield next(iter(before.values()), None), new
+
+
+def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect]:
+    if old.backends != new.backends:
+        is_shift = not dict(old.backends).keys().isdisjoint(dict(new.backends))
+        is_replaced = all(
+            dict(a.backends).keys() - dict(b.backends) for a, b in ((old, new), (new, old))
+        )
+        if is_shift and not is_replaced:
+            yield "weight", _format_shift(dict(old.backends), dict(new.backends))
+        else:
+            yield "backend", f"{format_shares(old.backends)} -> {format_shares(new.backends)}"
+    if old.timeout != new.timeout:
+        yield "timeout", f"{_format_timeout(old.timeout)} -> {_format_timeout(new.timeout)}"
+    if old.paths and new.paths and old.paths != new.paths:
+        yield "rewrite", f"{', '.join(old.paths)} -> {', '.join(new.paths)}"
+    if old.mirrors != new.mirrors:
+        yield "mirror", f"{format_shares(old.mirrors)} -> {format_shares(new.mirrors)}"
+
+
+def _compare_gateways(before: Answers, after: Answers) -> list[Effect]:
+    if not before or not after or before.keys() == after.keys():
+        return []
+    names = (", ".join(sorted(name or "default" for name in side)) for side in (before, after))
+    return [("gateway", " -> ".join(names))]
+
+
+def _format_shift(old: dict[str, float], new: dict[str, float]) -> str:
+    return ", ".join(
+        f"{name} {old.get(name, 0):g}% -> {new.get(name, 0):g}%"
+        for name in old | new
+        if old.get(name) != new.get(name)
+    )
+
+
+def _format_timeout(seconds: float | None) -> str:
+    if seconds is None:
+        return "gateway default"
+    return "none" if math.isinf(seconds) else f"{seconds:g}s"
+
+
+def _format_url(host: str, request: Request, matches: tuple[str, str]) -> str:
+    """Format the URL with the more specific of the old and new match."""
+    old, new = matches
+    match = max(new, old, key=lambda text: (bool(text), text != "/*", len(text.rstrip("/*"))))
+    port = "" if (request.scheme, request.port) in _DEFAULT_LISTENERS else f":{request.port}"
+    return f"{request.scheme}://{host}{port}{'' if match.startswith('/') else ' '}{match}"

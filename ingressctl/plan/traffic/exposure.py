@@ -1,0 +1,69 @@
+"""Decide whether the destination of a public URL was private before the change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+
+from ingressctl.api.refs import Ref, labels_of
+from ingressctl.core.table import TableRule
+from ingressctl.plan.traffic.model import Destination
+from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
+
+
+class Exposure:
+    """The Services and owners that public and private gateways reached before the change."""
+
+    def __init__(self, before: RoutingState, after: RoutingState) -> None:
+        self._before, self._after = before, after
+
+    def was_private(self, destination: Destination, *, is_new_url: bool) -> bool:
+        """Return whether the destination includes something that only the cluster could reach."""
+        for service in destination.services or (destination.owner,):
+            owner = self._after.find_owner(service)
+            stored = self._before.reads.world.get(owner)
+            is_private = (
+                owner in self._private
+                or (stored is not None and "cluster-local" in labels_of(stored).values())
+                or (stored is not None and is_new_url and owner[:2] == ("", "Service"))
+            )
+            if is_private and owner not in self._public:
+                return True
+        return False
+
+    @cached_property
+    def _public(self) -> frozenset[Ref]:
+        return frozenset(self._iter_owners(is_public=True))
+
+    @cached_property
+    def _private(self) -> frozenset[Ref]:
+        return frozenset(self._iter_owners(is_public=False))
+
+    def _iter_owners(self, *, is_public: bool) -> Iterator[Ref]:
+        state = self._before
+        for host, virtual_hosts in state.hosts.items():
+            for item in virtual_hosts:
+                gateways = {
+                    name for name in item.entries or ("",) if state.is_public(name) == is_public
+                }
+                for rule in item.rules if gateways else ():
+                    if _is_bound(rule, gateways):
+                        yield from map(state.find_owner, self._iter_targets(rule, host))
+
+    def _iter_targets(self, rule: TableRule, host: str) -> Iterator[Ref]:
+        later = (
+            other
+            for name in self._before.list_next_hosts(rule, host)
+            for item in self._before.find_virtual_hosts(name)
+            for other in item.rules
+        )
+        for step in (rule, *later):
+            yield step.source
+            yield from iter_services(step.splits)
+
+
+def _is_bound(rule: TableRule, gateways: set[str]) -> bool:
+    """Return whether any of the rule's matches applies at one of the gateways."""
+    return not rule.matches or any(
+        not match.entries or not gateways.isdisjoint(match.entries) for match in rule.matches
+    )

@@ -1,0 +1,65 @@
+"""The entries of a traffic report."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.table import Request, TableRule
+from ingressctl.core.values import Value
+
+ChangeKind = Literal[
+    "lost",
+    "public",
+    "shadowed",
+    "gateway",
+    "backend",
+    "weight",
+    "timeout",
+    "rewrite",
+    "mirror",
+    "new",
+    "restart",
+]
+"""In the order of the report."""
+
+Shares = tuple[tuple[str, float], ...]
+"""Backends, sorted by name, with their percentage of the requests."""
+
+
+class Destination(Value, frozen=True):
+    """Where a request ends after all hops. `rule` and `match` belong to the first hop."""
+
+    gateway: str
+    owner: Ref
+    rule: TableRule
+    match: str
+    backends: Shares
+    services: tuple[Ref, ...]
+    """The backend Services, and the routes of later hops."""
+    timeout: float | None
+    """The shortest timeout in seconds: infinite if disabled, None for the gateway's default."""
+    paths: tuple[str, ...]
+    """The paths that the backends receive."""
+    mirrors: Shares
+
+
+class TrafficChange(Value, frozen=True):
+    """One effect on traffic. `request` demonstrates it, except for a restart."""
+
+    kind: ChangeKind
+    owner: Ref
+    subject: str
+    """A URL pattern, or the workload that restarts."""
+    detail: str = ""
+    host: str = ""
+    is_public: bool = False
+    request: Request | None = None
+    before: Destination | None = None
+    after: Destination | None = None
+
+
+def format_shares(shares: Shares) -> str:
+    """Format ``a:80 70%, b:80 30%``, omitting a share of 100%."""
+    parts = (name if share == 100 else f"{name} {share:g}%" for name, share in shares)
+    return ", ".join(parts) or "none"

@@ -1,0 +1,131 @@
+"""Derive the requests that tell a host's rules apart.
+
+Each path is combined with the method, header and query conditions of the rules that may match it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import lru_cache
+from itertools import combinations, islice
+
+from ingressctl.api.formats import re2
+from ingressctl.core.model import HeaderMatch, Match
+from ingressctl.core.table import Request, TableMatch, mismatch
+from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES
+from ingressctl.plan.traffic import regex_samples
+from ingressctl.plan.traffic.path_index import PathIndex
+
+MAX_COMBINATIONS = 200
+"""The limit per path or match for requests that satisfy several rules at once."""
+
+OTHER = "other"
+_METHODS = ("GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS")
+
+Condition = tuple[tuple[str, str], ...]
+"""Values by name: a header, ``:method`` or ``?parameter``."""
+
+
+@lru_cache(maxsize=256)
+def list_probes(matches: tuple[TableMatch, ...]) -> tuple[Request, ...]:
+    """Return requests without a host that exercise the matches and their overlaps."""
+    index = PathIndex((match,) for match in matches)
+    paths = dict.fromkeys(("/", *(path for match in matches for path in _list_paths(match))))
+    if any(map(_list_paths, matches)):
+        paths[f"/{OTHER}"] = None
+    for match in {item.match.path: item for item in matches}.values():
+        paths.update(dict.fromkeys(islice(_iter_overlaps(match, matches, index), MAX_COMBINATIONS)))
+    # Paths that satisfy the same matches are routed alike. Two are kept to tell rewrites apart.
+    classes: dict[tuple[int, ...], list[str]] = {}
+    for path in paths:
+        if path.startswith("/"):
+            fitting = tuple(item for item in index.find(path) if _has_path(matches[item], path))
+            classes.setdefault(fitting, []).append(path)
+    return tuple(
+        probe
+        for fitting, found in classes.items()
+        for path in dict.fromkeys((found[0], max(found, key=len)))
+        for probe in _combine(path, [matches[item] for item in fitting])
+    )
+
+
+def list_values(match: HeaderMatch) -> tuple[str, ...]:
+    """Return values that satisfy a header or query match."""
+    if match.kind == "regex":
+        return regex_samples.list_samples(match.value)
+    if match.kind == "present":
+        return (OTHER,)
+    return (match.value, match.value + OTHER) if match.kind == "prefix" else (match.value,)
+
+
+def _list_paths(match: TableMatch) -> tuple[str, ...]:
+    path = match.match.path
+    if (
+        path is None
+        or path.value in MATCH_ALL_REGEXES
+        or (path.kind, path.value) == ("prefix", "/")
+    ):
+        return ()
+    if path.kind == "regex":
+        samples = regex_samples.list_samples(path.value)
+        rooted = [text if text.startswith("/") else f"/{text}" for text in samples]
+        return (*rooted, f"{rooted[0].rstrip('/')}/{OTHER}")
+    spellings = (path.value, path.value.swapcase()) if match.ignore_case else (path.value,)
+    if path.kind == "exact":
+        return spellings
+    bare = path.value.rstrip("/")
+    return (*spellings, bare, f"{bare}/{OTHER}", bare + OTHER)
+
+
+def _iter_overlaps(
+    match: TableMatch, matches: tuple[TableMatch, ...], index: PathIndex
+) -> Iterator[str]:
+    """Yield paths that start like the match and end like another regex: ``/a/x:explain``."""
+    path = match.match.path
+    if path is None or path.kind == "exact":
+        return
+    for head in _list_paths(match)[: regex_samples.MAX_SAMPLES]:
+        for position in index.find(head):
+            other = matches[position].match.path
+            if other and other.kind == "regex" and other != path:
+                start = len(regex_samples.get_literal_prefix(other.value))
+                for sample in _list_paths(matches[position])[: regex_samples.MAX_SAMPLES]:
+                    tail = sample[start:].lstrip("/")
+                    yield from (f"{head.rstrip('/')}/{tail}", head + tail)
+
+
+def _has_path(match: TableMatch, path: str) -> bool:
+    """Return whether the path satisfies the match, ignoring its other conditions."""
+    path_only = TableMatch(Match(match.match.path), match.prefix, match.ignore_case)
+    try:
+        return not mismatch(path_only, Request("GET", "", path))
+    except re2.PatternError:
+        return False
+
+
+def _iter_conditions(match: TableMatch) -> Iterator[Condition]:
+    choices = {
+        item.name.lower(): list_values(item)
+        for item in match.match.headers
+        if item.name not in HOST_HEADERS
+    }
+    choices |= {f"?{item.name}": list_values(item) for item in match.query}
+    if match.match.method:
+        choices[":method"] = (match.match.method,)
+    first = {name: values[0] for name, values in choices.items()}
+    excluded = ((item.name.lower(), list_values(item)) for item in match.without)
+    for name, values in (*choices.items(), *excluded):
+        yield from (tuple({**first, name: value}.items()) for value in values)
+
+
+def _combine(path: str, matches: list[TableMatch]) -> Iterator[Request]:
+    conditions = dict.fromkeys(item for match in matches for item in _iter_conditions(match))
+    used = {dict(condition).get(":method") for condition in conditions}
+    method = next((name for name in _METHODS if name not in used), "HEAD")
+    combined = (sum(group, ()) for size in (2, 3) for group in combinations(conditions, size))
+    every: Iterable[Condition] = ((), *conditions, *islice(combined, MAX_COMBINATIONS))
+    for condition in dict.fromkeys(tuple(sorted(dict(item).items())) for item in every):
+        query = "&".join(f"{name[1:]}={value}" for name, value in condition if name.startswith("?"))
+        headers = {name: value for name, value in condition if not name.startswith((":", "?"))}
+        target = f"{path}?{query}" if query else path
+        yield Request(dict(condition).get(":method", method), "", target, headers)

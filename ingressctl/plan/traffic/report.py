@@ -1,0 +1,107 @@
+"""Build the traffic report of a preview, group equal changes and derive findings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import get_args
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Reads
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.traffic import comparison, restarts, snapshots
+from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+FINDING_CODES: Mapping[ChangeKind, str] = {"lost": "IC3501", "public": "IC3502"}
+MAX_SEPARATE_FINDINGS = 5
+"""Above this many owners, their findings share one message and are printed once."""
+
+
+@dataclass(frozen=True, slots=True)
+class TrafficReport:
+    """The effects of a change, and the routes that exist afterward."""
+
+    changes: tuple[TrafficChange, ...]
+    after: RoutingState
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeGroup:
+    """Changes that are equal apart from their owner's name and namespace."""
+
+    kind: ChangeKind
+    detail: str
+    owners: tuple[Ref, ...]
+    changes: tuple[TrafficChange, ...]
+
+
+def build_report(
+    preview: Preview, settings: Settings, *, now: datetime, providers: Mapping[str, Provider]
+) -> TrafficReport:
+    """Compare the preview's base with its result."""
+    base = preview.overlay.base
+    fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
+    settings = replace(settings, fresh=fresh)
+
+    def read(simulation: Simulation) -> RoutingState:
+        tables = proxy_routes.build_tables(simulation, settings, providers)
+        return snapshots.read_state(Reads(simulation.world, settings, providers=providers), tables)
+
+    before = snapshots.simulate_base(preview, Reads(base, settings, providers=providers), now)
+    after = snapshots.apply_knative_changes(before, preview.simulation)
+    state = read(after)
+    changes = (*comparison.compare(read(before), state), *restarts.iter_restarts(before, after))
+    # A failed reconcile emits nothing, but the controller keeps the owner's routes.
+    failed = {ref for ref, _ in preview.errors}
+    return TrafficReport(tuple(item for item in changes if item.owner not in failed), state)
+
+
+def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
+    """Group equal changes, most serious kind first. Public URLs lead each group."""
+    grouped: dict[tuple[ChangeKind, str], list[TrafficChange]] = {}
+    for change in sorted(changes, key=lambda item: not item.is_public):
+        grouped.setdefault((change.kind, _generalize(change)), []).append(change)
+    groups = (
+        ChangeGroup(
+            kind,
+            detail if len({item.detail for item in items}) > 1 else items[0].detail,
+            tuple(dict.fromkeys(item.owner for item in items)),
+            tuple(items),
+        )
+        for (kind, detail), items in grouped.items()
+    )
+    order = get_args(ChangeKind)
+    return sorted(groups, key=lambda group: (order.index(group.kind), -len(group.owners)))
+
+
+def _generalize(change: TrafficChange) -> str:
+    if change.kind not in ("backend", "weight", "mirror"):
+        return change.detail
+    text = f" {change.detail}"
+    for end in "-.":
+        text = text.replace(f" {change.owner.name}{end}", f" NAME{end}")
+    for end in ":.":
+        text = text.replace(f".{change.owner.namespace}{end}", f".NAMESPACE{end}")
+    return text[1:]
+
+
+def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
+    """Yield one finding per owner that loses URLs, and one per owner that becomes public."""
+    for kind, code in FINDING_CODES.items():
+        by_owner: dict[Ref, dict[str, None]] = {}
+        for change in changes:
+            if change.kind == kind:
+                by_owner.setdefault(change.owner, {})[change.subject] = None
+        for owner, (first, *rest) in by_owner.items():
+            urls = f"{first} and {len(rest)} more" if rest else first
+            if len(by_owner) > MAX_SEPARATE_FINDINGS:
+                urls = f"URLs of {len(by_owner)} objects"
+            yield Finding.of(code, owner, urls=urls)

@@ -1,0 +1,228 @@
+"""Resolve requests against all route tables of one snapshot, through every hop."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Container, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+
+from ingressctl.api.formats import durations, re2
+from ingressctl.api.refs import Ref, controller_ref
+from ingressctl.core import table as evaluator
+from ingressctl.core.model import Redirect, Service, SetHeaders, Split, Target
+from ingressctl.core.table import Hop, Request, Table, TableRule, VirtualHost
+from ingressctl.core.world import Reads
+from ingressctl.plan.describe import route_rows
+from ingressctl.plan.routing import gateway_topology
+from ingressctl.plan.traffic.model import Destination, Shares
+from ingressctl.plan.traffic.path_index import PathIndex
+
+MAX_DEPTH = 5
+"""The limit for hops and for owner references, both of which can form a cycle."""
+
+_MIN_INDEXED_RULES = 16
+
+
+@dataclass(slots=True)
+class _Trace:
+    """What the hops of one request add up to."""
+
+    known_hosts: Container[str]
+    backends: dict[str, float] = field(default_factory=dict)
+    mirrors: dict[str, float] = field(default_factory=dict)
+    services: list[Ref] = field(default_factory=list)
+    paths: set[str] = field(default_factory=set)
+    timeout: float | None = None
+    is_answered: bool = False
+
+    def add(self, backend: str, share: float, *, is_answered: bool) -> None:
+        self.backends[backend] = self.backends.get(backend, 0) + share
+        self.is_answered |= is_answered
+
+
+class RoutingState:
+    """The route tables of a snapshot. `hosts` maps each host pattern to its virtual hosts."""
+
+    def __init__(self, tables: Iterable[Table], reads: Reads) -> None:
+        self.reads = reads
+        self.tables = tuple(tables)
+        self.topology = gateway_topology.discover(reads)
+        self.hosts: dict[str, list[VirtualHost]] = {}
+        # Rejections only explain a result, and the evaluator scans them for every request.
+        self._active = [replace(table, refusals=()) for table in self.tables if table.hosts]
+        self._indexes: dict[int, PathIndex] = {}
+        self._owners: dict[Ref, Ref] = {}
+        self._gateways: dict[Target, str] = {}
+        self._has_long_hosts = False
+        for table in self._active:
+            for virtual_host in table.hosts:
+                self._has_long_hosts |= len(virtual_host.rules) >= _MIN_INDEXED_RULES
+                for host in virtual_host.hosts:
+                    self.hosts.setdefault(host.lower() or "*", []).append(virtual_host)
+        self._has_wildcards = any(host.startswith("*") for host in self.hosts)
+
+    def is_public(self, gateway: str) -> bool:
+        """Return whether the gateway is reachable from outside the cluster."""
+        return gateway not in self.topology.private
+
+    def is_short_form(self, host: str) -> bool:
+        """Return whether the host abbreviates an in-cluster host that has routes."""
+        return f"{host.removesuffix('.svc')}.svc.{self.reads.settings.cluster_domain}" in self.hosts
+
+    def find_virtual_hosts(self, host: str) -> list[VirtualHost]:
+        """Return the virtual hosts that match a host at any gateway."""
+        if not self._has_wildcards:
+            return self.hosts.get(host, [])
+        patterns = dict.fromkeys(evaluator.patterns(host))
+        return [item for pattern in patterns for item in self.hosts.get(pattern, ())]
+
+    def find_owner(self, ref: Ref) -> Ref:
+        """Return the top of an object's owner chain."""
+        if ref not in self._owners:
+            owner = ref
+            for _ in range(MAX_DEPTH):
+                obj = self.reads.world.get(owner)
+                if obj is None or (parent := controller_ref(obj)) is None:
+                    break
+                owner = parent
+            self._owners[ref] = owner
+        return self._owners[ref]
+
+    def list_next_hosts(self, rule: TableRule, host: str) -> list[str]:
+        """Return the hosts under which a rule forwards requests to another gateway."""
+        splits = [split for split in rule.splits if self._find_gateway(split.target)]
+        if not splits:
+            return []
+        with suppress(re2.PatternError):
+            host = evaluator.apply_filters(Request("GET", host, "/"), rule.filters, None)[0]
+        hosts = (evaluator.set_headers({}, SetHeaders(split.headers), host) for split in splits)
+        return [name.partition(":")[0].lower() for name in hosts]
+
+    def resolve(self, request: Request, known_hosts: Container[str] = ()) -> Destination | None:
+        """Return where the request ends, or None if it only gets errors.
+
+        A later hop without routes for its host may just be missing from the input. It counts as an
+        error only if the host is among `known_hosts`.
+        """
+        hop = self._answer(request)
+        if hop is None:
+            return None
+        trace = _Trace(known_hosts)
+        self._follow(request, hop, 100.0, trace, 0)
+        if not trace.is_answered:
+            return None
+        return Destination(
+            request.entry,
+            self.find_owner(hop.rule.source),
+            hop.rule,
+            _format_match(hop.rule, request),
+            _sort_shares(trace.backends),
+            tuple(trace.services),
+            trace.timeout,
+            tuple(sorted(trace.paths)),
+            _sort_shares(trace.mirrors),
+        )
+
+    def _find_gateway(self, target: Target) -> str:
+        if target not in self._gateways:
+            self._gateways[target] = self.topology.find_gateway(target)
+        return self._gateways[target]
+
+    def _answer(self, request: Request) -> Hop | None:
+        for table in self._active:
+            answer = (self._narrow(table, request) if self._has_long_hosts else table).answer(
+                request
+            )
+            if isinstance(answer, Hop):
+                return answer
+        return None
+
+    def _narrow(self, table: Table, request: Request) -> Table:
+        """Return the table without rules that cannot match the path."""
+        hosts = []
+        for _, item in table.candidates(request):
+            if id(item) not in self._indexes:
+                self._indexes[id(item)] = PathIndex(rule.matches for rule in item.rules)
+            positions = self._indexes[id(item)].find(request.bare_path)
+            hosts.append(replace(item, rules=tuple(item.rules[index] for index in positions)))
+        return replace(table, hosts=tuple(hosts))
+
+    def _follow(self, request: Request, hop: Hop, share: float, trace: _Trace, depth: int) -> None:
+        rule = hop.rule
+        if status := rule.status:
+            trace.add(format_response(rule), share, is_answered=status < 400)
+            return
+        if rule.timeout:
+            trace.timeout = min(_parse_timeout(rule.timeout), trace.timeout or math.inf)
+        for split, fraction in rule.mirrors:
+            trace.mirrors[format_backend(split)] = share * fraction
+        errors = {item.split: item.status for item in rule.refused}
+        for split, fraction in rule.shares():
+            if not fraction:
+                continue
+            if errors and errors.get(split):
+                trace.add(f"status {errors[split]}", share * fraction, is_answered=False)
+            elif gateway := self._find_gateway(split.target):
+                headers = dict(hop.headers)
+                host = evaluator.set_headers(headers, SetHeaders(split.headers), hop.host)
+                forwarded = Request(request.method, host, hop.path, headers, gateway)
+                self._forward(forwarded, share * fraction, trace, depth + 1)
+            else:
+                trace.add(format_backend(split), share * fraction, is_answered=True)
+                trace.paths.add(hop.path)
+                trace.services += iter_services((split,))
+
+    def _forward(self, request: Request, share: float, trace: _Trace, depth: int) -> None:
+        if depth > MAX_DEPTH:
+            trace.add("routing loop", share, is_answered=False)
+        elif hop := self._answer(request):
+            trace.services.append(hop.rule.source)
+            self._follow(request, hop, share, trace, depth)
+        elif request.bare_host in trace.known_hosts:
+            trace.add("status 404", share, is_answered=False)
+        else:
+            trace.add(f"{request.host} via {request.entry}", share, is_answered=True)
+            trace.paths.add(request.path)
+
+
+def iter_services(splits: Iterable[Split]) -> Iterator[Ref]:
+    """Yield the backends that are Services."""
+    for split in splits:
+        if isinstance(split.target, Service):
+            yield Ref("", "Service", split.target.namespace, split.target.name)
+
+
+def format_backend(split: Split) -> str:
+    """Format ``name.namespace:port``."""
+    return route_rows.format_backend(split, _NO_NAMESPACE)
+
+
+_NO_NAMESPACE = Ref("", "", "", "")
+
+
+def format_response(rule: TableRule) -> str:
+    """Describe the response of a rule that forwards nothing."""
+    for item in rule.filters:
+        if isinstance(item, Redirect):
+            scheme, port = item.scheme and f"{item.scheme}://", f":{item.port}" if item.port else ""
+            return f"redirect {item.status} {scheme}{item.host}{port}{item.path}".rstrip()
+    return f"status {rule.status}"
+
+
+def _format_match(rule: TableRule, request: Request) -> str:
+    for match in rule.matches:
+        with suppress(re2.PatternError):
+            if len(rule.matches) == 1 or not evaluator.mismatch(match, request):
+                return route_rows.format_match(match)
+    return "/*"
+
+
+@lru_cache(maxsize=256)
+def _parse_timeout(timeout: str) -> float:
+    return durations.parse_seconds(timeout) or math.inf
+
+
+def _sort_shares(shares: dict[str, float]) -> Shares:
+    return tuple([(name, round(shares[name], 4)) for name in sorted(shares)])

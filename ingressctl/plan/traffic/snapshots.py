@@ -1,0 +1,121 @@
+"""Complete the snapshots before and after a preview so that they can be compared.
+
+A base may lack what the simulation adds: workloads, Knative's routes and routes that only exist in
+a proxy. These are derived from the base's own specs, or they would all appear to be new.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.core import naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.table import Table
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.describe import route_rows
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.simulate import admission_review, engine, workload_updates
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.sources.knative import traffic
+
+
+def read_state(reads: Reads, proxy_tables: tuple[Table, ...]) -> RoutingState:
+    """Read all route tables, including the routes that Knative would create."""
+    if not proxy_tables and (routes := tuple(_emit_knative_routes(reads))):
+        reads = Reads(reads.world.overlay(routes), reads.settings, providers=reads.providers)
+    return RoutingState(route_rows.build_tables(reads, proxy_tables), reads)
+
+
+def _emit_knative_routes(reads: Reads) -> Iterator[Raw]:
+    """Yield each Knative Service's VirtualService, replacing a stored one that would be stale."""
+    if provider := reads.providers.get("istio"):
+        for service in reads.world.list(KNATIVE_SERVICE):
+            with suppress(naming.NameFault, configmaps.ConfigError):
+                if route := traffic.build_route(service, reads=reads):
+                    yield from provider.emit((route,), reads=reads).objects
+
+
+def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
+    """Return the state before the change. Stored routes are taken as they are.
+
+    Only the owners that the change affects are reconciled. The others share the preview's result.
+    """
+    base, after = preview.overlay.base, preview.simulation
+    removed = {ref for ref in map(ref_of, base) if after.world.get(ref) is None}
+    changes = engine.ChangeSet((*removed, *(item.ref for item in preview.sections if item.own)))
+    shared = {
+        step.ref: step
+        for step in after.steps
+        if step.ref not in changes.refs and not step.has_read_any(changes)
+    }
+    owners = {
+        ref: obj
+        for ref in sorted((*removed, *(step.ref for step in after.steps)))
+        if ref[:2] in engine.SOURCES and ref not in shared and (obj := base.get(ref))
+    }
+    if any(not overlay.is_live(obj) or ref in reads.settings.fresh for ref, obj in owners.items()):
+        base = base.overlay(_iter_missing_configuration(preview))
+    result = _reconcile(base, owners, reads, now)
+    workloads = (
+        obj
+        for world, refs in ((result.world, owners), (after.world, shared))
+        if refs
+        for obj in world
+        if workload_updates.is_workload(obj)
+        and controller_ref(obj) in refs
+        and base.get(ref_of(obj)) is None
+    )
+    return replace(result, world=base.overlay(workloads), steps=(*result.steps, *shared.values()))
+
+
+def _iter_missing_configuration(preview: Preview) -> Iterator[Raw]:
+    """Yield the inputs that the routes of a directory base were generated with."""
+    for item in preview.overlay.inputs:
+        if item.before is None and item.ref.kind.endswith(("ConfigMap", "ServingRuntime")):
+            yield item.obj
+
+
+def _reconcile(base: World, owners: dict[Ref, Raw], reads: Reads, now: datetime) -> Simulation:
+    admitted = base.overlay(
+        admission_review.review(obj, old=None, world=base, settings=reads.settings).stored
+        for obj in owners.values()
+        if not overlay.is_live(obj)
+    )
+    return engine.run(
+        admitted, reads.settings, now=now, providers=reads.providers, only=frozenset(owners)
+    )
+
+
+def collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:
+    """Return the desired children of all reconciled owners."""
+    return {child.ref: child.body for step in simulation.steps for child in step.outcome.children}
+
+
+def apply_knative_changes(before: Simulation, after: Simulation) -> Simulation:
+    """Update Knative Services as KServe and Knative would. The simulation leaves that to them."""
+    if not before.world.holds(KNATIVE_SERVICE):
+        return after
+    old, new = collect_workloads(before), collect_workloads(after)
+    updated = []
+    for stored in after.world.list(KNATIVE_SERVICE):
+        ref, obj = ref_of(stored), stored
+        if ref in old and ref in new and old[ref] != new[ref]:
+            metadata = {**obj["metadata"], "labels": new[ref]["metadata"].get("labels") or {}}
+            obj = {**obj, "metadata": metadata, "spec": new[ref]["spec"]}
+        previous = before.world.get(ref) or obj
+        if _get_traffic(previous) != _get_traffic(obj):
+            obj = {**obj, "status": {**(obj.get("status") or {}), "traffic": []}}
+        if obj is not stored:
+            updated.append(obj)
+    return replace(after, world=after.world.overlay(updated))
+
+
+def _get_traffic(service: Raw) -> object:
+    return (service.get("spec") or {}).get("traffic")

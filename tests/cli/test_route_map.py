@@ -1,0 +1,101 @@
+"""The route map in headless Chromium, and markup in the formats that a browser renders."""
+
+import html
+import json
+import os
+import re
+import shutil
+import subprocess
+
+import pytest
+from markdown_it import MarkdownIt
+
+from ingressctl.cli.output.diagrams import svg
+from tests.bench import builders
+from tests.cli.cli_runner import run
+from tests.cli.test_traffic import PRIVATE, preview, service, virtual_service
+from tests.unit.cli.output import test_diagrams
+
+MARKUP = "</script></text>```<mark>**bold**</mark>"
+FLAGS = (
+    "--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking "
+    "--disable-component-update --disable-sync --dump-dom"
+).split()
+
+
+@pytest.fixture
+def browse(tmp_path):
+    """Return a function that loads a page and returns its DOM without the scripts."""
+    binary = shutil.which("chromium") or shutil.which("chromium-browser")
+    if not binary:
+        (pytest.fail if os.environ.get("CI") == "true" else pytest.skip)("chromium is not on PATH")
+
+    def load(text, fragment=""):
+        path = tmp_path / "page.html"
+        path.write_text(text)
+        flags = [
+            *FLAGS,
+            f"--user-data-dir={tmp_path}/profile",
+            *(["--no-sandbox"] if os.geteuid() == 0 else []),
+        ]
+        output = subprocess.check_output(
+            [binary, *flags, path.as_uri() + fragment], text=True, timeout=120
+        )
+        return re.sub(r"(?s)<script.*?</script>", "", output)
+
+    return load
+
+
+def test_changes_are_highlighted_and_markup_stays_text(tmp_path, browse):
+    tagged = service(canary=30)
+    tagged["metadata"]["annotations"] = {"serving.kserve.io/enable-tag-routing": "true"}
+    route = virtual_service("a", "x.org", prefix=f"/{MARKUP}", gateway="mesh")
+    before, after = (
+        [service(canary=10), service("b")],
+        [tagged, service("b", labels=PRIVATE), route],
+    )
+    dom = browse(preview(tmp_path, before, after, "-o", "html").out)
+    for text in (
+        "30% iris-blue",
+        "tag blue",
+        "note weight",
+        "note lost",
+        "IC3501: ",
+        ">cluster-local<",
+    ):
+        assert text in dom
+    assert f"<code>/{html.escape(MARKUP)}" in dom
+    assert "<mark" not in dom
+
+
+def test_a_thousand_services_are_paged_and_searchable(browse):
+    services = [builders.config("Standard"), *(service(f"m{index:03}") for index in range(1000))]
+    manifest = json.dumps({"apiVersion": "v1", "kind": "List", "items": services}).encode()
+    page = run("get", "routes", "-f", "-", "--against", "none", "-o", "html", stdin=manifest).out
+    dom = browse(page)
+    assert dom.count("<article") == 200
+    assert '<button id="more">' in dom
+    dom = browse(page, "#q=M999+public")
+    assert "2 of 2000 routes" in dom
+    assert "<strong>m999-ns.example.com" in dom
+
+
+def test_markup_stays_text_in_github_and_svg(tmp_path, browse):
+    before, after = (
+        virtual_service("a", "x.org", prefix=f"/{MARKUP}"),
+        virtual_service("a", "y.org"),
+    )
+    comment = preview(tmp_path, [before], [after], "-o", "github").out
+    assert comment.index("Stops answering") < comment.index("IC3501") < comment.index("<details>")
+    step = {"condition": "<mark>", "serviceName": "x"}
+    diagram = test_diagrams.picture(root=test_diagrams.node("Switch", step))
+    dom = browse(MarkdownIt().render(comment) + "\n".join(svg.render(diagram)))
+    assert dom.count(html.escape(MARKUP)) == 3
+    assert "if &lt;mark&gt;" in dom
+    assert not re.search("<mark>|<strong>", dom)
+
+
+def test_html_is_only_for_routes():
+    result = run("get", "isvc", "-o", "html")
+    assert result.code == 2
+    assert "get routes -o html" in result.err

@@ -1,0 +1,160 @@
+"""The traffic report of `preview`."""
+
+import json
+import os
+import pty
+import sys
+
+import pytest
+import yaml
+
+from ingressctl.cli.output import progress
+from tests.bench import builders
+from tests.cli.cli_runner import run
+
+SETUPS = [
+    *(("Standard", provider) for provider in ("gateway_api", "istio", "ingress", "envoy")),
+    *(("Knative", provider) for provider in ("istio", "envoy")),
+]
+PRIVATE = {
+    "networking.kserve.io/visibility": "cluster-local",
+    "networking.knative.dev/visibility": "cluster-local",
+}
+DOMAIN = {
+    "apiVersion": "v1",
+    "kind": "ConfigMap",
+    "metadata": {"name": "config-domain", "namespace": "knative-serving"},
+    "data": {"example.com": ""},
+}
+
+
+def service(name="iris", *, labels=None, uri="gs://m/1", canary=None, **predictor):
+    model = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": uri}}
+    canaries = [{"trafficPercent": canary, "predictor": {"name": "blue", **model}}]
+    return {
+        "apiVersion": "serving.kserve.io/v1beta1",
+        "kind": "InferenceService",
+        "metadata": {"name": name, "namespace": "ns", "labels": labels or {}},
+        "spec": {"predictor": model | predictor, **({"canary": canaries} if canary else {})},
+    }
+
+
+def virtual_service(name, host, *, gateway="ns/public", prefix="/", backend=""):
+    destination = {"host": backend or name, "port": {"number": 80}}
+    rule = {"match": [{"uri": {"prefix": prefix}}], "route": [{"destination": destination}]}
+    return {
+        "apiVersion": "networking.istio.io/v1",
+        "kind": "VirtualService",
+        "metadata": {"name": name, "namespace": "ns"},
+        "spec": {"hosts": [host], "gateways": [gateway], "http": [rule]},
+    }
+
+
+def preview(folder, before, after, *flags, mode="Standard", **ingress):
+    base = [builders.config(mode, **ingress), builders.runtime(), builders.autoscaler(), DOMAIN]
+    (folder / "base").mkdir(exist_ok=True)
+    for name, objects in (("base/all.yaml", base + before), ("input.yaml", after)):
+        (folder / name).write_text(yaml.dump_all(objects, Dumper=yaml.CSafeDumper))
+    return run("preview", "-f", folder / "input.yaml", "--against", folder / "base", *flags)
+
+
+def report(*args, **kwargs):
+    """Return the summaries by kind, and the codes of the traffic findings."""
+    result = preview(*args, "-o", "traffic-json", **kwargs)
+    assert result.code < 2, result.err
+    data = json.loads(result.out)
+    codes = {item["code"] for item in data["findings"] if item["code"].startswith("IC35")}
+    return {group["kind"]: group["summary"] for group in data["groups"]}, codes
+
+
+@pytest.mark.parametrize(("mode", "provider"), SETUPS)
+@pytest.mark.parametrize(
+    ("before", "after", "kinds", "codes"),
+    [
+        ([service()], service(), set(), set()),
+        ([], service(), {"new"}, set()),
+        ([service()], service(labels=PRIVATE), {"lost"}, {"IC3501"}),
+        ([service(labels=PRIVATE)], service(), {"public"}, {"IC3502"}),
+    ],
+    ids=["same", "new", "hidden", "exposed"],
+)
+def test_every_provider(tmp_path, mode, provider, before, after, kinds, codes):
+    groups, found = report(tmp_path, before, [after], "--provider", provider, mode=mode)
+    assert (groups.keys() - ({"restart", "backend"} if codes else set()), found) == (kinds, codes)
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_only_a_new_pod_template_restarts_pods(tmp_path, mode):
+    before, after = [service(), service("b")], [service(uri="gs://m/2"), service("b")]
+    groups, codes = report(tmp_path, before, after, mode=mode)
+    assert groups["restart"].startswith("InferenceService ns/iris: ")
+    assert not codes
+
+
+def test_equal_changes_are_grouped(tmp_path):
+    before = [service(f"m{index}", canary=10) for index in range(3)]
+    after = [service(f"m{index}", canary=30, timeout=5) for index in range(3)]
+    assert report(tmp_path, before, after)[0] == {
+        "weight": "3 services: NAME-blue-predictor.NAMESPACE:80 10% -> 30%, "
+        "NAME-predictor.NAMESPACE:80 90% -> 70%",
+        "timeout": "3 services: 60s -> 5s",
+    }
+
+
+def test_a_domain_typo_is_one_warning(tmp_path):
+    before = [service(f"m{index}") for index in range(8)]
+    after = [builders.config("Standard", ingressDomain="exmple.com")]
+    result = preview(tmp_path, before, after)
+    assert "stops answering: 8 services: 16 URLs" in result.out
+    assert result.err.count("[IC3501]") == 1
+    assert "IC3501" not in preview(tmp_path, before, after, "--ignore", "IC3501").err
+
+
+def test_a_provider_migration_loses_no_url(tmp_path):
+    groups, codes = report(
+        tmp_path, [service()], [builders.config("Standard")], enableGatewayApi=False
+    )
+    assert groups["gateway"].endswith("-> kserve/kserve-ingress-gateway")
+    assert not codes
+
+
+def test_one_path_of_a_shared_host_is_lost(tmp_path):
+    others = [service(f"iris{index}") for index in range(17)]
+    before, after = [service(), *others], [service(labels=PRIVATE), *others]
+    result = preview(
+        tmp_path, before, after, "-o", "traffic", pathTemplate="/{{.Namespace}}/{{.Name}}"
+    )
+    assert "http://example.com/ns/iris/*" in result.out
+    assert "iris1" not in result.out
+
+
+def test_an_exact_host_shadows_another_owners_wildcard(tmp_path):
+    before, after = virtual_service("a", "*.x.org"), virtual_service("b", "b.x.org", prefix="/b")
+    groups, _ = report(tmp_path, [before], [after])
+    assert groups["shadowed"] == "VirtualService ns/a: by VirtualService ns/b"
+    assert groups["lost"] == "VirtualService ns/a: some requests only"
+
+
+def test_a_foreign_route_exposes_a_private_service(tmp_path):
+    route = virtual_service("a", "x.org", backend="iris-predictor")
+    assert report(tmp_path, [service(labels=PRIVATE)], [route])[1] == {"IC3502"}
+    assert not report(tmp_path, [service()], [route])[1]
+
+
+def test_progress_appears_on_a_terminal(monkeypatch):
+    monkeypatch.setattr(progress, "DELAY_SECONDS", 0)
+    monkeypatch.setenv("TERM", "xterm")
+    reader, writer = pty.openpty()
+    with open(reader, "rb"), open(writer, "w") as terminal, monkeypatch.context() as patch:
+        patch.setattr(sys, "stderr", terminal)
+        with progress.Progress("Comparing", quiet=False):
+            shown = b""
+            while b"..." not in shown:
+                shown += os.read(reader, 1000)
+        assert b"Comparing..." in shown
+        assert sys.stderr is terminal
+
+
+def test_no_progress_in_a_pipe(tmp_path, monkeypatch):
+    monkeypatch.setattr(progress, "DELAY_SECONDS", 0)
+    assert "\x1b" not in preview(tmp_path, [], [service()]).err

@@ -99,3 +99,10 @@ def test_html_is_only_for_routes():
     result = run("get", "isvc", "-o", "html")
     assert result.code == 2
     assert "get routes -o html" in result.err
+
+
+def test_local_hosts_are_not_listed_at_public_gateways(tmp_path):
+    page = preview(tmp_path, [], [service()], "-o", "html", mode="Knative").out
+    rows = json.loads(re.search('application/json">(.*)</script>', page)[1])["rows"]
+    public = {row["host"] for row in rows if row["visibility"] == "public"}
+    assert public == {"iris.ns.example.com", "iris-predictor.ns.example.com"}

@@ -65,5 +65,7 @@ class Exposure:
 def _is_bound(rule: TableRule, gateways: set[str]) -> bool:
     """Return whether any of the rule's matches applies at one of the gateways."""
     return not rule.matches or any(
-        not match.entries or not gateways.isdisjoint(match.entries) for match in rule.matches
+        not match.entries or not gateways.isdisjoint(match.entries)
+        for match in rule.matches
+        if not match.never
     )

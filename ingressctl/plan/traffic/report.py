@@ -55,10 +55,14 @@ def build_report(
         tables = proxy_routes.build_tables(simulation, settings, providers)
         return snapshots.read_state(Reads(simulation.world, settings, providers=providers), tables)
 
-    before = snapshots.simulate_base(preview, Reads(base, settings, providers=providers), now)
+    reads = Reads(base, settings, providers=providers)
+    before = snapshots.simulate_base(preview, reads, now)
     after = snapshots.apply_knative_changes(before, preview.simulation)
     state = read(after)
-    changes = (*comparison.compare(read(before), state), *restarts.iter_restarts(before, after))
+    changes = (
+        *comparison.compare(read(before), state),
+        *restarts.iter_restarts(before, after, reads, now),
+    )
     # A failed reconcile emits nothing, but the controller keeps the owner's routes.
     failed = {ref for ref, _ in preview.errors}
     return TrafficReport(tuple(item for item in changes if item.owner not in failed), state)

@@ -3,34 +3,70 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
 
-from ingressctl.api.refs import Raw, controller_ref, ref_of, uid_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import spec_comparison
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import Simulation
-from ingressctl.plan.traffic import snapshots
 from ingressctl.plan.traffic.model import TrafficChange
 
 _DETAILS = {("apps", "Deployment"): "pod template changes", KNATIVE_SERVICE: "new revision"}
 
 
-def iter_restarts(before: Simulation, after: Simulation) -> Iterator[TrafficChange]:
-    """Yield a change for each existing workload that gets a different pod template.
+def iter_restarts(
+    before: Simulation, after: Simulation, reads: Reads, now: datetime
+) -> Iterator[TrafficChange]:
+    """Yield a change for each existing workload that gets a different pod template."""
+    stored = (
+        (obj, after.world.get(ref_of(obj))) for kind in _DETAILS for obj in before.world.list(kind)
+    )
+    found = {
+        ref_of(new): controller_ref(new)
+        for old, new in (*stored, *_iter_desired(before, after, reads, now))
+        if new and _is_replaced(old, new)
+    }
+    for ref, owner in found.items():
+        yield TrafficChange("restart", owner or ref, str(ref), _DETAILS[ref[:2]])
 
-    Desired templates are compared too, because KServe may be the one that updates the workload.
-    """
-    old = snapshots.collect_workloads(before)
-    new = snapshots.collect_workloads(after) if old else {}
-    for kind, detail in _DETAILS.items():
-        for stored in before.world.list(kind):
-            ref = ref_of(stored)
-            updated = after.world.get(ref)
-            if updated is None:
-                continue
-            if _is_replaced(stored, updated) or (
-                ref in old and ref in new and _is_replaced(old[ref], new[ref])
-            ):
-                yield TrafficChange("restart", controller_ref(updated) or ref, str(ref), detail)
+
+def _iter_desired(
+    before: Simulation, after: Simulation, reads: Reads, now: datetime
+) -> Iterator[tuple[Raw, Raw | None]]:
+    """Yield the old and new desired workloads, even if KServe is the one that writes them."""
+    settings = replace(reads.settings, write=frozenset(("routes", "workloads")))
+
+    def build(ref: Ref, world: World) -> dict[Ref, Raw]:
+        scoped = Reads(world, settings, providers=reads.providers)
+        outcome = engine.SOURCES[ref[:2]](world.get(ref) or {}, reads=scoped, now=now)
+        return {child.ref: child.body for child in outcome.children if child.ref[:2] in _DETAILS}
+
+    previous = {step.ref: step for step in before.steps}
+    steps = [step for step in after.steps if previous.get(step.ref, step) is not step]
+    if not steps:
+        return
+    refs = (
+        *(step.ref for step in steps),
+        *(ref for ref in map(ref_of, after.start) if ref[:2] not in engine.SOURCES),
+    )
+    changes = engine.ChangeSet(
+        ref for ref in refs if _may_affect_pods(before.start.get(ref), after.start.get(ref))
+    )
+    changes.sources = False  # host claims do not affect pods
+    for step in steps:
+        if step.ref in changes.refs or step.has_read_any(changes):
+            new = build(step.ref, after.start)
+            yield from ((obj, new.get(ref)) for ref, obj in build(step.ref, before.start).items())
+
+
+def _may_affect_pods(old: Raw | None, new: Raw | None) -> bool:
+    """Return whether an object changed, apart from KServe's ingress configuration."""
+    if old and new and new.get("kind") == "ConfigMap":
+        old, new = ({**(obj.get("data") or {}), "ingress": ""} for obj in (old, new))
+    return old != new
 
 
 def _is_replaced(old: Raw, new: Raw) -> bool:

@@ -50,6 +50,8 @@ def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
     base, after = preview.overlay.base, preview.simulation
     removed = {ref for ref in map(ref_of, base) if after.world.get(ref) is None}
     changes = engine.ChangeSet((*removed, *(item.ref for item in preview.sections if item.own)))
+    # Host claims decide routes, which are taken from the base unless only a proxy has them.
+    changes.sources &= any(step.emission.routes for step in after.steps)
     shared = {
         step.ref: step
         for step in after.steps
@@ -93,7 +95,7 @@ def _reconcile(base: World, owners: dict[Ref, Raw], reads: Reads, now: datetime)
     )
 
 
-def collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:
+def _collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:
     """Return the desired children of all reconciled owners."""
     return {child.ref: child.body for step in simulation.steps for child in step.outcome.children}
 
@@ -102,7 +104,7 @@ def apply_knative_changes(before: Simulation, after: Simulation) -> Simulation:
     """Update Knative Services as KServe and Knative would. The simulation leaves that to them."""
     if not before.world.holds(KNATIVE_SERVICE):
         return after
-    old, new = collect_workloads(before), collect_workloads(after)
+    old, new = _collect_workloads(before), _collect_workloads(after)
     updated = []
     for stored in after.world.list(KNATIVE_SERVICE):
         ref, obj = ref_of(stored), stored

@@ -112,7 +112,7 @@ def _describe_rule(rule: TableRule, gateway: str, host: str, state: RoutingState
 
 
 def _is_applicable(match: TableMatch, gateway: str, host: str) -> bool:
-    if match.entries and gateway not in match.entries:
+    if match.never or (match.entries and gateway not in match.entries):
         return False
     authorities = (item for item in match.match.headers if item.name in route_rows.HOST_HEADERS)
     with suppress(re2.PatternError):

@@ -27,7 +27,7 @@ def test_a_cluster_is_taken_over_without_a_change(api: FakeApi, tmp_path: Path) 
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--compat", "kserve")
     assert done.out == "0 to create, 0 to change, 0 to remove; 0 warnings\n"
     assert done.code == 0
-    assert "using the kubeconfig's cluster" in done.err
+    assert 'using context "' in done.err
 
 
 def test_only_gets_are_sent_with_the_token_and_in_pages(api: FakeApi, tmp_path: Path) -> None:

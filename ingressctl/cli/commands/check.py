@@ -8,11 +8,13 @@ from typing import Annotated, Any, Literal
 import typer
 
 from ingressctl.cli import diagnostics, options
+from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.core.outcome import Finding
 from ingressctl.core.world import World
+from ingressctl.plan import kinds
 from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.simulate import dry_run, engine
@@ -62,6 +64,12 @@ def command(
             need_files=False,
             whole=True,
         )
+        if kinds.INFERENCE_SERVICE in context.forbidden:
+            raise CommandError.of(
+                "cannot check the cluster: no permission to list InferenceServices",
+                "request the permission, select a namespace with -n, "
+                "or check only files with -f and --against none",
+            )
         comparison = finding_report.compare(_check_base(context), _check_overlay(context))
         comparison = _apply_suppressions(comparison, context, exit_flags)
         if output_format == "json":

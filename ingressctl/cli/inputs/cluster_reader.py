@@ -54,6 +54,20 @@ def to_kubeconfig_selection(base: options.ConnectionFlags) -> KubeOptions:
     )
 
 
+def describe_target(base: options.ConnectionFlags) -> str:
+    """Name the context or cluster that the flags select."""
+    from ingressctl.cluster.client.kubeconfig.errors import KubeconfigError
+    from ingressctl.cluster.client.kubeconfig.loader import load_context
+
+    if base.cluster:
+        return f'cluster "{base.cluster}"'
+    try:
+        name = load_context(base.kubeconfig, base.context, user=base.user).name
+    except KubeconfigError:  # reported when connecting
+        return "the kubeconfig"
+    return f'context "{name}"' if name else "the pod's cluster"
+
+
 def read(
     base: options.BaselineFlags,
     settings: Settings,

@@ -18,6 +18,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, manifest_files
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
+from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.differences import Compat, UnknownSwitchError
 from ingressctl.core.outcome import Origin
 from ingressctl.core.ports import Provider
@@ -51,6 +52,8 @@ class CommandContext:
     """The kinds that the user may not read."""
     uses_defaults: bool = False
     """Whether there is neither a base snapshot nor a KServe ConfigMap."""
+    implied_namespaces: frozenset[str] = frozenset()
+    """Without -n, the namespaces of the input objects other than ConfigMaps."""
 
 
 def build(
@@ -77,9 +80,7 @@ def build(
         base, settings, printer, namespace=input_flags.namespace, with_descendants=with_descendants
     )
     if baseline.is_empty and not (input_flags.filename or input_flags.kustomize):
-        raise CommandError.of(
-            "no input specified", "pass files with -f, or use --against or a kubeconfig"
-        )
+        raise _build_no_input_error(base)
     settings = replace(settings, absent=baseline.absent)
     documents = (
         *sources.documents,
@@ -121,6 +122,22 @@ def build(
         on_cluster=on_cluster,
         forbidden=baseline.forbidden,
         uses_defaults=uses_defaults,
+        implied_namespaces=frozenset(
+            item.ref.namespace
+            for item in overlaid.inputs
+            if not input_flags.namespace and item.ref[:2] != CONFIG_MAPS
+        ),
+    )
+
+
+def _build_no_input_error(base: options.BaselineFlags) -> CommandError:
+    if os.environ.get("KUBECONFIG") and not base.against:
+        return CommandError.of(
+            f"no input specified, and no kubeconfig found at {', '.join(list_search_paths())}",
+            "correct KUBECONFIG, or pass files with -f",
+        )
+    return CommandError.of(
+        "no input specified", "pass files with -f, or use --against or a kubeconfig"
     )
 
 
@@ -288,7 +305,8 @@ def load_base(
 
 def _choose_default_base(base: options.BaselineFlags, printer: Printer) -> str:
     if base.kubeconfig or base.context or manifest_files.has_kubeconfig():
-        printer.info("notice: using the kubeconfig's cluster; pass --against none to work offline")
+        target = cluster_reader.describe_target(base)
+        printer.info(f"notice: using {target}; pass --against none to work offline")
         return "cluster"
     return "none"
 

@@ -117,9 +117,8 @@ def _read_limited(stream: BinaryIO, name: str) -> bytes:
     if len(data) > limit:
         text = f"is larger than {limit >> 20} MiB, the limit for one "
         kind = "JSON file" if limit == JSON_LIMIT else "YAML file"
-        raise CommandError.of(
-            text + kind, f"split it, or convert it to JSON (up to {JSON_LIMIT >> 20} MiB)", name
-        )
+        convert = f", or convert it to JSON (up to {JSON_LIMIT >> 20} MiB)"
+        raise CommandError.of(text + kind, f"split it{convert if limit < JSON_LIMIT else ''}", name)
     return data
 
 

@@ -17,7 +17,7 @@ from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, re
 from ingressctl.core import findings as table
 from ingressctl.core import route_status
 from ingressctl.core.control_annotations import PAUSED
-from ingressctl.core.outcome import Finding
+from ingressctl.core.outcome import Fault, Finding
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table
@@ -55,6 +55,18 @@ class RootCause:
     reason: str
     message: str
     help: str = ""
+
+    @staticmethod
+    def from_finding(finding: Finding, default: Ref) -> RootCause:
+        """Convert a finding. `default` is used if it names no object."""
+        ref = finding.refs[0] if finding.refs else default
+        message = _prefix_path(finding.path, table.format_message(finding))
+        return RootCause(ref, finding.code, message, table.format_help(finding))
+
+    @staticmethod
+    def from_error(error: Fault, ref: Ref) -> RootCause:
+        """Convert a reconcile error."""
+        return RootCause(ref, "", _prefix_path(error.path, error.message))
 
     @property
     def text(self) -> str:
@@ -255,14 +267,15 @@ def _find_cause(
     if found is not None and (failed or is_partial):
         return _to_cause(found)
     for error in result.errors if result else ():
-        return RootCause(node.ref, "", error.message)
+        return RootCause.from_error(error, node.ref)
     first_error = next((item for item in reported if table.get_level(item) == "error"), None)
     if first_error is not None:
-        ref = first_error.refs[0] if first_error.refs else node.ref
-        return RootCause(
-            ref, first_error.code, table.format_message(first_error), table.format_help(first_error)
-        )
+        return RootCause.from_finding(first_error, node.ref)
     return _to_cause(found) if found is not None else None
+
+
+def _prefix_path(path: str, message: str) -> str:
+    return message if path in message else f"{path}: {message}"
 
 
 def _to_cause(node: OwnerNode) -> RootCause:

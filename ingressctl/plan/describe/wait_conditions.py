@@ -13,7 +13,6 @@ from dataclasses import dataclass
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Ref, controller_ref, ref_of
-from ingressctl.core import findings as table
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import kind_names
@@ -134,7 +133,7 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
         return ready
     for error in description.step.errors if description.step else ():
         if error.where == "admission":  # the last valid spec is still being served
-            return WaitStatus(False, RootCause(ref, "", error.message), is_terminal=True)
+            return WaitStatus(False, RootCause.from_error(error, ref), is_terminal=True)
     shares = [share for split in description.splits for share in split.shares]
     for share in shares:
         if share.desired and share.state.is_unready:
@@ -173,17 +172,14 @@ def _find_terminal_causes(description: Description, settings: Settings) -> Itera
         if finding.code in TERMINAL_CODES or (
             finding.code == "IC5101" and _is_lasting_conflict(finding.refs[0], description)
         ):
-            ref = finding.refs[0] if finding.refs else description.ref
-            yield RootCause(
-                ref, finding.code, table.format_message(finding), table.format_help(finding)
-            )
+            yield RootCause.from_finding(finding, description.ref)
     for error in (
         description.step.errors
         if description.step and description.step.ref == description.ref
         else ()
     ):
         if error.where in ("config", "admission"):
-            yield RootCause(description.ref, "", error.message)
+            yield RootCause.from_error(error, description.ref)
     for event in (
         description.step.outcome.events
         if description.step and description.step.ref == description.ref

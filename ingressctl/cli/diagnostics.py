@@ -14,9 +14,10 @@ from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.outcome import Fault, Finding, Origin
-from ingressctl.plan.checks import finding_report, inputs
+from ingressctl.plan.checks import finding_report, ignored_settings, inputs
 from ingressctl.plan.manifests import loader
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.simulate.engine import Simulation
 
 
 @contextmanager
@@ -117,6 +118,8 @@ def report_failures(
     context: CommandContext,
     printer: Printer,
     exit_flags: options.ExitFlags | None = None,
+    *,
+    with_ignored: bool = True,
 ) -> bool:
     """Print the findings and errors for the inputs. Return whether any input failed."""
     exit_flags = exit_flags or options.ExitFlags()
@@ -124,7 +127,25 @@ def report_failures(
         (*check_inputs(context), *state.rejections, *state.failures), context, exit_flags
     )
     printer.print_findings(reported, threshold=exit_flags.fail_on)
+    if with_ignored:
+        report_ignored_settings(state.simulation, reported, context, printer, exit_flags)
     return report_errors(state.errors, reported, context, printer) or state.is_incomplete
+
+
+def report_ignored_settings(
+    simulation: Simulation | None,
+    reported: Iterable[Finding],
+    context: CommandContext,
+    printer: Printer,
+    exit_flags: options.ExitFlags,
+) -> None:
+    """Print the input's ineffective settings that are not among the `reported` findings."""
+    if simulation is None:
+        return
+    seen = {(item.code, item.refs) for item in reported}
+    found = ignored_settings.find(simulation, context.overlay, context.settings)
+    new = (item for item in found if (item.code, item.refs) not in seen)
+    printer.print_findings(prepare_findings(new, context, exit_flags), threshold=exit_flags.fail_on)
 
 
 _REMEDIES = {

@@ -217,7 +217,7 @@ class BaselineFlags(ConnectionFlags):
         str,
         typer.Option(
             "--against",
-            metavar="cluster|none|DIR",
+            metavar="cluster|none|DIR|git:REF",
             autocompletion=complete_from("cluster", "none"),
             help="State to compare with [default: cluster if there is a kubeconfig, else none].",
         ),

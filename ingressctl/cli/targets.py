@@ -46,6 +46,8 @@ def reconcile_and_find(
     namespace: str,
     printer: Printer,
     exit_flags: options.ExitFlags,
+    *,
+    with_ignored: bool = True,
 ) -> tuple[Raw, EffectiveState, bool]:
     """Reconcile the inputs, print any failures, and find the target object.
 
@@ -54,7 +56,9 @@ def reconcile_and_find(
     state = effective_state.compute(
         context.overlay, context.settings, now=context.now, providers=context.providers
     )
-    failed = diagnostics.report_failures(state, context, printer, exit_flags)
+    failed = diagnostics.report_failures(
+        state, context, printer, exit_flags, with_ignored=with_ignored
+    )
     return find_object(target, context, state.world, namespace=namespace), state, failed
 
 

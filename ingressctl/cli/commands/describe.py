@@ -60,7 +60,7 @@ def command(
             with_descendants=True,
         )
         obj, state, failed = targets.reconcile_and_find(
-            target, context, input_flags.namespace, printer, exit_flags
+            target, context, input_flags.namespace, printer, exit_flags, with_ignored=False
         )
         description = _describe(obj, context, state)
         findings = diagnostics.prepare_findings(description.findings, context, exit_flags)

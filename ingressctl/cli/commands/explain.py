@@ -27,6 +27,7 @@ from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
 from ingressctl.plan.explain import graph_resolver, no_route_hints, tracer
 from ingressctl.plan.routing import cluster_dns, effective_state
+from ingressctl.plan.simulate import dry_run
 
 _TOKEN = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
 """A valid method or header name (RFC 9110, section 5.6.2)."""
@@ -111,6 +112,9 @@ def command(
         input_findings = (*diagnostics.check_inputs(context), *state.rejections, *state.failures)
         reported = diagnostics.prepare_findings(input_findings, context, exit_flags)
         printer.print_findings(reported, threshold=exit_flags.fail_on)
+        diagnostics.report_ignored_settings(
+            state.simulation, (*reported, *explanation.findings), context, printer, exit_flags
+        )
         failed = diagnostics.report_errors(state.errors, reported, context, printer)
         if state.is_incomplete and explanation.missed:
             printer.warn("warning: the request was not traced because some inputs have errors")
@@ -271,7 +275,7 @@ def _parse_header(text: str) -> tuple[str, str]:
 def _reconcile_relevant(
     context: CommandContext, request: Request
 ) -> effective_state.EffectiveState:
-    """Reconcile only the input objects that can affect the request."""
+    """Validate all input objects, but reconcile only those that can affect the request."""
     kept = tracer.relevant(
         (item.ref for item in context.overlay.inputs),
         request,
@@ -279,9 +283,12 @@ def _reconcile_relevant(
         context.settings,
     )
     narrowed = tuple(item for item in context.overlay.inputs if item.ref in kept)
-    return effective_state.compute(
+    state = effective_state.compute(
         replace(context.overlay, inputs=narrowed),
         context.settings,
         now=context.now,
         providers=context.providers,
     )
+    others = tuple(item for item in context.overlay.inputs if item.ref not in kept)
+    _, rejections = dry_run.apply(replace(context.overlay, inputs=others), context.settings)
+    return replace(state, rejections=(*state.rejections, *rejections))

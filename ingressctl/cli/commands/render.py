@@ -80,6 +80,7 @@ def _render(
     collected = (*diagnostics.check_inputs(context), *result.rejections, *result.findings)
     findings = diagnostics.prepare_findings(collected, context, exit_flags)
     printer.print_findings(findings, threshold=exit_flags.fail_on)
+    diagnostics.report_ignored_settings(result.simulation, findings, context, printer, exit_flags)
     has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
     failed = (
         has_errors

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import repeat
 from typing import TYPE_CHECKING
 
@@ -18,6 +18,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kind_names, kinds
 from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.sources import registry
 
 if TYPE_CHECKING:
@@ -102,6 +103,22 @@ def read(
             item.resource.identity for item in result.refused if not item.fallback_namespace
         ),
     )
+
+
+def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
+    """Mark the inputs that `read` does not list, such as Secrets. They may well exist."""
+    scopes = {query.resource.identity: query.namespaces for query in _build_queries(settings)}
+    unread = frozenset(
+        ref
+        for ref in (item.ref for item in overlaid.inputs if item.before is None)
+        if ref[:2] not in scopes or (scopes[ref[:2]] and ref.namespace not in scopes[ref[:2]])
+    )
+    notices = overlaid.notices
+    if known := sorted(ref for ref in unread if kinds.is_known(ref[:2])):
+        more = f" and {len(known) - 1} more" if known[1:] else ""
+        text = f"{known[0]}{more}: not used for routing, so not compared with the cluster"
+        notices += (Diagnostic(text, "", Origin("inputs")),)
+    return replace(overlaid, unread=unread, notices=notices)
 
 
 def report_forbidden(denied: Iterable[AccessDenial], printer: Printer) -> None:

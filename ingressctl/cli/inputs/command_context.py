@@ -15,7 +15,7 @@ from typing import get_args
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import options, plugins, suggestions, templates
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_reader, manifest_files
+from ingressctl.cli.inputs import cluster_reader, config_location, git_base, manifest_files
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
@@ -31,7 +31,7 @@ from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import config_overrides, directory_base
 
 CONFIG_MAPS: Kind = ("", "ConfigMap")
-CONFIG_MAP = "inferenceservice-config"
+CONFIG_MAP = config_location.CONFIG_MAP
 DEFAULT_CONFIG_NAMESPACE = "kserve"
 
 
@@ -54,6 +54,8 @@ class CommandContext:
     """Whether there is neither a base snapshot nor a KServe ConfigMap."""
     implied_namespaces: frozenset[str] = frozenset()
     """Without -n, the namespaces of the input objects other than ConfigMaps."""
+    on_commit: bool = False
+    """Whether the base snapshot holds the input paths at a git commit."""
 
 
 def build(
@@ -75,13 +77,24 @@ def build(
     settings, providers = resolve_settings(
         reconcile_flags, provider_flags, assume=reconcile_flags.assume
     )
-    sources = read_inputs(input_flags, need_files=need_files)
-    baseline = load_base(
-        base, settings, printer, namespace=input_flags.namespace, with_descendants=with_descendants
+    on_commit, pinned = base.against.startswith(git_base.PREFIX), reconcile_flags.config_namespace
+    sources, baseline = _load_both(
+        input_flags,
+        base,
+        settings,
+        printer,
+        pinned=pinned,
+        need_files=need_files,
+        with_descendants=with_descendants,
     )
     if baseline.is_empty and not (input_flags.filename or input_flags.kustomize):
         raise _build_no_input_error(base)
-    settings = replace(settings, absent=baseline.absent)
+    base_settings = config_location.select(
+        replace(settings, absent=baseline.absent), baseline.world.list(CONFIG_MAPS), flag=pinned
+    )
+    settings = config_location.select(
+        base_settings, (item.obj for item in sources.documents), flag=pinned
+    )
     documents = (
         *sources.documents,
         *build_overrides(reconcile_flags, baseline, sources.documents, settings),
@@ -91,8 +104,14 @@ def build(
         baseline.world, documents, namespace=namespace, is_explicit=bool(input_flags.namespace)
     )
     now = datetime.now(UTC)
-    if baseline.is_directory:
+    if on_commit:
+        overlaid = directory_base.deploy_base(
+            overlaid, base_settings, now=now, providers=providers, whole=True, is_complete=True
+        )
+    elif baseline.is_directory:
         overlaid = add_base_routes(overlaid, settings, now, providers, whole=whole)
+    elif not baseline.is_empty:
+        overlaid = cluster_reader.mark_unread(overlaid, settings)
     printer.print_notices((*sources.notices, *overlaid.notices))
     # Offline, a missing ConfigMap is normal and shares one notice with the assumed readiness.
     uses_defaults = (
@@ -120,6 +139,7 @@ def build(
         sources.texts,
         namespace=namespace,
         on_cluster=on_cluster,
+        on_commit=on_commit,
         forbidden=baseline.forbidden,
         uses_defaults=uses_defaults,
         implied_namespaces=frozenset(
@@ -127,6 +147,35 @@ def build(
             for item in overlaid.inputs
             if not input_flags.namespace and item.ref[:2] != CONFIG_MAPS
         ),
+    )
+
+
+def _load_both(
+    input_flags: options.InputFlags,
+    base: options.BaselineFlags,
+    settings: Settings,
+    printer: Printer,
+    *,
+    pinned: str,
+    need_files: bool,
+    with_descendants: bool,
+) -> tuple[manifest_files.LoadedManifests, BaseSnapshot]:
+    """Load the input, and then the base, which depends on its paths and its ConfigMap."""
+    if base.against.startswith(git_base.PREFIX):
+        _validate_input_flags(input_flags, need_files=True)
+        committed, sources = git_base.read(base.against, input_flags)
+    else:
+        committed, sources = None, read_inputs(input_flags, need_files=need_files)
+    sources.documents = config_location.default_namespace(
+        sources.documents, settings.config_namespace
+    )
+    settings = config_location.select(
+        settings, (item.obj for item in sources.documents), flag=pinned
+    )
+    if committed is not None:
+        return sources, _build_file_base(committed, settings, printer, input_flags.namespace)[0]
+    return sources, load_base(
+        base, settings, printer, namespace=input_flags.namespace, with_descendants=with_descendants
     )
 
 
@@ -150,30 +199,26 @@ def add_base_routes(
     whole: bool,
 ) -> Overlay:
     """Add generated routes to a directory base and overlay the inputs again."""
-    objects = [item.obj for item in overlaid.inputs]
-    base = directory_base.add_generated_routes(
-        overlaid.base, settings, now=now, providers=providers, written=objects, whole=whole
-    )
-    return (
-        overlaid
-        if base is overlaid.base
-        else replace(overlaid, base=base, world=base.overlay(objects))
-    )
+    return directory_base.deploy_base(overlaid, settings, now=now, providers=providers, whole=whole)
 
 
 def read_inputs(
     input_flags: options.InputFlags, *, need_files: bool
 ) -> manifest_files.LoadedManifests:
     """Read the manifests from -f or -k. Raises CommandError."""
+    _validate_input_flags(input_flags, need_files=need_files)
+    return manifest_files.read(
+        input_flags.filename, recursive=input_flags.recursive, kustomization=input_flags.kustomize
+    )
+
+
+def _validate_input_flags(input_flags: options.InputFlags, *, need_files: bool) -> None:
     if input_flags.filename and input_flags.kustomize:
         raise CommandError.of("-f and -k cannot be used together", "pass only one of them")
     if need_files and not (input_flags.filename or input_flags.kustomize):
         raise CommandError.of(
             "no input specified", "pass files with -f, or a kustomization with -k"
         )
-    return manifest_files.read(
-        input_flags.filename, recursive=input_flags.recursive, kustomization=input_flags.kustomize
-    )
 
 
 def resolve_settings(
@@ -295,12 +340,22 @@ def load_base(
             base, settings, printer, namespace=namespace, with_descendants=with_descendants
         )
     sources = manifest_files.read_base_directory(against)
-    documents, notices = overlay.default_namespaces(
-        tuple(sources.documents), namespace=namespace or "default", is_explicit=bool(namespace)
-    )
+    baseline, notices = _build_file_base(sources, settings, printer, namespace)
     printer.print_notices(notices)
+    return baseline
+
+
+def _build_file_base(
+    sources: manifest_files.LoadedManifests, settings: Settings, printer: Printer, namespace: str
+) -> tuple[BaseSnapshot, tuple[Diagnostic, ...]]:
+    documents, notices = overlay.default_namespaces(
+        tuple(config_location.default_namespace(sources.documents, settings.config_namespace)),
+        namespace=namespace or "default",
+        is_explicit=bool(namespace),
+    )
     found = ((item.obj, item.origin) for item in documents)
-    return BaseSnapshot(World.of(cluster_reader.skip_malformed(found, printer)), is_directory=True)
+    world = World.of(cluster_reader.skip_malformed(found, printer))
+    return BaseSnapshot(world, is_directory=True), notices
 
 
 def _choose_default_base(base: options.BaselineFlags, printer: Printer) -> str:

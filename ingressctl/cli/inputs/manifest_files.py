@@ -6,18 +6,20 @@ devices and symlink loops are rejected because reading them might never finish.
 
 from __future__ import annotations
 
+import os.path
 import shutil
 import stat
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import BinaryIO
 
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.plan.manifests import loader
+from ingressctl.core.outcome import Origin
+from ingressctl.plan.manifests import folder_filter, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 
 SUFFIXES = (".yaml", ".yml", ".json")
@@ -38,41 +40,75 @@ class LoadedManifests:
     notices: list[Diagnostic] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)
     texts: dict[str, bytes] = field(default_factory=dict)
+    skipped: list[str] = field(default_factory=list)
+    """The files in folders that are not manifests."""
 
     def add_problem(self, where: str, cause: str, remedy: str) -> None:
         """Record an error for one path."""
         self.problems.append(Problem(cause, remedy, where))
 
 
-def read(files: Iterable[str], *, recursive: bool, kustomization: str = "") -> LoadedManifests:
-    """Read all objects from these paths. Raises one CommandError with all problems."""
+def read(
+    files: Iterable[str], *, recursive: bool, kustomization: str = "", optional: Container[str] = ()
+) -> LoadedManifests:
+    """Read all objects from these paths. Raises one CommandError with all problems.
+
+    Paths in `optional` may be missing, or be directories without manifests.
+    """
     loaded = LoadedManifests()
     for name in files:
-        _read_one(name, recursive, loaded)
+        if name not in optional or os.path.lexists(name):
+            _read_one(name, recursive, loaded, allow_empty=name in optional)
     if kustomization:
         _parse(_run_kustomize(kustomization), kustomization, loaded)
     if loaded.problems:
         raise CommandError(loaded.problems)
+    loaded.notices += _report_skipped(loaded.skipped)
     return loaded
+
+
+def _report_skipped(names: list[str]) -> Iterator[Diagnostic]:
+    """Yield one notice for all skipped files, if there are any."""
+    if not names:
+        return
+    count = (
+        f"{len(names)} files that are not manifests"
+        if names[1:]
+        else "1 file that is not a manifest"
+    )
+    listed = ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")
+    has_kustomization = any(name.endswith(folder_filter.KUSTOMIZATIONS) for name in names)
+    remedy = "use -k to build a kustomization" if has_kustomization else ""
+    yield Diagnostic(f"skipped {count}: {listed}", remedy, Origin("inputs"))
+
+
+def parse_folder(files: Mapping[str, bytes], loaded: LoadedManifests, *, prefix: str = "") -> None:
+    """Load the manifests among a folder's files. `prefix` precedes their names in messages."""
+    tool_files = folder_filter.find_tool_files(files)
+    for name, data in files.items():
+        if name in tool_files:
+            loaded.skipped.append(prefix + name)
+        else:
+            _parse(data, prefix + name, loaded, in_directory=True)
 
 
 def read_base_directory(name: str) -> LoadedManifests:
     """Recursively read the directory passed to --against."""
     if not Path(name).is_dir():
         raise CommandError.of(
-            f"{name!r} is not a directory", "set --against to cluster, none or a directory"
+            f"{name!r} is not a directory", "set --against to cluster, none, git:REF or a directory"
         )
     return read([name], recursive=True)
 
 
-def _read_one(name: str, recursive: bool, loaded: LoadedManifests) -> None:
+def _read_one(name: str, recursive: bool, loaded: LoadedManifests, *, allow_empty: bool) -> None:
     try:
         if name == STDIN:
             _parse(_read_limited(sys.stdin.buffer, "standard input"), "standard input", loaded)
         elif name.startswith(("http://", "https://")):
             _parse(_download(name), name, loaded)
         elif Path(name).is_dir():
-            _read_directory(Path(name), recursive, loaded)
+            _read_directory(Path(name), recursive, loaded, allow_empty=allow_empty)
         else:
             _parse(_read_file(Path(name)), name, loaded)
     except CommandError as failure:
@@ -83,6 +119,10 @@ def _read_one(name: str, recursive: bool, loaded: LoadedManifests) -> None:
 
 def _parse(data: bytes, name: str, loaded: LoadedManifests, *, in_directory: bool = False) -> None:
     parsed = loader.parse(data, name)
+    is_invalid = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
+    if in_directory and is_invalid and not folder_filter.is_broken_manifest(data):
+        loaded.skipped.append(name)
+        return
     loaded.texts[name] = data
     loaded.documents.extend(parsed.documents)
     loaded.notices.extend(parsed.notices)
@@ -136,20 +176,28 @@ def _describe_os_error(error: OSError) -> tuple[str, str]:
     return f"cannot be read: {text}", "check the path"
 
 
-def _read_directory(directory: Path, recursive: bool, loaded: LoadedManifests) -> None:
+def _read_directory(
+    directory: Path, recursive: bool, loaded: LoadedManifests, *, allow_empty: bool
+) -> None:
     before = len(loaded.documents), len(loaded.problems)
     files = list(_list_files(directory, recursive, (), loaded))
+    contents: dict[str, bytes] = {}
     for path in files:
         try:
-            _parse(_read_file(path), str(path), loaded, in_directory=True)
+            contents[str(path)] = _read_file(path)
         except CommandError as failure:
             loaded.problems.extend(failure.problems)
         except OSError as error:
             loaded.add_problem(str(path), *_describe_os_error(error))
-    if before != (len(loaded.documents), len(loaded.problems)):
+    parse_folder(contents, loaded)
+    if allow_empty or before != (len(loaded.documents), len(loaded.problems)):
         return
     if files:
         remedy = "add a manifest, or check that the export succeeded"
+        if not contents.keys().isdisjoint(loaded.skipped):
+            remedy = (
+                "use -R for subdirectories, -k for a kustomization, or helm template for a chart"
+            )
         loaded.add_problem(str(directory), "none of its files contains an object", remedy)
     else:
         remedy = "add -R to read subdirectories" if not recursive else "check the path"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import itertools
 import re
+import zlib
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -246,6 +247,7 @@ def _with_kind(item: Any, parent: Mapping[str, Any]) -> Any:
 def _add_object(
     value: Any, line: int, collector: _Collector, lines: LineFinder, prefix: FieldPath
 ) -> None:
+    value = _generate_name(value)
     errors = tuple(_validate_common_fields(value)) or tuple(_validate_kind_fields(value))
     for error in errors:
         error_line = lines((*prefix, *error.path))
@@ -253,6 +255,19 @@ def _add_object(
     if not errors:
         stored = integers.normalize_document(value)
         collector.documents.append(Document(stored, Origin(collector.file, line)))
+
+
+def _generate_name(value: Any) -> Any:
+    """Expand generateName as the API server does, but with a reproducible suffix."""
+    metadata = value.get("metadata") if isinstance(value, dict) else None
+    if not isinstance(metadata, dict) or metadata.get("name"):
+        return value
+    prefix = metadata.get("generateName")
+    if not (prefix and isinstance(prefix, str)):
+        return value
+    suffix = f"{zlib.crc32(repr(value).encode()):08x}"[:5]
+    name = prefix[: dns.LABEL_LIMIT - len(suffix)] + suffix
+    return {**value, "metadata": {**metadata, "name": name}}
 
 
 def format_path(path: FieldPath) -> str:

@@ -1,20 +1,21 @@
 """Overlay manifests on a base snapshot, as if they had been applied.
 
 A manifest replaces the spec, data, labels and annotations. The UID, creation time, owners and
-status come from the base unless the manifest sets them. No object is removed. Objects without a
-namespace get the default one.
+status come from the base unless the manifest sets them. So do the fields that `last_applied`
+attributes to others. Objects without a namespace get the default one.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.core.outcome import Finding, Origin
 from ingressctl.core.world import World
 from ingressctl.plan import kinds
+from ingressctl.plan.manifests import last_applied
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 
 SET_FLAG_ORIGIN = Origin("--set")
@@ -43,11 +44,28 @@ class Overlay:
     inputs: tuple[InputObject, ...]
     notices: tuple[Diagnostic, ...]
     duplicates: tuple[Finding, ...]
+    deleted: frozenset[Ref] = frozenset()
+    """The base objects that are pruned, including their dependents."""
+    outdated: frozenset[Ref] = frozenset()
+    """Simulated workloads in the base that their owners, if they are inputs, generate again."""
+    simulated: frozenset[Ref] = frozenset()
+    """The inputs whose status comes from a simulation of the base."""
+    unread: frozenset[Ref] = frozenset()
+    """The inputs that were not looked up in the cluster, so they cannot be compared."""
+
+    def with_inputs(self, inputs: Iterable[InputObject]) -> Overlay:
+        """Return the overlay of other input objects on the same base."""
+        inputs, without = tuple(inputs), set(self.deleted)
+        for item in inputs if self.outdated else ():
+            without |= self.outdated.intersection(list_dependents(self.base, item.ref))
+        objects = [item.obj for item in inputs]
+        world = self.base.overlay(objects, without=without) if objects or without else self.base
+        return replace(self, world=world, inputs=inputs)
 
     @property
     def fresh(self) -> frozenset[Ref]:
         """The objects that exist only in manifests, having neither a UID nor a status."""
-        return frozenset(ref_of(obj) for obj in self.world if not is_live(obj))
+        return self.simulated.union(ref_of(obj) for obj in self.world if not is_live(obj))
 
 
 def is_live(obj: Raw) -> bool:
@@ -78,10 +96,31 @@ def build(
     return Overlay(base, world, tuple(inputs.values()), tuple(notices), tuple(duplicates))
 
 
+def delete(overlaid: Overlay, refs: Iterable[Ref]) -> Overlay:
+    """Remove base objects from the result, with the dependents that would be garbage collected."""
+    deleted = frozenset(
+        item for ref in refs for item in (ref, *list_dependents(overlaid.base, ref))
+    )
+    deleted -= {item.ref for item in overlaid.inputs}
+    return replace(overlaid, deleted=deleted).with_inputs(overlaid.inputs)
+
+
+def list_dependents(world: World, ref: Ref) -> Iterator[Ref]:
+    """Yield the objects that `ref` controls, directly or indirectly."""
+    pending, seen = [world.get(ref)], {ref}
+    while pending:
+        owner = pending.pop()
+        for obj in world.owned(owner_of(owner), but=seen) if owner else ():
+            seen.add(ref_of(obj))
+            pending.append(obj)
+            yield ref_of(obj)
+
+
 def merge_object(base: Raw | None, obj: Raw) -> Raw:
     """Merge a manifest with the status and server-managed metadata of its base."""
     if base is None:
         return obj
+    obj = last_applied.keep_unmanaged_fields(base, obj)
     kept = {
         key: value
         for key, value in (base.get("metadata") or {}).items()

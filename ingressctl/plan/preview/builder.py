@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, owner_of, ref_of, uid_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Fault, Finding, Origin
 from ingressctl.core.ports import Provider
@@ -21,7 +21,6 @@ from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import tag_routes
-from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.preview import attribution, diff, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
@@ -140,14 +139,22 @@ class _PreviewRun:
         self.everything = everything
         self.kinds = registry.list_routing_kinds(providers)
         self.own = {item.ref: self._diff_input(item) for item in self.overlay.inputs}
-        self.touched = engine.ChangeSet(ref for ref, change in self.own.items() if change)
+        self.pruned = {
+            ref: diff.compare(ref, obj, None, everything=everything)
+            for ref in sorted(overlaid.deleted, key=_get_sort_key)
+            if (obj := overlaid.base.get(ref)) and not controller_of(obj)
+        }
+        changed = (ref for ref, change in self.own.items() if change)
+        self.touched = engine.ChangeSet((*changed, *self.pruned))
         self.after = self._simulate(self.overlay.world, settings, self._select_sources())
         self.steps = {result.ref: result for result in self.after.steps}
 
     def _diff_input(self, item: InputObject) -> Change | None:
         """Diff an input object, first defaulting a base object that came from a file."""
+        if item.ref in self.overlay.unread:
+            return None
         before = item.before
-        if before is not None and not overlay.is_live(before):
+        if before is not None and not uid_of(before):
             before = admission_review.review(
                 before, old=None, world=self.overlay.base, settings=self.settings
             ).stored
@@ -157,9 +164,11 @@ class _PreviewRun:
         """Return the inputs and the graphs in their namespaces, which may call them.
 
         Return None, meaning all sources, if a non-source object changed, since any source may read
-        it.
+        it. The same applies after a deletion, which may release a host.
         """
-        if any((ref.group, ref.kind) not in engine.SOURCES for ref in self.touched.refs):
+        if self.pruned or any(
+            (ref.group, ref.kind) not in engine.SOURCES for ref in self.touched.refs
+        ):
             return None
         dependents = (
             ref_of(obj)
@@ -213,7 +222,7 @@ class _PreviewRun:
 
     def diff_generated(self, owner: Ref) -> tuple[Change, ...]:
         """Return the changes to the owner's managed objects."""
-        obj = self.after.world.get(owner)
+        obj = self.after.world.get(owner) or self.overlay.base.get(owner)
         if obj is None:
             return ()
         controller = owner_of(obj)
@@ -317,6 +326,8 @@ def _build_sections(
         )
         if any(True for _ in section.iter_changes()):
             yield section
+    for ref, change in run.pruned.items():
+        yield Section(ref, None, change, run.diff_generated(ref), tuple(affected.get(ref, ())))
 
 
 def _with_switches(changes: tuple[Change, ...], ids: Mapping[Ref, SwitchIds]) -> tuple[Change, ...]:

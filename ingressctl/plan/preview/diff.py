@@ -34,8 +34,11 @@ class Change:
 
     @property
     def before(self) -> Mapping[str, Any] | None:
-        """The old object, prepared for display."""
-        return self._prepare(self.old, self.new, "before")
+        """The old object, prepared for display. The version that it was read in is no change."""
+        old = self.old
+        if old and self.new and "apiVersion" in self.new:
+            old = {**old, "apiVersion": self.new["apiVersion"]}
+        return self._prepare(old, self.new, "before")
 
     @property
     def after(self) -> Mapping[str, Any] | None:

@@ -48,6 +48,7 @@ class RenderResult:
     errors: tuple[tuple[Ref, Fault], ...]
     rejections: tuple[Finding, ...]
     world: World
+    simulation: engine.Simulation | None = None
 
 
 def render(
@@ -75,6 +76,7 @@ def render(
         tuple((result.ref, error) for result in simulation.steps for error in result.errors),
         rejections,
         simulation.world,
+        simulation,
     )
 
 

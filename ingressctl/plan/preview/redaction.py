@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import equality
+from ingressctl.plan.manifests import equality, last_applied
 
 HIDDEN_METADATA = frozenset(
     (
@@ -18,7 +18,7 @@ HIDDEN_METADATA = frozenset(
         "deletionTimestamp deletionGracePeriodSeconds ownerReferences finalizers generateName"
     ).split()
 )
-LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+LAST_APPLIED = last_applied.ANNOTATION
 HIDDEN_ANNOTATIONS = frozenset((LAST_APPLIED, "deployment.kubernetes.io/revision"))
 MASK = "***"
 

@@ -11,13 +11,14 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import registry
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.simulate import admission_review, engine
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.simulate import admission_review, engine, revision_history
 from ingressctl.plan.simulate.sync_and_prune import is_routing
 
 NOT_OWNED_CODE = "IC5101"
@@ -39,24 +40,90 @@ def add_generated_routes(
     for example a ConfigMap, are also used if the base lacks them.
     """
     inputs = {ref_of(obj): obj for obj in written}
-    owners = _select_services(base, inputs, whole=whole)
-    if not owners:
-        return base
-    others = [obj for ref, obj in inputs.items() if not _is_source(ref) and base.get(ref) is None]
-    stored = [
-        admission_review.review(obj, old=None, world=base, settings=settings).stored
-        for obj in (base.get(ref) for ref in owners)
-        if obj is not None
-    ]
-    world = base.overlay((*stored, *others))
-    settings = replace(settings, fresh=owners)
-    simulation = engine.run(world, settings, now=now, providers=providers, only=owners)
-    adopted = tuple(_adopt_routes(simulation, base))
+    simulation = _simulate(base, inputs, settings, now, providers, whole=whole, is_complete=False)
     kinds = registry.list_routing_kinds(providers)
-    generated = (
-        obj for obj in simulation.world if base.get(ref_of(obj)) is None and is_routing(obj, kinds)
+    routes = (obj for obj in _list_generated(simulation, base, inputs) if is_routing(obj, kinds))
+    return base.overlay((*_adopt_routes(simulation, base), *routes)) if simulation.steps else base
+
+
+def deploy_base(
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    whole: bool,
+    is_complete: bool = False,
+) -> Overlay:
+    """Add the base's routes and workloads, and overlay the inputs again.
+
+    `is_complete` means that the base is an earlier version of the input. All its services are then
+    reconciled, and it borrows no configuration from the input.
+    """
+    base, inputs = overlaid.base, {item.ref: item.obj for item in overlaid.inputs}
+    simulation = _simulate(
+        base, inputs, settings, now, providers, whole=whole, is_complete=is_complete
     )
-    return base.overlay((*adopted, *(obj for obj in generated if ref_of(obj) not in inputs)))
+    generated = _list_generated(simulation, base, inputs)
+    canaries = frozenset(
+        item.ref
+        for item in overlaid.inputs
+        if revision_history.is_canary_step(item.before, item.obj)
+    )
+    kinds = registry.list_routing_kinds(providers)
+    # The simulation never updates workloads that KServe manages, but it creates missing ones.
+    outdated = frozenset(
+        ref_of(obj)
+        for obj in generated
+        if "workloads" not in settings.write
+        and not is_routing(obj, kinds)
+        and controller_ref(obj) not in canaries
+    )
+    base = base.overlay((*_adopt_routes(simulation, base), *generated))
+    return replace(overlaid, base=base, outdated=outdated, simulated=canaries).with_inputs(
+        replace(item, obj=revision_history.inherit(item.obj, simulation.world.get(item.ref)))
+        if item.ref in canaries
+        else item
+        for item in overlaid.inputs
+    )
+
+
+def _simulate(
+    base: World,
+    inputs: Mapping[Ref, Raw],
+    settings: Settings,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    *,
+    whole: bool,
+    is_complete: bool,
+) -> engine.Simulation:
+    owners = _select_services(base, inputs, whole=whole or is_complete)
+    others = [
+        obj for ref, obj in inputs.items() if not (is_complete or _is_source(ref) or base.get(ref))
+    ]
+    world, stored = base.overlay(others), []
+    for obj in filter(None, map(base.get, owners)):
+        admitted = admission_review.review(obj, old=None, world=world, settings=settings).stored
+        is_step = revision_history.is_canary_step(obj, inputs.get(ref_of(obj)))
+        stored.append(revision_history.assume_stable_revision(admitted) if is_step else admitted)
+    return engine.run(
+        world.overlay(stored),
+        replace(settings, fresh=owners),
+        now=now,
+        providers=providers,
+        only=None if is_complete else owners,
+    )
+
+
+def _list_generated(
+    simulation: engine.Simulation, base: World, inputs: Mapping[Ref, Raw]
+) -> list[Raw]:
+    return [
+        obj
+        for obj in simulation.world
+        if base.get(ref := ref_of(obj)) is None and ref not in inputs
+    ]
 
 
 def _select_services(base: World, written: Mapping[Ref, Raw], *, whole: bool) -> frozenset[Ref]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ingressctl.api.refs import annotations_of, labels_of, uid_of
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
@@ -20,8 +21,7 @@ def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding
     """Return the overlay as it would be stored, and the findings for rejected objects."""
     rejections: list[Finding] = []
     stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections))
-    world = overlaid.base.overlay(item.obj for item in stored) if stored else overlaid.base
-    return replace(overlaid, world=world, inputs=stored), tuple(rejections)
+    return overlaid.with_inputs(stored), tuple(rejections)
 
 
 def readmit(items: Iterable[InputObject], world: World, settings: Settings) -> World:
@@ -37,4 +37,16 @@ def _admit_all(
         if result.rejections:
             rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
         else:
-            yield replace(item, obj=result.stored)
+            yield item if _is_applied(item) else replace(item, obj=result.stored)
+
+
+def _is_applied(item: InputObject) -> bool:
+    """Return whether the cluster already has this manifest, so that nothing is defaulted."""
+    old, new = item.before, item.obj
+    return (
+        old is not None
+        and bool(uid_of(old))
+        and old.get("spec") == new.get("spec")
+        and labels_of(old) == labels_of(new)
+        and annotations_of(old) == annotations_of(new)
+    )

@@ -70,10 +70,15 @@ class ChangeSet:
     def should_requeue(self, step: ReconcileResult) -> bool:
         """Return whether the object must be reconciled again.
 
-        An owner that is assumed ready and has no requeue pending ignores its own writes.
+        An owner that is assumed ready ignores its own writes, unless it has a requeue pending or
+        predicted a new revision.
         """
         owner = step.ref
-        if owner not in self.settled or step.outcome.again is not None:
+        if (
+            owner not in self.settled
+            or step.outcome.again is not None
+            or any(child.assumed for child in step.outcome.children)
+        ):
             return owner in self.refs or step.has_read_any(self)
         return any(
             self.can_affect(lookup)

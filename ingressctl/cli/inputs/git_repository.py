@@ -1,0 +1,106 @@
+"""Read files from a commit without touching the work tree or the index."""
+
+from __future__ import annotations
+
+import io
+import os
+import subprocess
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+from typing import NamedTuple
+
+from ingressctl.cli.exit_status import CommandError
+
+GIT_SECONDS = 120
+_SYMLINK = "120000"
+
+
+class Entry(NamedTuple):
+    """A file or directory. `path` is relative to the repository's root."""
+
+    path: PurePosixPath
+    type: str
+    id: str
+    size: int
+
+
+@dataclass(frozen=True, slots=True)
+class Commit:
+    """A commit of the repository at `root`. All methods raise CommandError."""
+
+    root: Path
+    id: str
+
+    @staticmethod
+    def resolve(ref: str, directory: Path) -> Commit:
+        """Look up `ref` in the repository that contains `directory`."""
+        root = Path(os.fsdecode(_run(directory, "rev-parse", "--show-toplevel")).removesuffix("\n"))
+        # On standard input, the ref cannot be taken for an option.
+        query = f"{ref}^{{commit}}\n" if ref and ref.isprintable() else ""
+        match _run(root, "cat-file", "--batch-check", stdin=query).split():
+            case [name, b"commit", size] if size.isdigit():
+                return Commit(root, name.decode())
+        raise CommandError.of(
+            f"--against: {ref!r} is not a commit in {root}",
+            "use a ref such as git:origin/main; in a shallow clone, fetch it first",
+        )
+
+    def find(self, path: PurePosixPath) -> Entry | None:
+        """Return the entry at a path, following symlinks inside the repository."""
+        query = f"{self.id}:{path}\n" if path.parts else f"{self.id}^{{tree}}\n"
+        match _run(
+            self.root, "cat-file", "--batch-check", "--follow-symlinks", stdin=query
+        ).split():
+            case [name, b"blob" | b"tree" as kind, size] if size.isdigit():
+                return Entry(path, kind.decode(), name.decode(), int(size))
+        return None
+
+    def walk(
+        self, tree: Entry, *, recursive: bool, ancestors: tuple[str, ...] = ()
+    ) -> Iterator[Entry]:
+        """Yield the files in a directory. Submodules are not entered."""
+        listing = _run(self.root, "ls-tree", "-zlr" if recursive else "-zl", tree.id)
+        ancestors = (*ancestors, tree.id)
+        for line in os.fsdecode(listing).split("\0")[:-1]:
+            header, _, name = line.partition("\t")
+            mode, kind, identity, size = header.split()
+            if kind != "blob":
+                continue
+            path = tree.path / name
+            entry = self.find(path) if mode == _SYMLINK else Entry(path, kind, identity, int(size))
+            if entry and entry.type == "blob":
+                yield entry
+            elif entry and recursive and entry.id not in ancestors:
+                yield from self.walk(entry, recursive=True, ancestors=ancestors)
+
+    def read(self, files: Sequence[Entry]) -> Iterator[tuple[PurePosixPath, bytes]]:
+        """Yield the path and content of each file."""
+        query = "".join(f"{entry.id}\n" for entry in files)
+        stream = io.BytesIO(_run(self.root, "cat-file", "--batch", stdin=query))
+        for entry in files:
+            stream.readline()
+            yield entry.path, stream.read(entry.size + 1)[:-1]
+
+
+def _run(directory: Path, *args: str, stdin: str = "") -> bytes:
+    try:
+        result = subprocess.run(
+            ["git", *args],
+            cwd=directory,
+            input=os.fsencode(stdin),
+            capture_output=True,
+            timeout=GIT_SECONDS,
+            check=False,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise CommandError.of(
+            f"--against: cannot run git: {error}", "check that git is on the PATH"
+        ) from None
+    if result.returncode:
+        reason = result.stderr.decode(errors="replace").strip().partition("\n")[0]
+        raise CommandError.of(
+            f"--against: git failed in {directory}: {reason}",
+            "check the ref, and pass files that are in a git repository",
+        )
+    return result.stdout

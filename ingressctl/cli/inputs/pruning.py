@@ -1,0 +1,51 @@
+"""Handle the objects that the baseline has and the input lacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Annotated
+
+import typer
+
+from ingressctl.api.refs import Ref, controller_of, ref_of
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer, pluralize
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.simulate import engine
+
+PruneFlag = Annotated[
+    bool, typer.Option("--prune", help="Treat services that are missing from the input as deleted.")
+]
+SERVICE_KINDS = frozenset((*engine.SOURCES, KNATIVE_SERVICE))
+
+
+def handle_missing(
+    context: CommandContext, namespace: str, printer: Printer, *, prune: bool
+) -> CommandContext:
+    """Delete the missing objects from the snapshot, or report how many were left out."""
+    missing = tuple(_list_missing(context, namespace))
+    if prune:
+        return replace(context, overlay=overlay.delete(context.overlay, missing))
+    if missing:
+        noun = "service" if all(ref[:2] in SERVICE_KINDS for ref in missing) else "object"
+        printer.info(
+            f"notice: left out {pluralize(len(missing), noun)} that the input lacks; "
+            "pass --prune to preview the deletion"
+        )
+    return context
+
+
+def _list_missing(context: CommandContext, namespace: str) -> Iterator[Ref]:
+    inputs = {item.ref for item in context.overlay.inputs}
+    namespaces = {namespace} if namespace else context.implied_namespaces
+    is_scoped = bool(namespace) or context.on_cluster
+    for obj in context.overlay.base:
+        ref = ref_of(obj)
+        if ref in inputs or controller_of(obj):
+            continue
+        if context.on_commit or (
+            ref[:2] in SERVICE_KINDS and (ref.namespace in namespaces or not is_scoped)
+        ):
+            yield ref

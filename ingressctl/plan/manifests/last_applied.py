@@ -1,0 +1,70 @@
+"""Keep the fields of a live object that `kubectl apply` would leave alone."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import orjson
+
+from ingressctl.api.refs import Raw, annotations_of, uid_of
+
+ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
+_METADATA = ("labels", "annotations")
+
+
+def keep_unmanaged_fields(live: Raw, manifest: Raw) -> Raw:
+    """Add others' labels and annotations, and the server's defaults for an unchanged spec.
+
+    A manifest that was exported from the cluster is complete, and is returned as it is.
+    """
+    is_exported = uid_of(manifest) or ANNOTATION in annotations_of(manifest)
+    applied = None if is_exported or not uid_of(live) else _read_applied(live)
+    if applied is None:
+        return manifest
+    metadata = dict(manifest["metadata"])
+    for field in _METADATA:
+        managed = _get_mapping(applied, "metadata", field)
+        current = _get_mapping(live, "metadata", field)
+        if kept := {key: value for key, value in current.items() if key not in managed}:
+            metadata[field] = {**kept, **(metadata.get(field) or {})}
+    result = {**manifest, "metadata": metadata}
+    spec = manifest.get("spec")
+    if "spec" in live and spec == applied.get("spec") and _is_subset(spec, live["spec"]):
+        result["spec"] = live["spec"]
+    return result
+
+
+def _read_applied(live: Raw) -> Raw | None:
+    """Return the last applied manifest. Server-side apply only records its keys."""
+    try:
+        return _get_mapping(orjson.loads(annotations_of(live).get(ANNOTATION, ""))) or None
+    except orjson.JSONDecodeError:
+        entries = live["metadata"].get("managedFields") or ()
+    applies = [
+        item
+        for item in entries
+        if _get_mapping(item).get("operation") == "Apply" and not item.get("subresource")
+    ]
+    metadata = {
+        field: {
+            key.removeprefix("f:"): ""
+            for item in applies
+            for key in _get_mapping(item, "fieldsV1", "f:metadata", f"f:{field}")
+        }
+        for field in _METADATA
+    }
+    return {"metadata": metadata} if applies else None
+
+
+def _get_mapping(value: Any, *path: str) -> Raw:
+    if not isinstance(value, dict):
+        return {}
+    return _get_mapping(value.get(path[0]), *path[1:]) if path else value
+
+
+def _is_subset(part: Any, whole: Any) -> bool:
+    if isinstance(part, dict) and isinstance(whole, dict):
+        return all(_is_subset(value, whole.get(key)) for key, value in part.items())
+    if isinstance(part, list) and isinstance(whole, list):
+        return len(part) == len(whole) and all(map(_is_subset, part, whole))
+    return part is None or str(part) == str(whole)  # quantities are stored as strings

@@ -3,6 +3,7 @@
 import json
 import os
 import pty
+import subprocess
 import sys
 
 import pytest
@@ -13,7 +14,10 @@ from tests.bench import builders
 from tests.cli.cli_runner import run
 
 SETUPS = [
-    *(("Standard", provider) for provider in ("gateway_api", "istio", "ingress", "envoy")),
+    *(
+        ("Standard", provider)
+        for provider in ("gateway_api", "istio", "ingress", "envoy", "traefik")
+    ),
     *(("Knative", provider) for provider in ("istio", "envoy")),
 ]
 PRIVATE = {
@@ -89,6 +93,46 @@ def test_only_a_new_pod_template_restarts_pods(tmp_path, mode):
     groups, codes = report(tmp_path, before, after, mode=mode)
     assert groups["restart"].startswith("InferenceService ns/iris: ")
     assert not codes
+
+
+@pytest.mark.parametrize(("mode", "provider"), SETUPS)
+def test_a_pruned_service_is_lost(tmp_path, mode, provider):
+    before, after = [service(), service("b")], [service("b")]
+    groups, _ = report(tmp_path, before, after, "--prune", "--provider", provider, mode=mode)
+    assert list(groups) == ["lost"]
+    assert groups["lost"].startswith("InferenceService ns/iris: ")
+
+
+def test_a_knative_canary_shifts_weights_at_the_second_hop(tmp_path):
+    after = service(uri="gs://m/2", canaryTrafficPercent=10)
+    groups, _ = report(tmp_path, [service()], [after], mode="Knative")
+    assert "iris-predictor-00002.ns:80 0% -> 10%" in groups["weight"]
+
+
+def test_a_commit_is_compared_with_its_own_configuration(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    path, kept = (
+        tmp_path / "all.yaml",
+        [builders.config("Knative"), builders.autoscaler(), service()],
+    )
+    path.write_text(yaml.dump_all([*kept, service("left-out")]))
+    for words in ("init -q", "add .", "-c user.name=a -c user.email=a@example.com commit -qm a"):
+        subprocess.run(["git", *words.split()], check=True)
+    command = ("preview", "-f", path, "--against", "git:HEAD", "-o", "traffic")
+    path.write_text(yaml.dump_all(kept))
+    assert "No traffic changes." in run(*command).out
+    path.write_text(yaml.dump_all([*kept, {**DOMAIN, "data": {"example.org": ""}}]))
+    assert "http://iris-predictor.ns.example.org/*" in run(*command).out
+
+
+def test_an_unreadable_route_can_be_repaired(tmp_path):
+    route = {
+        "apiVersion": "traefik.io/v1alpha1",
+        "kind": "IngressRoute",
+        "metadata": {"name": "a", "namespace": "ns"},
+    }
+    before, after = ({**route, "spec": {"routes": routes}} for routes in (5, []))
+    assert report(tmp_path, [before], [after], "--provider", "traefik") == ({}, {"IC3503"})
 
 
 def test_equal_changes_are_grouped(tmp_path):

@@ -210,6 +210,7 @@ class _Query:
         self.selector = selector
         self.lists_all_routes = not requested_kinds
         self.namespace = namespace
+        self.namespaces = {"", namespace, *context.implied_namespaces}
         self.kinds = requested_kinds or routing
         self.are_routes = all(kind in routing for kind in self.kinds)
         self.objects = tuple(
@@ -217,18 +218,24 @@ class _Query:
             for kind in self.kinds
             for obj in state.world.list(kind)
             if selector.selects(labels_of(obj))
-            and ref_of(obj).namespace in ("", namespace or ref_of(obj).namespace)
+            and self.is_in_scope(ref_of(obj))
             and object_name in ("", ref_of(obj).name)
         )
         self.includes_proxy_routes = not requested_kinds and selector.selects({})
+
+    def is_in_scope(self, ref: Ref) -> bool:
+        """Return whether the object is in one of the listed namespaces."""
+        return not self.namespace or ref.namespace in self.namespaces
 
     @cached_property
     def tags(self) -> tuple[tag_routes.TagRoute, ...]:
         """The tags of the selected services, if all kinds of routes are listed."""
         refs = (
             ref_of(obj)
-            for obj in self.state.world.list(inferenceservices.KIND, self.namespace or None)
-            if self.lists_all_routes and self.selector.selects(labels_of(obj))
+            for obj in self.state.world.list(inferenceservices.KIND)
+            if self.lists_all_routes
+            and self.is_in_scope(ref_of(obj))
+            and self.selector.selects(labels_of(obj))
         )
         return tag_routes.find_in_snapshot(refs, self.reads, now=self.context.now)
 
@@ -240,7 +247,7 @@ class _Query:
             if ref in refs:
                 return True
             is_proxy_route = self.includes_proxy_routes and ref[:2] not in self.kinds
-            return is_proxy_route and ref.namespace in ("", self.namespace or ref.namespace)
+            return is_proxy_route and self.is_in_scope(ref)
 
         tables = route_rows.build_tables(self.reads, self.state.extra_tables)
         rows = route_rows.list_rows(tables, self.reads, include=is_included)
@@ -289,7 +296,7 @@ def _render_route_map(query: _Query) -> str:
 
     def is_included(ref: Ref) -> bool:
         objects = (state.reads.world.get(item) or {} for item in (ref, state.find_owner(ref)))
-        return query.namespace in ("", ref.namespace) and query.selector.selects(
+        return query.is_in_scope(ref) and query.selector.selects(
             {key: value for obj in objects for key, value in labels_of(obj).items()}
         )
 

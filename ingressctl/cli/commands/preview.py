@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 import typer
 
 from ingressctl.cli import diagnostics, options
-from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs import command_context, pruning
 from ingressctl.cli.output import console, preview_format, traffic_format
 from ingressctl.cli.output.progress import Progress
 from ingressctl.cli.output.route_map import content, page
@@ -45,6 +45,7 @@ def command(
             "and every affected URL.",
         ),
     ] = False,
+    prune: pruning.PruneFlag = False,
     reconcile_flags: options.SimulationFlags,
     provider_flags: options.ProviderFlags,
     base: options.BaselineFlags,
@@ -70,8 +71,9 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         with Progress("Reading manifests", quiet=printer.quiet) as progress:
             context = command_context.build(
-                input_flags, reconcile_flags, provider_flags, base, printer
+                input_flags, reconcile_flags, provider_flags, base, printer, whole=prune
             )
+            context = pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
             progress.step = f"Reconciling {len(context.overlay.inputs):,} objects"
             result = builder.build_preview(
                 context.overlay,
@@ -89,6 +91,7 @@ def command(
                 *context.overlay.duplicates,
                 *result.rejections,
                 *result.findings,
+                *traffic.failures,
                 *report.iter_findings(traffic.changes),
             ),
             context,
@@ -149,7 +152,9 @@ def _print(
         return
     if output_format == "traffic":
         printer.print_lines(
-            traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
+            ["Traffic changes are unknown."]
+            if traffic.failures
+            else traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
         )
         printer.print_lines([preview_format.format_totals(result, findings)])
         return

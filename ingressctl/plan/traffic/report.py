@@ -19,6 +19,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import comparison, restarts, snapshots
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.providers.template.sandbox import ProviderTemplateError
 
 FINDING_CODES: Mapping[ChangeKind, str] = {"lost": "IC3501", "public": "IC3502"}
 MAX_SEPARATE_FINDINGS = 5
@@ -31,6 +32,8 @@ class TrafficReport:
 
     changes: tuple[TrafficChange, ...]
     after: RoutingState
+    failures: tuple[Finding, ...] = ()
+    """Why the routes could not be compared."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +60,13 @@ def build_report(
 
     reads = Reads(base, settings, providers=providers)
     before = snapshots.simulate_base(preview, reads, now)
-    after = snapshots.apply_knative_changes(before, preview.simulation)
-    state = read(after)
+    after = snapshots.apply_knative_changes(before, snapshots.restore_unreconciled(preview))
+    try:
+        previous, state = read(before), read(after)
+    except ProviderTemplateError as error:  # the preview of a repair must still work
+        return TrafficReport((), RoutingState((), reads), (Finding.of("IC3503", text=str(error)),))
     changes = (
-        *comparison.compare(read(before), state),
+        *comparison.compare(previous, state),
         *restarts.iter_restarts(before, after, reads, now),
     )
     # A failed reconcile emits nothing, but the controller keeps the owner's routes.

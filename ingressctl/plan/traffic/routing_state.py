@@ -153,25 +153,28 @@ class RoutingState:
         rule = hop.rule
         if status := rule.status:
             trace.add(format_response(rule), share, is_answered=status < 400)
+            if hop.location:
+                trace.paths.add(hop.path)
             return
         if rule.timeout:
             trace.timeout = min(_parse_timeout(rule.timeout), trace.timeout or math.inf)
         for split, fraction in rule.mirrors:
             trace.mirrors[format_backend(split)] = share * fraction
         errors = {item.split: item.status for item in rule.refused}
-        for split, fraction in rule.shares():
+        for index, (split, fraction) in enumerate(rule.shares()):
+            sent = hop.for_backend(index)
             if not fraction:
                 continue
             if errors and errors.get(split):
                 trace.add(f"status {errors[split]}", share * fraction, is_answered=False)
             elif gateway := self._find_gateway(split.target):
-                headers = dict(hop.headers)
-                host = evaluator.set_headers(headers, SetHeaders(split.headers), hop.host)
-                forwarded = Request(request.method, host, hop.path, headers, gateway)
+                headers = dict(sent.headers)
+                host = evaluator.set_headers(headers, SetHeaders(split.headers), sent.host)
+                forwarded = Request(request.method, host, sent.path, headers, gateway)
                 self._forward(forwarded, share * fraction, trace, depth + 1)
             else:
                 trace.add(format_backend(split), share * fraction, is_answered=True)
-                trace.paths.add(hop.path)
+                trace.paths.add(sent.path)
                 trace.services += iter_services((split,))
 
     def _forward(self, request: Request, share: float, trace: _Trace, depth: int) -> None:

@@ -62,8 +62,7 @@ def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
         for ref in sorted((*removed, *(step.ref for step in after.steps)))
         if ref[:2] in engine.SOURCES and ref not in shared and (obj := base.get(ref))
     }
-    if any(not overlay.is_live(obj) or ref in reads.settings.fresh for ref, obj in owners.items()):
-        base = base.overlay(_iter_missing_configuration(preview))
+    base = base.overlay(_iter_missing_configuration(preview))
     result = _reconcile(base, owners, reads, now)
     workloads = (
         obj
@@ -80,7 +79,9 @@ def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
 def _iter_missing_configuration(preview: Preview) -> Iterator[Raw]:
     """Yield the inputs that the routes of a directory base were generated with."""
     for item in preview.overlay.inputs:
-        if item.before is None and item.ref.kind.endswith(("ConfigMap", "ServingRuntime")):
+        if item.ref in preview.overlay.borrowed and item.ref.kind.endswith(
+            ("ConfigMap", "ServingRuntime")
+        ):
             yield item.obj
 
 
@@ -93,6 +94,22 @@ def _reconcile(base: World, owners: dict[Ref, Raw], reads: Reads, now: datetime)
     return engine.run(
         admitted, reads.settings, now=now, providers=reads.providers, only=frozenset(owners)
     )
+
+
+def restore_unreconciled(preview: Preview) -> Simulation:
+    """Return the preview's result with the workloads of the owners that it did not reconcile."""
+    after = preview.simulation
+    reconciled = {step.ref for step in after.steps if not step.errors}
+    kept = [
+        obj
+        for ref in preview.overlay.outdated
+        if after.world.get(ref) is None
+        and (obj := preview.overlay.base.get(ref))
+        and (owner := controller_ref(obj))
+        and owner not in reconciled
+        and after.world.get(owner)
+    ]
+    return replace(after, world=after.world.overlay(kept)) if kept else after
 
 
 def _collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:

@@ -803,6 +803,27 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "revert the change, or approve it with: {command}",
     ),
     FindingDefinition(
+        "IC3501",
+        "warning",
+        "URL stops answering",
+        "{urls} will stop answering",
+        "list the URLs with -o traffic; if this is intended, pass --ignore IC3501",
+    ),
+    FindingDefinition(
+        "IC3502",
+        "warning",
+        "private service becomes public",
+        "{urls} will expose what was only reachable inside the cluster",
+        "list the URLs with -o traffic; if this is intended, pass --ignore IC3502",
+    ),
+    FindingDefinition(
+        "IC3503",
+        "warning",
+        "traffic changes unknown",
+        "the routes cannot be compared: {text}",
+        "fix the route or the provider's read.yaml.j2",
+    ),
+    FindingDefinition(
         "IC7201",
         "warning",
         "rollout plan ignored",

@@ -33,6 +33,7 @@ class EffectiveState:
     failures: tuple[Finding, ...] = ()
     errors: tuple[tuple[Ref, Fault], ...] = ()
     extra_tables: tuple[Table, ...] = ()
+    simulation: engine.Simulation | None = None
 
     @property
     def is_incomplete(self) -> bool:
@@ -59,4 +60,5 @@ def compute(
         ),
         tuple((result.ref, error) for result in simulation.steps for error in result.errors),
         proxy_routes.build_tables(simulation, settings, providers),
+        simulation,
     )

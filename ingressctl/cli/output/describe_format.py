@@ -159,6 +159,8 @@ def list_conditions(obj: Raw) -> Iterator[ConditionRow]:
 def _format_condition(item: ConditionRow) -> str:
     name, state, info = item
     mark = INFO if info and state.is_unready else MARKS[state.status]
+    if mark == INFO:  # this mark does not imply a status
+        name = f"{name}={state.status}"
     return f"{mark} {name}{INDENT if state.text else ''}{state.text}".rstrip()
 
 

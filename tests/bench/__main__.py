@@ -63,7 +63,7 @@ def define_controller_benchmark(services: int) -> Benchmark:
         f"controller-{services}",
         ("-m", "e2e.bench", str(services)),
         (
-            ("start_cpu", f"{label} in place: start and first pass, CPU", "s", ""),
+            ("start_cpu", f"{label} in sync: start and first pass, CPU", "s", ""),
             ("read_cpu", f"{label} in sync: list-only baseline, CPU", "s", ""),
             (
                 "start_cpu_to_reads",
@@ -74,14 +74,14 @@ def define_controller_benchmark(services: int) -> Benchmark:
             ("start_mb", f"{label} in sync: peak memory", "MiB", "< 400" if big else ""),
             ("start_writes", f"{label} in sync: writes", "", "0"),
             ("resync_requests_beyond_leases", f"{label}: requests per resync", "", "0"),
-            ("cold_cpu", f"{label}: all routes made anew, CPU", "s", ""),
+            ("cold_cpu", f"{label}: create all routes, CPU", "s", ""),
             ("loop_cpu", f"{label}: write-only baseline, CPU", "s", ""),
             ("cold_cpu_to_writes", f"{label}: cold CPU / bare writes", "", "<= 3" if big else ""),
             ("cold_to_loop", f"{label}: create all routes, time / baseline", "", "<= 1.3"),
             ("edit_p50_ms", f"{label}: edit to route, p50", "ms", ""),
             (
                 "edit_to_both_writes",
-                f"{label}: the same, to its two writes by themselves",
+                f"{label}: edit to route / its two writes",
                 "",
                 "<= 1.5" if big else "",
             ),

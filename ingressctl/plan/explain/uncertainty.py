@@ -18,7 +18,8 @@ _ROUTE_PATCHES = ("HTTP_ROUTE", "VIRTUAL_HOST", "ROUTE_CONFIGURATION")
 
 def describe(table: Table, request: Request, answer: Hop | NoRoute, reads: Reads) -> str:
     """Return why the gateway may answer differently, or ""."""
-    reasons = list(_list_undecided_rules(table, request, answer))
+    undecided = list_undecided_rules(table, request, answer)
+    reasons = [f"{rule.source} {rule.name} {reason}" for rule, reason in undecided]
     if isinstance(answer, NoRoute):
         reasons += (
             f"{ref_of(obj)} may route this request and is not evaluated"
@@ -29,7 +30,10 @@ def describe(table: Table, request: Request, answer: Hop | NoRoute, reads: Reads
     return "; ".join(dict.fromkeys(reasons))
 
 
-def _list_undecided_rules(table: Table, request: Request, answer: Hop | NoRoute) -> Iterator[str]:
+def list_undecided_rules(
+    table: Table, request: Request, answer: Hop | NoRoute | None = None
+) -> Iterator[tuple[TableRule, str]]:
+    """Yield the rules before `answer` that may match, each with the reason it is unknown."""
     selected = next(table.candidates(request), None)
     for rule in selected[1].rules if selected else ():
         if isinstance(answer, Hop) and rule is answer.rule:
@@ -37,7 +41,7 @@ def _list_undecided_rules(table: Table, request: Request, answer: Hop | NoRoute)
         for match in rule.matches:
             try:
                 if match.undecided and not mismatch(replace(match, never=""), request):
-                    yield f"{rule.source} {rule.name} {match.never}"
+                    yield rule, match.never
             except re2.PatternError:
                 continue
 

@@ -15,6 +15,7 @@ from ingressctl.core.model import Redirect, Service, SetHeaders, Split, Target
 from ingressctl.core.table import Hop, Request, Table, TableRule, VirtualHost
 from ingressctl.core.world import Reads
 from ingressctl.plan.describe import route_rows
+from ingressctl.plan.explain import uncertainty
 from ingressctl.plan.routing import gateway_topology
 from ingressctl.plan.traffic.model import Destination, Shares
 from ingressctl.plan.traffic.path_index import PathIndex
@@ -52,6 +53,7 @@ class RoutingState:
         self.hosts: dict[str, list[VirtualHost]] = {}
         # Rejections only explain a result, and the evaluator scans them for every request.
         self._active = [replace(table, refusals=()) for table in self.tables if table.hosts]
+        self._undecided = list(filter(_has_undecided_rules, self._active))
         self._indexes: dict[int, PathIndex] = {}
         self._owners: dict[Ref, Ref] = {}
         self._gateways: dict[Target, str] = {}
@@ -108,7 +110,7 @@ class RoutingState:
         """
         hop = self._answer(request)
         if hop is None:
-            return None
+            return self._resolve_undecided(request)
         trace = _Trace(known_hosts)
         self._follow(request, hop, 100.0, trace, 0)
         if not trace.is_answered:
@@ -124,6 +126,15 @@ class RoutingState:
             tuple(sorted(trace.paths)),
             _sort_shares(trace.mirrors),
         )
+
+    def _resolve_undecided(self, request: Request) -> Destination | None:
+        """A rule that cannot be evaluated may serve the request, so its URL is not lost."""
+        for table in self._undecided:
+            for rule, reason in uncertainty.list_undecided_rules(table, request):
+                owner, match = self.find_owner(rule.source), _format_match(rule, request)
+                backends = ((f"unknown ({reason})", 100.0),)
+                return Destination(request.entry, owner, rule, match, backends, (), None, (), ())
+        return None
 
     def _find_gateway(self, target: Target) -> str:
         if target not in self._gateways:
@@ -188,6 +199,11 @@ class RoutingState:
         else:
             trace.add(f"{request.host} via {request.entry}", share, is_answered=True)
             trace.paths.add(request.path)
+
+
+def _has_undecided_rules(table: Table) -> bool:
+    rules = (rule for host in table.hosts for rule in host.rules)
+    return any(match.undecided for rule in rules for match in rule.matches)
 
 
 def iter_services(splits: Iterable[Split]) -> Iterator[Ref]:

@@ -15,6 +15,12 @@ from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
 
 INPUTS = Path(__file__).parent / "inputs"
+INFERENCE_KINDS = [
+    "inferenceservices",
+    "inferencegraphs",
+    "inferencepools.inference.networking.k8s.io",
+    "inferencepools.inference.networking.x-k8s.io",
+]
 
 
 @pytest.mark.parametrize(
@@ -52,11 +58,11 @@ def test_an_unknown_shell_is_a_usage_mistake() -> None:
         (["render", "--compare", "istio,gate"], ["istio,gateway_api"]),
         (["preview", "-o", "su"], ["summary"]),
         (["up", "--prov"], []),
-        (["describe", "inf"], ["inferenceservices/", "inferencegraphs/"]),
+        (["describe", "inf"], [f"{kind}/" for kind in INFERENCE_KINDS]),
         (["describe", "isvc/m"], []),
         (["describe", "nothing/m"], []),
         (["get", "rou"], ["routes", "routes.route.openshift.io", "routes.serving.knative.dev"]),
-        (["get", "infe"], ["inferenceservices", "inferencegraphs"]),
+        (["get", "infe"], INFERENCE_KINDS),
     ],
 )
 def test_kubectl_gets_candidates(words: list[str], found: list[str]) -> None:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
-from ingressctl.core.table import Hop, NoRoute, Request, Table, host_matches, mismatch
+from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways
 

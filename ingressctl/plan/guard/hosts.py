@@ -15,7 +15,7 @@ from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.simulate import sync_and_prune
 from ingressctl.plan.simulate.engine import ReconcileResult
-from ingressctl.providers.template.sandbox import ProviderTemplateError
+from ingressctl.providers.template.errors import ProviderTemplateError
 
 PROVISIONAL = "ingressctl.dev/provisional-hosts"
 """Route annotation that lists the hosts added by a held change. They are not protected, so that

@@ -19,7 +19,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import comparison, restarts, snapshots
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
-from ingressctl.providers.template.sandbox import ProviderTemplateError
+from ingressctl.providers.template.errors import ProviderTemplateError
 
 FINDING_CODES: Mapping[ChangeKind, str] = {"lost": "IC3501", "public": "IC3502"}
 MAX_SEPARATE_FINDINGS = 5

@@ -23,6 +23,7 @@ from ingressctl.providers.template.definition import (
     ProviderDefinitionError,
     TemplateSet,
 )
+from ingressctl.providers.template.errors import ProviderTemplateError
 
 READ = "read.yaml.j2"
 
@@ -86,7 +87,7 @@ class TemplateProvider:
         owner = routes[0].owner
         try:
             objects = tuple(self._render(lowered, _build_globals(reads)))
-        except sandbox.ProviderTemplateError as error:
+        except ProviderTemplateError as error:
             failed = Finding.of("IC4101", owner.ref, provider=self.name, text=str(error))
             return Emission(owner, findings=(*findings, failed), failure=str(error))
         return Emission(owner, objects, findings=findings)
@@ -109,19 +110,15 @@ class TemplateProvider:
         """Require a declared kind, a valid and unique name, and the route's namespace."""
         ref = ref_of(obj)
         if ref[:2] not in self.kinds:
-            raise sandbox.ProviderTemplateError(
-                f"{file}: {ref} is not among the kinds of provider.yaml"
-            )
+            raise ProviderTemplateError(f"{file}: {ref} is not among the kinds of provider.yaml")
         if not ref.name or dns.subdomain_fault(ref.name):
-            raise sandbox.ProviderTemplateError(
-                f"{file}: metadata.name {ref.name!r} is not a valid name"
-            )
+            raise ProviderTemplateError(f"{file}: metadata.name {ref.name!r} is not a valid name")
         if ref.namespace != namespace:
-            raise sandbox.ProviderTemplateError(
+            raise ProviderTemplateError(
                 f"{file}: {ref} must be in the namespace {namespace} of its route"
             )
         if ref in seen:
-            raise sandbox.ProviderTemplateError(f"{file}: {ref} is rendered twice")
+            raise ProviderTemplateError(f"{file}: {ref} is rendered twice")
         seen.add(ref)
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
@@ -173,10 +170,8 @@ def _parse_documents(text: str, file: str) -> list[dict[str, Any]]:
         found = [item for item in yaml.load_all(text, yaml.CSafeLoader) if item is not None]
     except yaml.YAMLError as error:
         line = str(error).splitlines()[0]
-        raise sandbox.ProviderTemplateError(
-            f"{file}: the output is not valid YAML: {line}"
-        ) from None
+        raise ProviderTemplateError(f"{file}: the output is not valid YAML: {line}") from None
     for item in found:
         if not isinstance(item, dict) or not isinstance(item.get("metadata", {}), dict):
-            raise sandbox.ProviderTemplateError(f"{file}: the output is not an object")
+            raise ProviderTemplateError(f"{file}: the output is not an object")
     return found

@@ -15,6 +15,8 @@ import jinja2
 from jinja2 import nodes
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
+from ingressctl.providers.template.errors import ProviderTemplateError
+
 MAX_STEPS = 100_000
 MAX_TEXT = 256 * 1024
 MAX_ITEMS = 10_000
@@ -33,10 +35,6 @@ _TESTS = frozenset(
     "defined undefined none string number mapping sequence iterable in eq ne lt le gt ge "
     "equalto sameas true false boolean even odd lower upper".split()
 )
-
-
-class ProviderTemplateError(ValueError):
-    """A template failed to parse or render. The message names the file and line."""
 
 
 class _SandboxLimitError(jinja2.TemplateRuntimeError):

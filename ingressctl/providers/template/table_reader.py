@@ -36,7 +36,7 @@ from ingressctl.core.model import (
 from ingressctl.core.ports import Verdict
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.template.definition import Readiness
-from ingressctl.providers.template.sandbox import ProviderTemplateError
+from ingressctl.providers.template.errors import ProviderTemplateError
 
 
 class _Model(pydantic.BaseModel):

@@ -112,7 +112,7 @@ class Traits(Value, frozen=True):
     check_requires: Kind | None = None
     """A kind without which no route can be rejected, so that the check is skipped."""
     in_cluster_split: InClusterSplit = ""
-    """What can split in-cluster traffic: a "mesh" (groups with a `mesh_port`), or the "gateway"
+    """The in-cluster split mechanism: a "mesh" (groups with a `mesh_port`), or the "gateway"
     (a cluster-local listener behind the route's alias)."""
     extra_route_kinds: tuple[Kind, ...] = ()
     """Route kinds that `read` understands, but that the controller neither writes nor watches."""

@@ -43,7 +43,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
 
 
 class RolloutState(msgspec.Struct, frozen=True):
-    """What a reconcile observed about a rollout."""
+    """The state of a rollout as observed by one reconcile."""
 
     plan: Plan
     progress: Progress
@@ -52,7 +52,7 @@ class RolloutState(msgspec.Struct, frozen=True):
     is_updated: bool
     """Whether the canary runs no earlier model."""
     waiting_for: str
-    """What must happen before the pause counts, or "" if the canary is serving its weight."""
+    """The reason the pause has not started, or "" if the canary is serving its weight."""
 
 
 def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:

@@ -14,7 +14,7 @@ ROOT_NAMESPACE = "istio-system"
 
 @dataclass(frozen=True, slots=True)
 class Workload:
-    """What the snapshot shows of a set of pods. `namespaces` is empty if unknown."""
+    """The known attributes of a set of pods. `namespaces` is empty if unknown."""
 
     namespaces: frozenset[str] = frozenset()
     labels: Mapping[str, str] = field(default_factory=dict)

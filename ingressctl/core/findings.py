@@ -303,6 +303,13 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         ("F9", "F100"),
     ),
     FindingDefinition(
+        "IC2204",
+        "warning",
+        "unreachable rule",
+        "rule {rule} is unreachable because {winner} matches its requests first",
+        "in a VirtualService, put the more specific rule first; otherwise change the match or host",
+    ),
+    FindingDefinition(
         "IC2301",
         "error",
         "cluster-local host on a public gateway",
@@ -529,7 +536,8 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "error",
         "route not accepted by any listener",
         "no listener of {entry} accepts the route: {reasons}",
-        "allow the route's namespace, host and kind on a listener, or use another gateway",
+        "correct the route's host, allow its namespace, host and kind on a listener, "
+        "or use another gateway",
         ("F54",),
     ),
     FindingDefinition(
@@ -807,14 +815,14 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "warning",
         "URL stops answering",
         "{urls} will stop answering",
-        "list the URLs with -o traffic; if this is intended, pass --ignore IC3501",
+        "list the URLs with preview -o traffic; if this is intended, pass --ignore IC3501",
     ),
     FindingDefinition(
         "IC3502",
         "warning",
         "private service becomes public",
         "{urls} will expose what was only reachable inside the cluster",
-        "list the URLs with -o traffic; if this is intended, pass --ignore IC3502",
+        "list the URLs with preview -o traffic; if this is intended, pass --ignore IC3502",
     ),
     FindingDefinition(
         "IC3503",

@@ -9,7 +9,7 @@ import typer
 
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs import command_context, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.core.outcome import Finding
@@ -17,7 +17,9 @@ from ingressctl.core.world import World
 from ingressctl.plan import kinds
 from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
+from ingressctl.plan.preview import builder
 from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.plan.traffic import report
 
 TITLES = (
     ("introduced", "introduced by the files"),
@@ -33,6 +35,7 @@ def command(
     output_format: Annotated[
         Literal["text", "json"], typer.Option("-o", "--output", help="Output format.")
     ] = "text",
+    prune: pruning.PruneFlag = False,
     reconcile_flags: options.SimulationFlags,
     provider_flags: options.ProviderFlags,
     base: options.BaselineFlags,
@@ -42,8 +45,9 @@ def command(
     """Find problems in files, directories or a cluster.
 
     With -f and a cluster or directory to compare with, findings are grouped as introduced, fixed
-    or unchanged, and only introduced ones fail the command. Suppress findings with --ignore or
-    the ingressctl.dev/ignore annotation. Unused suppressions are reported.
+    or unchanged, and only introduced ones fail the command. URLs that stop answering or become
+    public are introduced warnings. Suppress findings with --ignore or the ingressctl.dev/ignore
+    annotation. Unused suppressions are reported.
 
     Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
     with 2 if the input is missing or unreadable.
@@ -61,7 +65,7 @@ def command(
             provider_flags,
             base,
             printer,
-            need_files=False,
+            need_files=prune,
             whole=True,
         )
         if kinds.INFERENCE_SERVICE in context.forbidden:
@@ -70,7 +74,11 @@ def command(
                 "request the permission, select a namespace with -n, "
                 "or check only files with -f and --against none",
             )
-        comparison = finding_report.compare(_check_base(context), _check_overlay(context))
+        if input_flags.filename or input_flags.kustomize:
+            context = pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
+        comparison = finding_report.compare(
+            _check_base(context), (*_check_overlay(context), *_check_traffic(context))
+        )
         comparison = _apply_suppressions(comparison, context, exit_flags)
         if output_format == "json":
             printer.print_json(_to_json(comparison, context))
@@ -96,8 +104,22 @@ def _check_overlay(context: CommandContext) -> tuple[Finding, ...]:
     )
 
 
+def _check_traffic(context: CommandContext) -> tuple[Finding, ...]:
+    """Return the findings for lost and newly public URLs, and for deleted gateways."""
+    if not _should_compare(context):
+        return ()
+    settings, now, providers = context.settings, context.now, context.providers
+    preview = builder.build_preview(context.overlay, settings, now=now, providers=providers)
+    traffic = report.build_report(preview, settings, now=now, providers=providers)
+    return (
+        *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
+        *traffic.failures,
+        *report.iter_findings(traffic.changes),
+    )
+
+
 def _should_compare(context: CommandContext) -> bool:
-    return bool(context.overlay.inputs) and len(context.overlay.base) > 0
+    return bool(context.overlay.inputs or context.overlay.deleted) and len(context.overlay.base) > 0
 
 
 def _run_checks(world: World, raw: World, context: CommandContext) -> tuple[Finding, ...]:

@@ -112,7 +112,15 @@ def command(
             or finding_report.has_provider_failure(result.findings)
         )
         if not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
-            _print(result, traffic, findings, output_format, printer, everything=show_all)
+            _print(
+                result,
+                traffic,
+                findings,
+                output_format,
+                printer,
+                everything=show_all,
+                notice=context.prune_notice,
+            )
         diagnostics.exit_command(
             failed=failed,
             has_changes=any(True for _ in result.iter_changes()),
@@ -141,6 +149,7 @@ def _print(
     printer: console.Printer,
     *,
     everything: bool,
+    notice: str,
 ) -> None:
     if output_format in ("yaml", "json"):
         objects = [redaction.redact(obj, everything=everything) for obj in result.desired]
@@ -148,7 +157,7 @@ def _print(
         printer.info(preview_format.format_totals(result, findings))
         return
     if output_format == "github":
-        printer.print_lines(preview_format.format_github(result, findings, traffic.changes))
+        printer.print_lines(preview_format.format_github(result, findings, traffic.changes, notice))
         return
     if output_format == "traffic":
         printer.print_lines(

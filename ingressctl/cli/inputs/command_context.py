@@ -56,6 +56,8 @@ class CommandContext:
     """Without -n, the namespaces of the input objects other than ConfigMaps."""
     on_commit: bool = False
     """Whether the base snapshot holds the input paths at a git commit."""
+    prune_notice: str = ""
+    """Without --prune, the notice that counts the base objects missing from the input."""
 
 
 def build(

@@ -30,10 +30,12 @@ def handle_missing(
         return replace(context, overlay=overlay.delete(context.overlay, missing))
     if missing:
         noun = "service" if all(ref[:2] in SERVICE_KINDS for ref in missing) else "object"
-        printer.info(
-            f"notice: left out {pluralize(len(missing), noun)} that the input lacks; "
+        notice = (
+            f"left out {pluralize(len(missing), noun)} that the input lacks; "
             "pass --prune to preview the deletion"
         )
+        printer.info(f"notice: {notice}")
+        return replace(context, prune_notice=notice)
     return context
 
 

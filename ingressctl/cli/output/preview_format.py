@@ -39,11 +39,16 @@ def format_summary(preview: Preview, paint: Colorizer) -> Iterator[str]:
 
 
 def format_github(
-    preview: Preview, findings: tuple[Finding, ...], traffic: tuple[TrafficChange, ...] = ()
+    preview: Preview,
+    findings: tuple[Finding, ...],
+    traffic: tuple[TrafficChange, ...] = (),
+    notice: str = "",
 ) -> Iterator[str]:
     """Format a Markdown comment with totals, traffic changes, findings and collapsed diffs."""
     yield f"### ingressctl preview: {format_totals(preview, findings)}"
     yield ""
+    if notice:
+        yield from (f"> **Notice:** {notice}.", "")
     if traffic:
         yield from ("#### Traffic", "")
         yield from markdown.format_block(
@@ -51,9 +56,10 @@ def format_github(
         )
         yield ""
     for group in finding_report.group_findings(findings):
-        text = markdown.format_code(" ".join(format_finding(group.finding, Colorizer(False))))
+        text, *remedy = map(markdown.format_code, format_finding(group.finding, Colorizer(False)))
         others = f" and {pluralize(len(group.others), 'other object')}" if group.others else ""
         yield f"- {text}{others}"
+        yield from (f"  - {line}" for line in remedy)
     for line in format_switches(preview):
         yield f"- {line}"
     for section in preview.sections:

@@ -29,6 +29,7 @@ TITLES: Mapping[ChangeKind, str] = {
 }
 _COLORS = {"lost": "red", "public": "red", "new": "green"}
 MAX_SUBJECTS = 6
+MAX_OWNERS = 3
 MAX_SUMMARY_GROUPS = 3
 
 
@@ -42,6 +43,10 @@ def format_report(
         yield paint(_COLORS.get(kind, "yellow"), f"{TITLES[kind]}:")
         for group in groups:
             yield f"  {_format_group(group)}"
+            if len(group.owners) > 1:
+                owners = group.owners if everything else group.owners[:MAX_OWNERS]
+                more = ", ..." if owners != group.owners else ""
+                yield f"    ({', '.join(map(str, owners))}{more})"
             subjects = list(dict.fromkeys(map(_format_subject, group.changes)))
             shown = subjects if everything else subjects[:MAX_SUBJECTS]
             yield from (f"    {subject}" for subject in shown)

@@ -1,7 +1,7 @@
 """Check that the gateways and classes that routes refer to exist and are usable.
 
-A missing gateway is an error only on a cluster, or if the input has other gateways of that kind.
-Otherwise the input may simply not include gateways.
+A missing gateway is an error only on a cluster, or if the input has other gateways of that kind
+in its namespace. Otherwise it may be installed separately, as Knative's gateways are.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.world import Kind
+from ingressctl.plan.manifests import overlay
 from ingressctl.providers.istio import gateways as istio
 
 GATEWAY_CLASS: Kind = ("gateway.networking.k8s.io", "GatewayClass")
@@ -35,6 +36,19 @@ def check(context: CheckContext) -> Iterator[Finding]:
     yield from _check_parents_exist(listener_sets, LISTENER_SET, context)
     yield from _check_ingress_classes(context)
     yield from _check_gateway_health(context)
+
+
+def check_deleted(deleted: frozenset[Ref], context: CheckContext) -> Iterator[Finding]:
+    """Report routes whose Gateway is deleted, even if it was the last in its namespace."""
+    for kind, parents in (
+        (ISTIO_GATEWAY, _list_istio_parents(context)),
+        (GATEWAY, _list_gateway_api_parents(context)),
+    ):
+        for route, gateway in parents:
+            namespace, _, name = gateway.rpartition("/")
+            if Ref(*kind, namespace, name) in deleted:
+                owner = context.get_owner(route)
+                yield Finding.of("IC5001", route, owner, kind=kind[1], gateway=gateway)
 
 
 def _list_istio_parents(context: CheckContext) -> Iterator[tuple[Ref, str]]:
@@ -59,8 +73,8 @@ def _list_gateway_api_parents(
 def _check_parents_exist(
     parents: Iterable[tuple[Ref, str]], kind: Kind, context: CheckContext
 ) -> Iterator[Finding]:
-    """Report an error per route, or a note per gateway if the input has no gateways."""
-    known = kind in context.settings.listed or context.world.holds(kind)
+    """Report an error per route, or a note per gateway that may exist outside the input."""
+    known = kind in context.settings.listed or any(map(overlay.is_live, context.world.list(kind)))
     absent: dict[Ref, dict[Ref, None]] = {}
     for route, gateway in parents:
         namespace, _, name = gateway.rpartition("/")
@@ -69,7 +83,7 @@ def _check_parents_exist(
             absent.setdefault(ref, {})[route] = None
     for ref, routes in absent.items():
         gateway = f"{ref.namespace}/{ref.name}"
-        if not known:
+        if not known and not context.world.list(kind, ref.namespace):
             yield Finding.of("IC5002", ref, gateway=gateway)
             continue
         for route in routes:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api.formats import re2
+from ingressctl.api.refs import Ref
 from ingressctl.core import values
 from ingressctl.core.model import Match, PathMatch
 from ingressctl.core.table import (
@@ -59,6 +61,24 @@ def list_covered(
             yield rule, winner[0], winner[1].match.path
         else:
             by_path.setdefault(path, []).append((rule, match))
+
+
+def list_unreachable(hosts: Iterable[VirtualHost]) -> list[tuple[TableRule, TableRule]]:
+    """Return the rules whose every match is covered on every host, each with a covering rule."""
+    uncovered: Counter[tuple[Ref, str]] = Counter()
+    covered = {}
+    for host in hosts:
+        for rule in host.rules:
+            uncovered[rule.source, rule.name] += len(rule.matches)
+        at_every_gateway = (
+            (rule, match)
+            for rule, match in list_applicable(host)
+            if not match.entries or set(host.entries) <= set(match.entries)
+        )
+        for late, early, _ in list_covered(at_every_gateway):
+            uncovered[late.source, late.name] -= 1
+            covered[late.source, late.name] = late, early
+    return [pair for key, pair in covered.items() if not uncovered[key]]
 
 
 def _is_covered(match: TableMatch, by: TableMatch) -> bool:

@@ -66,6 +66,15 @@ def check_objects(
     return tuple(sorted(dict.fromkeys(findings), key=get_sort_key))
 
 
+def check_deletions(
+    deleted: frozenset[Ref], simulation: Simulation, settings: Settings
+) -> Iterator[Finding]:
+    """Report the routes that still refer to a deleted gateway."""
+    if deleted:
+        context = build_context(simulation, base=simulation.world, settings=settings)
+        yield from gateways.check_deleted(deleted, context)
+
+
 def _run_checks(simulation: Simulation, base: World, settings: Settings) -> Iterator[Finding]:
     context = build_context(simulation, base=base, settings=settings)
     return (finding for check in CHECKS for finding in check(context))

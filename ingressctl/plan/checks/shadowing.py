@@ -11,26 +11,31 @@ from typing import Any, NamedTuple
 
 import orjson
 
-from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kinds import INGRESS, VIRTUAL_SERVICE
+from ingressctl.api.refs import Raw, Ref, controller_of
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, VIRTUAL_SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
-from ingressctl.core.table import Table, VirtualHost, patterns
+from ingressctl.core.table import Table, TableRule, VirtualHost, patterns
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.providers.istio.gateways import MESH, qualify_name
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report each pair of routes in which one receives the other's requests."""
+    istio = route_tables.load("istio", context)
     hosts = [
         host
-        for host in route_tables.load("istio", context).hosts
+        for host in istio.hosts
         if MESH not in host.entries and host.rules and host.rules[0].source[:2] == VIRTUAL_SERVICE
     ]
     yield from _check_hidden_wildcards(hosts, context)
-    yield from _check_shadowed_rules(hosts, context)
-    yield from _check_gateway_api(route_tables.load("gateway_api", context), context)
+    table = route_tables.load("gateway_api", context)
+    conflicts = (*_check_shadowed_rules(hosts, context), *_check_gateway_api(table, context))
+    yield from conflicts
+    reported = {finding.refs for finding in conflicts}
+    unreachable = _check_unreachable_rules((*istio.hosts, *table.hosts), context)
+    yield from (finding for finding in unreachable if finding.refs not in reported)
     ingress = sorted(_list_ingress_matches(context), key=lambda claim: claim.age)
     yield from _check_duplicate_matches(ingress, context)
 
@@ -92,6 +97,28 @@ def _check_shadowed_rules(hosts: list[VirtualHost], context: CheckContext) -> It
                 broad=f"path {path.kind} {path.value}" if path else "every path",
                 rank="is older" if is_older else "takes precedence",
             )
+
+
+def _check_unreachable_rules(
+    hosts: tuple[VirtualHost, ...], context: CheckContext
+) -> Iterator[Finding]:
+    """Report rules that a user wrote and whose requests all go somewhere else."""
+    written = {
+        ref
+        for ref in {rule.source for host in hosts for rule in host.rules}
+        if ref[:2] in (VIRTUAL_SERVICE, HTTP_ROUTE)
+        and (obj := context.world.get(ref))
+        and not controller_of(obj)
+    }
+    relevant = (host for host in hosts if any(rule.source in written for rule in host.rules))
+    for late, early in rule_coverage.list_unreachable(relevant):
+        if late.source in written and _get_action(late) != _get_action(early):
+            refs = dict.fromkeys((late.source, early.source))
+            yield Finding.of("IC2204", *refs, rule=late.name, winner=f"{early.source} {early.name}")
+
+
+def _get_action(rule: TableRule) -> tuple[object, ...]:
+    return rule.splits, rule.filters, rule.status
 
 
 def _has_several_owners(host: VirtualHost, context: CheckContext) -> bool:

@@ -66,7 +66,7 @@ class Preview:
     simulation: Simulation
     overlay: Overlay
     sample_requests: tuple[str, ...]
-    """A working request for each input service, as lines of text."""
+    """A working request for each changed input service, as lines of text."""
     tags: tuple[tag_routes.TagRoute, ...] = ()
 
     @property
@@ -114,7 +114,7 @@ def build_preview(
         partial(run.collect_desired, owners),
         run.after,
         run.overlay,
-        run.format_sample_requests(),
+        run.format_sample_requests(frozenset(section.ref for section in sections)),
         run.list_tags(),
     )
 
@@ -256,15 +256,15 @@ class _PreviewRun:
         checked = runner.check_objects(
             concerned, self.after, base=self.as_written, settings=self.settings
         )
-        return tuple(dict.fromkeys((*reported, *checked)))
+        orphaned = runner.check_deletions(self.overlay.deleted, self.after, self.settings)
+        return tuple(dict.fromkeys((*reported, *checked, *orphaned)))
 
-    def format_sample_requests(self) -> tuple[str, ...]:
-        """Return a working request for each input service, unless there are too many."""
-        input_refs = frozenset(item.ref for item in self.overlay.inputs)
-        if len(input_refs) > MAX_SAMPLE_REQUESTS:
+    def format_sample_requests(self, changed: frozenset[Ref]) -> tuple[str, ...]:
+        """Return a working request for each changed service, unless there are too many inputs."""
+        if len(self.overlay.inputs) > MAX_SAMPLE_REQUESTS:
             return ()
         return sample_requests.format_requests(
-            self.after, settings=self.settings, providers=self.providers, only=input_refs
+            self.after, settings=self.settings, providers=self.providers, only=changed
         )
 
     def list_tags(self) -> tuple[tag_routes.TagRoute, ...]:

@@ -200,7 +200,8 @@ def _identify(value: Any) -> str:
     matches = value.get("matches") or value.get("match")
     if matches:
         return ", ".join(_format_match(match) for match in matches)
-    return _get_item_name(value) or _to_compact_json(value)
+    is_rule = "route" in value or "backendRefs" in value
+    return _get_item_name(value) or ("catch-all" if is_rule else _to_compact_json(value))
 
 
 def _get_item_name(value: Mapping[str, Any]) -> str:

@@ -108,8 +108,11 @@ class _Comparison:
                 still_served.update(item.match for item in before.values())
             for old, new in _pair(before, after):
                 effects = self._list_effects(request, old, new, is_public)
+                if old and new and old.gateway != new.gateway and old.gateway in after:
+                    # An additional gateway takes no requests from the one that still answers.
+                    effects = (effect for effect in effects if effect[0] == "public")
                 for kind, detail in (*effects, *_compare_gateways(before, after)):
-                    main = (old if kind == "shadowed" else new) or old
+                    main = (old if kind in ("shadowed", "lost") else new) or old
                     assert main is not None
                     texts = (old.match if old else "", new.match if new else "")
                     key = (kind, main.owner, texts, "" if kind == "rewrite" else detail)
@@ -249,6 +252,8 @@ def _pair(
 
 
 def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect]:
+    if new.error_percent > old.error_percent:
+        yield "lost", ""
     if old.backends != new.backends:
         is_shift = not dict(old.backends).keys().isdisjoint(dict(new.backends))
         is_replaced = all(

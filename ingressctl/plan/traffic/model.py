@@ -28,7 +28,7 @@ Shares = tuple[tuple[str, float], ...]
 
 
 class Destination(Value, frozen=True):
-    """Where a request ends after all hops. `rule` and `match` belong to the first hop."""
+    """The final backends of a request. `rule` and `match` belong to the first hop."""
 
     gateway: str
     owner: Ref
@@ -42,6 +42,8 @@ class Destination(Value, frozen=True):
     paths: tuple[str, ...]
     """The paths that the backends receive."""
     mirrors: Shares
+    error_percent: float = 0
+    """The percentage of the requests that get an error from a gateway."""
 
 
 class TrafficChange(Value, frozen=True):

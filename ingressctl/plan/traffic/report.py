@@ -109,7 +109,8 @@ def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
         by_owner: dict[Ref, dict[str, None]] = {}
         for change in changes:
             if change.kind == kind:
-                by_owner.setdefault(change.owner, {})[change.subject] = None
+                url = f"{change.subject} ({change.detail})" if change.detail else change.subject
+                by_owner.setdefault(change.owner, {})[url] = None
         for owner, (first, *rest) in by_owner.items():
             urls = f"{first} and {len(rest)} more" if rest else first
             if len(by_owner) > MAX_SEPARATE_FINDINGS:

@@ -28,7 +28,7 @@ _MIN_INDEXED_RULES = 16
 
 @dataclass(slots=True)
 class _Trace:
-    """What the hops of one request add up to."""
+    """The results accumulated over the hops of one request."""
 
     known_hosts: Container[str]
     backends: dict[str, float] = field(default_factory=dict)
@@ -37,10 +37,13 @@ class _Trace:
     paths: set[str] = field(default_factory=set)
     timeout: float | None = None
     is_answered: bool = False
+    error_percent: float = 0
 
     def add(self, backend: str, share: float, *, is_answered: bool) -> None:
         self.backends[backend] = self.backends.get(backend, 0) + share
         self.is_answered |= is_answered
+        if not is_answered:
+            self.error_percent += share
 
 
 class RoutingState:
@@ -125,6 +128,7 @@ class RoutingState:
             trace.timeout,
             tuple(sorted(trace.paths)),
             _sort_shares(trace.mirrors),
+            round(trace.error_percent, 4),
         )
 
     def _resolve_undecided(self, request: Request) -> Destination | None:

@@ -72,6 +72,15 @@ def _canary_model(**fields: object) -> Obj:
     return standard(spec={"canary": [{"trafficPercent": 20, "predictor": predictor}]})
 
 
+def _ordered(*prefixes):
+    obj = virtual_service("a", "x", "www.example.com")
+    obj["spec"]["http"] = [
+        {"match": [{"uri": {"prefix": prefix}}], "route": [{"destination": {"host": f"s{index}"}}]}
+        for index, prefix in enumerate(prefixes)
+    ]
+    return obj
+
+
 def _prefix(value: str) -> list[Obj]:
     return [{"uri": {"prefix": value}}]
 
@@ -314,6 +323,7 @@ EXAMPLES = (
         ),
         ("VirtualService x/a", "VirtualService x/b"),
     ),
+    Example("IC2204", (_ordered("/api", "/api/beta"),), (_ordered("/api/beta", "/api"),)),
     Example("IC3202", (standard(predictor={"canaryTrafficPercent": 20}),), (SPLIT,)),
     Example(
         "IC3230",
@@ -408,7 +418,7 @@ EXAMPLES = (
     ),
     Example(
         "IC5001",
-        (config(), knative(), istio_gateway("other", "istio-system")),
+        (config(), knative(), istio_gateway("other", "knative-serving")),
         (config(), knative(), PUBLIC, LOCAL),
         ("VirtualService team-a/iris",),
     ),

@@ -50,4 +50,6 @@ async def test_a_controller_with_new_settings_takes_over_a_running_envoy(caplog)
                 f"http://127.0.0.1:{internal}", headers={"Host": INNER}
             ) as reply:
                 assert reply.status == 200
-    assert not [record for record in caplog.records if record.levelname == "ERROR"]
+    # The fake model logs a reset if the load generator is stopped in the middle of a request.
+    errors = [record for record in caplog.records if record.levelname == "ERROR"]
+    assert not [record for record in errors if record.name != "aiohttp.server"]

@@ -13,7 +13,9 @@ GATEWAY: Kind = ("gateway.networking.k8s.io", "Gateway")
 INGRESS: Kind = ("networking.k8s.io", "Ingress")
 INGRESS_CLASS: Kind = ("networking.k8s.io", "IngressClass")
 KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
+KNATIVE_INGRESS: Kind = ("networking.internal.knative.dev", "Ingress")
 SERVICE: Kind = ("", "Service")
+SECRET: Kind = ("", "Secret")
 CONFIG_MAP: Kind = ("", "ConfigMap")
 
 

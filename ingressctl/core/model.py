@@ -219,10 +219,30 @@ class Group(Value, frozen=True):
 
 
 class Tls(Value, frozen=True):
-    """A certificate for `hosts`, stored in a Secret in the route's namespace."""
+    """A certificate for `hosts`, stored in a Secret. An empty `namespace` means the route's."""
 
     hosts: tuple[str, ...]
     secret: str
+    namespace: str = ""
+
+
+class Cors(Value, frozen=True):
+    """A CORS policy. The gateway answers preflight requests and adds the response headers.
+
+    An origin is "*", ``scheme://host[:port]``, or ``scheme://*.domain[:port]`` for any subdomain.
+    `max_age` is in seconds, and 0 leaves it to the browser.
+    """
+
+    origins: tuple[str, ...]
+    methods: tuple[str, ...] = ()
+    headers: tuple[str, ...] = ()
+    expose_headers: tuple[str, ...] = ()
+    credentials: bool = False
+    max_age: int = 0
+
+
+ACME_PATH = "/.well-known/acme-challenge"
+"""The path prefix of ACME HTTP-01 challenges, which is never redirected to HTTPS."""
 
 
 class Route(Value, frozen=True):
@@ -241,6 +261,10 @@ class Route(Value, frozen=True):
     """False if the gateway does not support regular expressions in paths."""
     alias: str = ""
     """Target of an ExternalName Service named after the route, or "" for no Service."""
+    https_redirect: bool = False
+    """Whether public gateways redirect plain HTTP requests to HTTPS, except below `ACME_PATH`."""
+    cors: Cors | None = None
+    """The CORS policy on public gateways. It never applies to in-cluster traffic."""
 
     def hosts(self) -> Iterator[Host]:
         """Yield the hosts of all groups, in order."""

@@ -37,9 +37,13 @@ Capability = Literal[
     "grpc",
     "response-headers",
     "mirror",
+    "cors",
+    "https-redirect",
 ]
 
-EXTENDED: frozenset[Capability] = frozenset({"response-headers", "mirror"})
+EXTENDED: frozenset[Capability] = frozenset(
+    {"response-headers", "mirror", "cors", "https-redirect"}
+)
 """Capabilities that a provider must declare explicitly. Sources use them only if it does."""
 
 EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED

@@ -76,6 +76,8 @@ class IngressConfig(_Config):
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
     `ingressTLSSecretName`, `ingressAnnotations`: applied to generated Ingresses.
     `provider`: the provider for each deployment mode, such as {"Standard": "envoy"}.
+    `gatewayCertificates`: the TLS Secrets (``namespace/name``) of the Envoy gateway.
+    `httpsRedirect`: whether public hosts redirect plain HTTP to HTTPS.
     """
 
     enableGatewayApi: StrictBool = False
@@ -103,6 +105,8 @@ class IngressConfig(_Config):
     ingressTLSSecretName: StrictStr = ""
     ingressAnnotations: dict[StrictStr, StrictStr] = Field(default_factory=dict)
     provider: dict[StrictStr, StrictStr] = Field(default_factory=dict)
+    gatewayCertificates: Strings = ()
+    httpsRedirect: StrictBool = False
 
     @property
     def gateways(self) -> tuple[str, ...]:

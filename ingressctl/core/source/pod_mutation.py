@@ -1,0 +1,49 @@
+"""The interface between the pod webhook and a source that completes its pods."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Protocol
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import Resource
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+
+Fetched = Mapping[Ref, Raw | None]
+"""Objects that were read on demand for one pod. None means that the object does not exist."""
+
+
+@dataclass(frozen=True, slots=True)
+class PodMutation:
+    """The result of mutating a pod.
+
+    If `needs` is not empty, the result is incomplete: the caller must fetch those objects and call
+    the mutator again. Otherwise `refusal` explains why the pod cannot run, or `pod` is the pod to
+    create.
+    """
+
+    pod: Raw
+    needs: tuple[Ref, ...] = ()
+    refusal: str = ""
+
+
+class MutatePod(Protocol):
+    """A pure, idempotent function that completes a pod when it is created."""
+
+    def __call__(
+        self, pod: Raw, *, world: World, settings: Settings, fetched: Fetched
+    ) -> PodMutation:
+        """Mutate a copy of `pod`, whose metadata.namespace must be set."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PodMutator:
+    """A source's pod mutation, which applies only to pods that have `label`."""
+
+    label: str
+    mutate: MutatePod
+    fetches: tuple[Resource, ...] = ()
+    """The resources that `needs` may refer to. They are never watched or cached."""

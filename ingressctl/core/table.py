@@ -17,6 +17,7 @@ from typing import Literal
 
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
+from ingressctl.core.cors import ANY_ORIGIN
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -66,13 +67,14 @@ class Request:
         return normalize_path(re.split(r"[?#]", self.path, maxsplit=1)[0])
 
     def header(self, name: str) -> str | None:
-        """Return the value of a header or Envoy pseudo-header, or None."""
+        """Return the value of a header, or of one that Envoy derives, or None."""
         pseudo = {
             ":authority": self.host,
             "host": self.host,
             ":method": self.method,
             ":scheme": self.scheme,
             ":path": self.path,
+            "x-forwarded-proto": self.headers.get("x-forwarded-proto", self.scheme),
         }
         return pseudo.get(name.lower(), self.headers.get(name.lower()))
 
@@ -141,6 +143,8 @@ class TableRule:
     """The additional filters of each of `splits`. Empty if no backend has any."""
     derives_port: bool = False
     """Whether a redirect without a port uses that of its scheme, or else of the listener."""
+    cors_origins: tuple[HeaderMatch, ...] = ()
+    """The origins whose CORS preflight requests the gateway answers itself."""
 
     @property
     def status(self) -> int:
@@ -387,11 +391,25 @@ def _evaluate_rule(rule: TableRule, request: Request, pattern: str) -> Hop | Los
         try:
             reason = mismatch(match, request) if match else ""
             if not reason:
-                return _build_hop(request, rule, match, pattern)
+                return _build_hop(request, _apply_cors(rule, request), match, pattern)
         except re2.PatternError as error:
             reason, broken = str(error), True
         reasons[reason] = None
     return Loss(rule.source, rule.name, "; ".join(reasons), broken)
+
+
+def _apply_cors(rule: TableRule, request: Request) -> TableRule:
+    """Replace a forwarding rule with a direct response if the request is an allowed preflight."""
+    origin = request.header("origin") if rule.cors_origins and request.method == "OPTIONS" else ""
+    if not origin or not request.header("access-control-request-method") or rule.status:
+        return rule
+    if not any(
+        header_matches(allowed, origin) or header_matches(allowed, ANY_ORIGIN)
+        for allowed in rule.cors_origins
+    ):
+        return rule
+    name = f"{rule.name} (CORS preflight)"
+    return TableRule(rule.source, name, rule.matches, (), direct_status=200)
 
 
 def pattern_fault(table_match: TableMatch) -> str:

@@ -1,23 +1,28 @@
 """Translate each route into a VirtualService.
 
 As in KServe, a rule shared by several host groups becomes a single HTTP route whose matches specify
-the host and gateways.
+the host and gateways. CORS and HTTPS redirects apply only to the matches of public gateways.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ingressctl.api.switches import Switch
-from ingressctl.core import emitting
+from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
+    ACME_PATH,
+    ANY,
+    Cors,
     Entry,
     External,
     Group,
     Host,
     Match,
     PathMatch,
+    Reach,
     RewriteHost,
     RewritePath,
     Route,
@@ -26,6 +31,7 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.naming import internal_host
+from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 
 API_VERSION = "networking.istio.io/v1beta1"
@@ -37,11 +43,68 @@ def build_virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
     obj["spec"] = {
         "hosts": list(dict.fromkeys(host.name for host in route.hosts())),
         "gateways": list(dict.fromkeys(_list_gateways(route.groups))),
-        "http": [
-            _build_http_route(rule, groups, reads) for rule, groups in _group_by_rule(route.groups)
-        ],
+        "http": list(_build_http_routes(route, reads)),
     }
     return obj
+
+
+def _build_http_routes(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
+    if not (route.cors or route.https_redirect):
+        yield from _build_forwarding_routes(route.groups, reads)
+        return
+    public = _select_groups(route.groups, "public")
+    if route.https_redirect and public:
+        yield _build_https_redirect(public, reads)
+    yield from _build_forwarding_routes(_select_groups(route.groups, "local"), reads)
+    policy = {"corsPolicy": _build_cors_policy(route.cors)} if route.cors else {}
+    yield from (http | policy for http in _build_forwarding_routes(public, reads))
+
+
+def _select_groups(groups: Iterable[Group], reach: Reach) -> list[Group]:
+    """Restrict the groups to their public gateways, or to their local ones and the mesh."""
+    return [
+        replace(group, entries=entries)
+        for group in groups
+        if (entries := tuple(entry for entry in group.entries if entry.reach == reach))
+    ]
+
+
+def _build_https_redirect(groups: Iterable[Group], reads: Reads) -> dict[str, Any]:
+    """Redirect the plain HTTP requests that the groups' rules match, except ACME challenges.
+
+    Like a Gateway's `httpsRedirect`, this tests X-Forwarded-Proto, so that it does not loop behind
+    a trusted load balancer that terminates TLS.
+    """
+    matches = [
+        {
+            **entry,
+            "headers": {**entry.get("headers", {}), "x-forwarded-proto": {"exact": "http"}},
+            "withoutHeaders": {":path": {"prefix": f"{ACME_PATH}/"}},
+        }
+        for group in groups
+        for host in group.hosts
+        for match in _list_distinct_matches(group)
+        for entry in _build_matches(group, host, match, reads)
+    ]
+    return {"name": "https-redirect", "match": matches, "redirect": {"scheme": "https"}}
+
+
+def _list_distinct_matches(group: Group) -> tuple[Match, ...]:
+    """Return matches that cover the group's requests, and no other owner's on a shared host."""
+    matches = tuple(dict.fromkeys(match for rule in group.rules for match in rule.matches))
+    return ANY if ANY[0] in matches else matches
+
+
+def _build_cors_policy(policy: Cors) -> dict[str, Any]:
+    fields = {
+        "allowOrigins": [{origin.kind: origin.value} for origin in cors.match_origins(policy)],
+        "allowMethods": list(policy.methods),
+        "allowHeaders": list(policy.headers),
+        "exposeHeaders": list(policy.expose_headers),
+        "allowCredentials": policy.credentials,
+        "maxAge": policy.max_age and f"{policy.max_age}s",
+    }
+    return {name: value for name, value in fields.items() if value}
 
 
 def _list_gateways(groups: tuple[Group, ...]) -> list[str]:
@@ -53,13 +116,13 @@ def format_gateway(entry: Entry) -> str:
     return "mesh" if entry.kind == "mesh" else entry.name
 
 
-def _group_by_rule(groups: tuple[Group, ...]) -> list[tuple[Rule, list[Group]]]:
-    """Return each distinct rule with its groups, in order of first appearance."""
+def _build_forwarding_routes(groups: Iterable[Group], reads: Reads) -> list[dict[str, Any]]:
+    """Return an HTTP route for each distinct rule, in order of first appearance."""
     merged: dict[Rule, list[Group]] = {}
     for group in groups:
         for rule in group.rules:
             merged.setdefault(rule, []).append(group)
-    return list(merged.items())
+    return [_build_http_route(rule, members, reads) for rule, members in merged.items()]
 
 
 def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str, Any]:

@@ -32,7 +32,7 @@ DEFAULT_RETRIES = 2
 
 _CLAIM_PREFIX = "@request.auth.claims"
 _KINDS = ("exact", "prefix", "regex")
-_NOT_EVALUATED = ("fault", "mirror", "corsPolicy")
+_NOT_EVALUATED = ("fault", "mirror")
 
 Findings = dict[Finding, None]
 
@@ -75,6 +75,7 @@ def _read_route(
     splits = tuple(_read_splits(route, ref, reads, findings))
     filters = tuple(_read_filters(route))
     mirrors = tuple(_read_mirrors(route, ref, reads, findings))
+    cors_origins = _read_cors_origins(route.get("corsPolicy") or {})
     retries = route.get("retries")
     matches = route.get("match") or [{}]
     for index, raw in enumerate(matches):
@@ -93,6 +94,7 @@ def _read_route(
             direct_status=int((route.get("directResponse") or {}).get("status") or 0),
             note=", ".join(key for key in _NOT_EVALUATED if route.get(key)),
             mirrors=mirrors,
+            cors_origins=cors_origins,
         )
 
 
@@ -172,6 +174,13 @@ def _read_string_match(name: str, value: Mapping[str, Any]) -> HeaderMatch:
     if value.get("regex") not in (None, "*"):
         return HeaderMatch(name, "regex", str(value["regex"]))
     return HeaderMatch(name, "present")
+
+
+def _read_cors_origins(policy: Mapping[str, Any]) -> tuple[HeaderMatch, ...]:
+    """Return the allowed origins. Istio ignores the deprecated list if the new one is set."""
+    deprecated = [{"exact": origin} for origin in policy.get("allowOrigin") or ()]
+    allowed = policy.get("allowOrigins") or deprecated
+    return tuple(_read_string_match("origin", origin) for origin in allowed if origin)
 
 
 def _read_filters(route: Mapping[str, Any]) -> Iterator[Filter]:

@@ -1,0 +1,25 @@
+"""Match the Origin header against a CORS policy."""
+
+from __future__ import annotations
+
+import re
+
+from ingressctl.core.model import Cors, HeaderMatch
+
+ANY_ORIGIN = "*"
+
+_SUBDOMAINS = r"[a-z0-9-]+(?:\.[a-z0-9-]+)*"
+
+
+def match_origins(policy: Cors) -> tuple[HeaderMatch, ...]:
+    """Return an exact or RE2 match for each allowed origin. "*" stays an exact match."""
+    return tuple(map(_match_origin, policy.origins))
+
+
+def _match_origin(origin: str) -> HeaderMatch:
+    scheme, wildcard, domain = origin.partition("://*.")
+    if not wildcard:
+        return HeaderMatch("origin", "exact", origin)
+    return HeaderMatch(
+        "origin", "regex", rf"{re.escape(scheme)}://{_SUBDOMAINS}\.{re.escape(domain)}"
+    )

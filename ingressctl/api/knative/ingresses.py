@@ -1,0 +1,280 @@
+"""A typed view of Knative's Ingress (KIngress), with Knative's defaults applied.
+
+`parse` checks types only. `ingress_validation` decides whether the spec can be served.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from typing import Any, Literal
+
+import msgspec
+
+from ingressctl.api.refs import Kind, Owner, Raw, Ref, annotations_of, labels_of, owner_of
+
+KIND: Kind = ("networking.internal.knative.dev", "Ingress")
+API_VERSION = "networking.internal.knative.dev/v1alpha1"
+
+CLASS_ANNOTATION = "networking.knative.dev/ingress.class"
+CLASS_SUFFIX = ".ingress.networking.knative.dev"
+INGRESS_LABEL = "networking.internal.knative.dev/ingress"
+FINALIZER = "ingresses.networking.internal.knative.dev"
+"""The finalizer of Knative's adapters. Sharing it lets either side finish a deletion."""
+
+HASH_HEADER = "K-Network-Hash"
+HASH_OVERRIDE = "override"
+"""The value of `HASH_HEADER` in a probe. The gateway replaces it with the version it serves."""
+
+Visibility = Literal["ExternalIP", "ClusterLocal"]
+EXTERNAL: Visibility = "ExternalIP"
+CLUSTER_LOCAL: Visibility = "ClusterLocal"
+
+_GO_ESCAPES = tuple((char.encode(), rb"\u%04x" % ord(char)) for char in "<>&\u2028\u2029")
+
+
+class IngressTypeError(ValueError):
+    """A field has the wrong type or an unknown value. `path` names it."""
+
+    def __init__(self, path: str, problem: str) -> None:
+        super().__init__(f"{path}: {problem}")
+        self.path = path
+        self.problem = problem
+
+
+class _Field(msgspec.Struct, frozen=True, gc=False, rename="camel", omit_defaults=True):
+    """Part of the spec. Field order and omissions match Knative's JSON, which is hashed."""
+
+
+class HeaderMatch(_Field, frozen=True, omit_defaults=False):
+    """The exact value that a request header must have."""
+
+    exact: str = ""
+
+
+class Split(_Field, frozen=True):
+    """A backend. `service_port` is a port number or name."""
+
+    service_namespace: str = ""
+    service_name: str = ""
+    service_port: int | str = 0
+    percent: int = 0
+    append_headers: dict[str, str] = {}
+
+
+class Path(_Field, frozen=True):
+    """A match and its backends. `path` is a literal prefix, and "" matches everything."""
+
+    path: str = ""
+    rewrite_host: str = ""
+    headers: dict[str, HeaderMatch] = {}
+    splits: tuple[Split, ...] = ()
+    append_headers: dict[str, str] = {}
+
+
+class Http(_Field, frozen=True):
+    """The paths of a rule. The first match wins."""
+
+    paths: tuple[Path, ...] = ()
+
+
+class Rule(_Field, frozen=True, omit_defaults=False):
+    """The paths of a set of hosts."""
+
+    hosts: tuple[str, ...] = ()
+    visibility: Visibility = EXTERNAL
+    http: Http | None = None
+
+    @property
+    def paths(self) -> tuple[Path, ...]:
+        """The paths, or none if `http` is missing."""
+        return self.http.paths if self.http else ()
+
+    @property
+    def is_local(self) -> bool:
+        """Whether the rule is reachable only from inside the cluster."""
+        return self.visibility == CLUSTER_LOCAL
+
+
+class Tls(_Field, frozen=True):
+    """A certificate for `hosts`."""
+
+    hosts: tuple[str, ...] = ()
+    secret_name: str = ""
+    secret_namespace: str = ""
+
+    @property
+    def secret(self) -> Ref:
+        """The Secret that holds the certificate."""
+        return Ref("", "Secret", self.secret_namespace, self.secret_name)
+
+
+class Spec(_Field, frozen=True):
+    """The spec of a KIngress."""
+
+    tls: tuple[Tls, ...] = ()
+    rules: tuple[Rule, ...] = ()
+    http_option: Literal["", "Enabled", "Redirected"] = ""
+
+
+class KIngress(msgspec.Struct, frozen=True, gc=False):
+    """A KIngress. `hash` identifies the spec as it was written, and is what probes expect."""
+
+    owner: Owner
+    labels: Mapping[str, str]
+    annotations: Mapping[str, str]
+    generation: int
+    rules: tuple[Rule, ...]
+    tls: tuple[Tls, ...]
+    http_option: str
+    hash: str
+    is_ready: bool = False
+    """Whether the stored status is Ready for this generation."""
+
+    @property
+    def name(self) -> str:
+        """The object's name."""
+        return self.owner.ref.name
+
+    @property
+    def namespace(self) -> str:
+        """The object's namespace."""
+        return self.owner.ref.namespace
+
+    @property
+    def is_redirected(self) -> bool:
+        """Whether plain HTTP requests to public hosts are redirected to HTTPS."""
+        return self.http_option == "Redirected"
+
+    def iter_splits(self) -> Iterator[Split]:
+        """Yield the backends of all paths."""
+        return (split for rule in self.rules for path in rule.paths for split in path.splits)
+
+    def list_hosts(self, visibility: Visibility) -> tuple[str, ...]:
+        """Return the distinct hosts of the rules with this visibility, sorted."""
+        rules = (rule for rule in self.rules if rule.visibility == visibility)
+        return tuple(sorted({host for rule in rules for host in rule.hosts}))
+
+    def select_tls(self, visibility: Visibility) -> tuple[Tls, ...]:
+        """Return, for each rule with this visibility, the entries that cover all its hosts."""
+        return tuple(
+            entry
+            for rule in self.rules
+            if rule.visibility == visibility and rule.hosts
+            for entry in self.tls
+            if set(rule.hosts).issubset(entry.hosts)
+        )
+
+    def with_probe_paths(self, version: str = "") -> KIngress:
+        """Return a copy in which each rule starts with probe copies of its paths.
+
+        A probe path reports `version`, by default the hash, to the backend, which echoes it.
+        """
+        rules = tuple(_add_probe_paths(rule, version or self.hash) for rule in self.rules)
+        return msgspec.structs.replace(self, rules=rules)
+
+
+def get_class(obj: Raw) -> str:
+    """Return the ingress class, or "" if the object has none."""
+    return str(annotations_of(obj).get(CLASS_ANNOTATION) or "")
+
+
+def expand_class(name: str) -> str:
+    """Return the full name of an ingress class, such as that of ``kourier``."""
+    return name if "." in name else name + CLASS_SUFFIX
+
+
+def is_ready(obj: Raw) -> bool:
+    """Return whether a KIngress is Ready for its current generation."""
+    status = obj.get("status") or {}
+    return is_observed(obj) and any(
+        item.get("type") == "Ready" and item.get("status") == "True"
+        for item in status.get("conditions") or ()
+    )
+
+
+def is_observed(obj: Raw) -> bool:
+    """Return whether the status describes the current generation."""
+    return ((obj.get("status") or {}).get("observedGeneration") or 0) == get_generation(obj)
+
+
+def get_generation(obj: Raw) -> int:
+    """Return metadata.generation, or 0 for an object that exists only in a file."""
+    generation = (obj.get("metadata") or {}).get("generation")
+    return generation if isinstance(generation, int) else 0
+
+
+def parse(obj: Raw) -> KIngress:
+    """Return the view of a KIngress. Raises IngressTypeError."""
+    try:
+        spec = msgspec.convert(_normalize(obj.get("spec") or {}), Spec)
+    except msgspec.ValidationError as error:
+        problem, _, path = str(error).partition(" - at `$")
+        raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
+    spec = msgspec.structs.replace(spec, rules=tuple(map(_default_percents, spec.rules)))
+    owner = owner_of(obj)
+    return KIngress(
+        owner,
+        labels_of(obj),
+        annotations_of(obj),
+        get_generation(obj),
+        spec.rules,
+        spec.tls,
+        spec.http_option,
+        compute_hash(spec, owner.ref),
+        is_ready(obj),
+    )
+
+
+def compute_hash(spec: Spec, ref: Ref) -> str:
+    """Return Knative's digest of a spec: SHA-256 of its Go JSON, namespace and name."""
+    text = msgspec.json.encode(spec, order="deterministic").replace(b'{"hosts":[],', b"{")
+    for char, escape in _GO_ESCAPES:
+        text = text.replace(char, escape)
+    return hashlib.sha256(text + f"{ref.namespace}{ref.name}".encode()).hexdigest()
+
+
+def is_probe_path(path: Path) -> bool:
+    """Return whether a path matches only probes."""
+    return HASH_HEADER in path.headers
+
+
+def _normalize(value: Any) -> Any:
+    """Drop nulls and empty visibilities, which Go treats as unset."""
+    if isinstance(value, dict):
+        return {
+            key: _normalize(item) if isinstance(item, (dict, list)) else item
+            for key, item in value.items()
+            if item is not None and (item or key != "visibility")
+        }
+    return [_normalize(item) for item in value] if isinstance(value, list) else value
+
+
+def _default_percents(rule: Rule) -> Rule:
+    """Send all traffic to a path's only backend if it has no percentage."""
+    if not any(map(_lacks_percent, rule.paths)):
+        return rule
+    replace = msgspec.structs.replace
+    paths = tuple(
+        replace(path, splits=(replace(path.splits[0], percent=100),))
+        if _lacks_percent(path)
+        else path
+        for path in rule.paths
+    )
+    return replace(rule, http=Http(paths))
+
+
+def _lacks_percent(path: Path) -> bool:
+    return len(path.splits) == 1 and not path.splits[0].percent
+
+
+def _add_probe_paths(rule: Rule, version: str) -> Rule:
+    probes = tuple(
+        msgspec.structs.replace(
+            path,
+            headers={**path.headers, HASH_HEADER: HeaderMatch(HASH_OVERRIDE)},
+            append_headers={**path.append_headers, HASH_HEADER: version},
+        )
+        for path in rule.paths
+    )
+    return msgspec.structs.replace(rule, http=Http((*probes, *rule.paths)))

@@ -1,0 +1,38 @@
+"""Knative's rules for the names of child objects and the short forms of hosts."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable
+
+from ingressctl.api.dns import LABEL_LIMIT
+
+_PREFIX_LENGTH = LABEL_LIMIT - 32
+"""The characters of a name that remain beside an MD5 digest."""
+
+
+def build_child_name(parent: str, suffix: str) -> str:
+    """Return ``parent + suffix``, shortened with a digest if it exceeds 63 characters."""
+    if len(parent) + len(suffix) <= LABEL_LIMIT:
+        return parent + suffix
+    if len(suffix) < _PREFIX_LENGTH:
+        return parent[: _PREFIX_LENGTH - len(suffix)] + _digest(parent) + suffix
+    name = parent[:_PREFIX_LENGTH] + _digest(parent + suffix) + suffix
+    return re.sub(r"[^a-zA-Z0-9]+$", "", name[:LABEL_LIMIT])
+
+
+def expand_hosts(hosts: Iterable[str], cluster_domain: str) -> tuple[str, ...]:
+    """Return the hosts and the short forms of the cluster-local ones, sorted."""
+    suffixes = ("", f".{cluster_domain}", f".svc.{cluster_domain}")
+    forms = {host.removesuffix(suffix) for host in hosts for suffix in suffixes}
+    return tuple(sorted(filter(_has_valid_top_level_domain, forms)))
+
+
+def _has_valid_top_level_domain(host: str) -> bool:
+    label = host.rpartition(".")[2]
+    return len(label) <= LABEL_LIMIT and any(char == "-" or char > "9" for char in label)
+
+
+def _digest(text: str) -> str:
+    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()

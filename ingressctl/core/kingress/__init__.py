@@ -1,0 +1,1 @@
+"""The contract between the KIngress source and the providers that serve KIngresses."""

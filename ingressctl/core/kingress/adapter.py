@@ -1,0 +1,152 @@
+"""The interface through which a provider serves KIngresses in place of a Knative adapter.
+
+A provider declares an `Adapter` in its optional `knative` attribute. The source parses and
+validates the KIngress, resolves conflicts, probes the gateways and writes the status. The adapter
+reads its own ConfigMap and decides which objects and gateways serve the KIngress.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Protocol
+
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Finding
+from ingressctl.core.probes import Scheme
+from ingressctl.core.shared_objects import SharedChanges
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+
+
+class TranslationError(Exception):
+    """The KIngress cannot be served. Its stored objects are kept and a condition says why."""
+
+    def __init__(self, reason: str, message: str) -> None:
+        super().__init__(message)
+        self.reason = reason
+
+
+class LoadBalancer(Value, frozen=True):
+    """A gateway's address in the status. Without any address, only the mesh serves the hosts."""
+
+    domain_internal: str = ""
+    ip: str = ""
+
+
+class Probe(Value, frozen=True):
+    """Hosts that every pod of a gateway must serve before the KIngress is Ready.
+
+    The pods are the ready endpoints of `service`. `port` is a port of that Service, unless
+    `is_pod_port` is set. A gateway without a Service is probed at `addresses` instead.
+    """
+
+    hosts: tuple[str, ...]
+    service: Ref | None = None
+    port: int = 80
+    scheme: Scheme = "http"
+    paths: tuple[str, ...] = ()
+    """The paths to request. By default, one that matches the first path of the host's rule."""
+    key: str = ""
+    """Groups the probes that `HasPassed` reports on together, such as those of one HTTPRoute."""
+    version: str = ""
+    """The expected value of the hash header. The default is the hash of the KIngress."""
+    addresses: tuple[str, ...] = ()
+    is_pod_port: bool = False
+    accepts_redirect: bool = False
+    """Whether a redirect to HTTPS passes, for hosts that cannot be probed in any other way."""
+    proxy_protocol: bool = False
+
+
+class Pending(Value, frozen=True):
+    """An intermediate step that keeps the KIngress from becoming Ready.
+
+    `reason` and `message` override those of the Ready condition. `is_configured` sets the
+    NetworkConfigured condition.
+    """
+
+    reason: str = ""
+    message: str = ""
+    is_configured: bool = False
+
+
+class Translation(Value, frozen=True):
+    """What serves one KIngress.
+
+    `objects` are in its namespace and have its owner reference. Other owned objects of the
+    adapter's `kinds` are deleted. A provider that serves proxies itself returns `routes` instead.
+    """
+
+    objects: tuple[Raw, ...] = ()
+    routes: tuple[Route, ...] = ()
+    shared: SharedChanges = SharedChanges()
+    public: LoadBalancer = LoadBalancer()
+    private: LoadBalancer = LoadBalancer()
+    probes: tuple[Probe, ...] = ()
+    pending: Pending | None = None
+    keeps_stale: bool = False
+    """Whether owned objects that are missing from `objects` are kept for now."""
+    error: TranslationError | None = None
+    """A failure that is reported although the rest of the translation is applied."""
+    findings: tuple[Finding, ...] = ()
+
+
+HasPassed = Callable[[str, str], bool]
+"""Return whether the probes with a key and version have passed on every pod.
+
+It is always true where nothing probes, so that a preview shows the final state.
+"""
+
+
+class Access(Value, frozen=True):
+    """The kinds that an adapter uses, from which its RBAC rules and watches are derived.
+
+    Every adapter can read Services, EndpointSlices, Secrets and Knative's ConfigMaps.
+    """
+
+    owned: tuple[Kind, ...] = ()
+    """The kinds of `Translation.objects`."""
+    shared: tuple[Kind, ...] = ()
+    """The kinds of shared objects that are created and deleted."""
+    edited: tuple[Kind, ...] = ()
+    read: tuple[Kind, ...] = ()
+
+
+class Adapter(Protocol):
+    """The KIngress support of a provider. All methods are pure."""
+
+    ingress_class: str
+    access: Access
+    rejects_conflicts: bool
+    """Whether Knative's adapter rejects a KIngress whose host is taken, as Kourier does."""
+
+    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+        """Translate a valid KIngress. Raises TranslationError or ConfigError."""
+        ...
+
+    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+        """Return the changes that remove every trace of a KIngress from shared objects.
+
+        The KIngress may be invalid, and its Secrets may no longer exist.
+        """
+        ...
+
+
+def get_adapter(provider: object) -> Adapter | None:
+    """Return a provider's adapter, or None if it does not serve KIngresses."""
+    adapter: Adapter | None = getattr(provider, "knative", None)
+    return adapter
+
+
+def read_config(name: str, reads: Reads) -> Mapping[str, str]:
+    """Return the data of a ConfigMap in Knative's namespace, which is empty if it is missing.
+
+    The result is shared by all KIngresses. Parse it inside `Reads.derived` to share that too.
+    """
+
+    def read(inner: Reads) -> Mapping[str, str]:
+        obj = inner.get(Ref("", "ConfigMap", inner.settings.knative_namespace, name)) or {}
+        return {key: str(value or "") for key, value in (obj.get("data") or {}).items()}
+
+    return reads.derived(("knative-config", reads.settings.knative_namespace, name), read)

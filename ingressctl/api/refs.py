@@ -86,6 +86,11 @@ def annotations_of(obj: Raw) -> Mapping[str, str]:
     return (obj.get("metadata") or {}).get("annotations") or {}
 
 
+def format_annotation_path(annotation: str) -> str:
+    """Return an annotation's field path."""
+    return f'metadata.annotations["{annotation}"]'
+
+
 def uid_of(obj: Raw) -> str:
     """Return the object's UID, or "" if it exists only in a file."""
     return str((obj.get("metadata") or {}).get("uid") or "")

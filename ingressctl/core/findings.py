@@ -310,6 +310,21 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "in a VirtualService, put the more specific rule first; otherwise change the match or host",
     ),
     FindingDefinition(
+        "IC2701",
+        "error",
+        "host not allowed in the namespace",
+        "namespace {namespace} may not use host {host}; its allowed suffixes are: {allowed}",
+        "use an allowed host, or ask an administrator to extend ingress.tenants",
+    ),
+    FindingDefinition(
+        "IC2702",
+        "warning",
+        "annotation not allowed in the namespace",
+        "annotation {annotation} is not copied to routes, because namespace {namespace} may not "
+        "use it",
+        "remove the annotation, or ask an administrator to allow it in ingress.tenants",
+    ),
+    FindingDefinition(
         "IC2301",
         "error",
         "cluster-local host on a public gateway",

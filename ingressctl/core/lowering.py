@@ -71,10 +71,20 @@ def lower(
             for group in route.groups
             if (kept := _lower_group(group, limits, lost)).rules and kept.hosts
         ]
-        lowered.append(route.with_groups(tuple(groups)))
+        lowered.append(_lower_public_access(route.with_groups(tuple(groups)), limits, lost))
         for what in lost:
             findings[emitting.loss(route, limits.provider, what)] = None
     return tuple(lowered), tuple(findings)
+
+
+def _lower_public_access(route: Route, limits: Limits, lost: dict[str, None]) -> Route:
+    if route.cors and not limits.can("cors"):
+        lost["the CORS policy"] = None
+        route = replace(route, cors=None)
+    if route.https_redirect and not limits.can("https-redirect"):
+        lost["the redirect to HTTPS"] = None
+        route = replace(route, https_redirect=False)
+    return route
 
 
 def _lower_group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:

@@ -120,6 +120,8 @@ class Traits(Value, frozen=True):
     (a cluster-local listener behind the route's alias)."""
     extra_route_kinds: tuple[Kind, ...] = ()
     """Route kinds that `read` understands, but that the controller neither writes nor watches."""
+    route_certificates: bool = False
+    """Whether each route brings its own certificate (`Route.tls`), instead of the Gateway."""
 
 
 _DEFAULT_TRAITS = Traits()

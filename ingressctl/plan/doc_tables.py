@@ -17,6 +17,8 @@ CAPABILITIES: Mapping[str, str] = {
     "regex-rewrite": "regex rewrites",
     "header-match": "header matches (gRPC alongside REST, tag header)",
     "response-headers": "response headers (variant name, sticky cookie)",
+    "cors": "CORS",
+    "https-redirect": "redirect to HTTPS",
     "mirror": "shadow traffic",
     "method-match": "method matches",
     "grpc": "gRPC to the backend",

@@ -17,6 +17,10 @@ from pydantic import BaseModel, ConfigDict, Field, StrictBool, StrictStr, Valida
 
 from ingressctl.api import dns
 from ingressctl.api.formats import gotemplate, pydantic_errors, quantities
+from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.kserve.tenants import TenantPolicy
+
+NAME = "inferenceservice-config"
 
 Mode = Literal["Knative", "Standard", "ModelMesh"]
 
@@ -74,10 +78,13 @@ class IngressConfig(_Config):
     `ingressGateways`: public Istio gateways; replaces `ingressGateway`.
     `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
-    `ingressTLSSecretName`, `ingressAnnotations`: applied to generated Ingresses.
+    `ingressTLSSecretName`: the TLS Secret in each service's namespace.
+    `ingressAnnotations`: applied to generated Ingresses.
     `provider`: the provider for each deployment mode, such as {"Standard": "envoy"}.
     `gatewayCertificates`: the TLS Secrets (``namespace/name``) of the Envoy gateway.
     `httpsRedirect`: whether public hosts redirect plain HTTP to HTTPS.
+    `cors`: the CORS policy of public hosts.
+    `tenants`: the hosts and annotations that namespaces may use.
     """
 
     enableGatewayApi: StrictBool = False
@@ -107,11 +114,17 @@ class IngressConfig(_Config):
     provider: dict[StrictStr, StrictStr] = Field(default_factory=dict)
     gatewayCertificates: Strings = ()
     httpsRedirect: StrictBool = False
+    cors: CorsConfig | None = None
+    tenants: tuple[TenantPolicy, ...] = ()
 
     @property
     def gateways(self) -> tuple[str, ...]:
         """The public Istio gateways."""
         return self.ingressGateways or ((self.ingressGateway,) if self.ingressGateway else ())
+
+
+class _TenantsConfig(_Config):
+    tenants: tuple[TenantPolicy, ...] = ()
 
 
 class DeployConfig(_Config):
@@ -297,6 +310,7 @@ def parse_ingress(text: str | None, *, gateway_optional: bool) -> IngressConfig:
         if not config.gateways and not gateway_optional:
             raise ConfigError("invalid ingress config - ingressGateway is required")
         _check_path_template(config)
+        _check_gateway_certificates(config)
         if not config.knativeLocalGatewayService:
             config = config.model_copy(
                 update={"knativeLocalGatewayService": config.localGatewayService}
@@ -316,6 +330,22 @@ def parse_ingress_alongside_kserve(text: str | None, *, gateway_optional: bool) 
     return parse_ingress(text, gateway_optional=gateway_optional).model_copy(
         update={"disableIstioVirtualHost": False, "disableIngressCreation": False}
     )
+
+
+@lru_cache(maxsize=64)
+def parse_tenants(text: str | None) -> tuple[TenantPolicy, ...]:
+    """Parse the tenant policies in the `ingress` key, whatever else is wrong with it."""
+    return () if text is None else _load(_TenantsConfig, text, key="ingress").tenants
+
+
+def _check_gateway_certificates(config: IngressConfig) -> None:
+    for item in config.gatewayCertificates:
+        namespace, _, name = item.partition("/")
+        if dns.label_fault(namespace) or dns.subdomain_fault(name):
+            raise ConfigError(
+                f"invalid ingress config - gatewayCertificates: {item[:100]!r} must name a Secret "
+                "as <namespace>/<name>"
+            )
 
 
 def _check_gateway_api(config: IngressConfig) -> None:

@@ -1,22 +1,25 @@
 """Passes that enforce invariants on routes before a provider translates them.
 
-Each pass takes one owner's routes and returns them, possibly modified, with findings. Only
-`ownership` reads the snapshot.
+Each pass takes one owner's routes and returns them, possibly modified, with findings.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
+from ingressctl.api.refs import Ref
+from ingressctl.core import findings
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
-from ingressctl.core.passes import ownership, visibility, weights
+from ingressctl.core.passes import ownership, tenancy, visibility, weights
 from ingressctl.core.world import Reads
 
 Routes = tuple[Route, ...]
 Pass = Callable[[Routes, Reads], tuple[Routes, tuple[Finding, ...]]]
 
-ORDER: tuple[Pass, ...] = (ownership.apply, visibility.apply, weights.apply)
+ORDER: tuple[Pass, ...] = (tenancy.apply, ownership.apply, visibility.apply, weights.apply)
+
+_REMOVAL_REASONS = {tenancy.CODE: "HostNotAllowed", ownership.CODE: "HostInUse"}
 
 
 def apply(routes: Routes, reads: Reads) -> tuple[Routes, tuple[Finding, ...]]:
@@ -28,4 +31,17 @@ def apply(routes: Routes, reads: Reads) -> tuple[Routes, tuple[Finding, ...]]:
     return routes, found
 
 
-__all__ = ["ORDER", "apply", "ownership"]
+def check_host(host: str, owner: Ref, reads: Reads) -> Finding | None:
+    """Return the finding for a public host that the passes would take from `owner`, or None."""
+    return tenancy.check_host(host, owner, reads) or ownership.loss(host, owner, reads)
+
+
+def explain_removed_hosts(found: Iterable[Finding]) -> tuple[str, str] | None:
+    """Return the reason and message of a condition if the passes removed hosts, else None."""
+    removals = [finding for finding in found if finding.code in _REMOVAL_REASONS]
+    if not removals:
+        return None
+    return _REMOVAL_REASONS[removals[0].code], "; ".join(map(findings.format_message, removals))
+
+
+__all__ = ["ORDER", "apply", "check_host", "explain_removed_hosts", "ownership", "tenancy"]

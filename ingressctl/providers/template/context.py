@@ -12,6 +12,7 @@ from typing import Any
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import (
+    Cors,
     External,
     Filter,
     Group,
@@ -72,7 +73,20 @@ def _convert_route(route: Route) -> dict[str, Any]:
         "annotations": dict(route.annotations),
         "alias": route.alias,
         "tls": [{"hosts": list(item.hosts), "secret": item.secret} for item in route.tls],
+        "httpsRedirect": route.https_redirect,
+        "cors": _convert_cors(route.cors) if route.cors else None,
         "groups": [_convert_group(group, index) for index, group in enumerate(route.groups)],
+    }
+
+
+def _convert_cors(cors: Cors) -> dict[str, Any]:
+    return {
+        "allowOrigins": list(cors.origins),
+        "allowMethods": list(cors.methods),
+        "allowHeaders": list(cors.headers),
+        "exposeHeaders": list(cors.expose_headers),
+        "allowCredentials": cors.credentials,
+        "maxAge": cors.max_age,
     }
 
 

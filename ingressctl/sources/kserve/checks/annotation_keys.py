@@ -6,9 +6,10 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
 from ingressctl.core import control_annotations, route_status
 from ingressctl.core.outcome import Finding
+from ingressctl.sources.kserve.common import public_access
 from ingressctl.sources.kserve.common.metadata import INGRESSCTL_PREFIX
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options
@@ -18,6 +19,8 @@ _SET_BY_USERS = (
     control_annotations.PAUSED,
     control_annotations.WEIGHTS,
     in_cluster.ANNOTATION,
+    public_access.CORS,
+    public_access.HTTPS_REDIRECT,
     rollouts.PLAN_ANNOTATION,
     variant_options.MIRROR,
     variant_options.STICKY_COOKIE,
@@ -35,7 +38,7 @@ def check(obj: Raw) -> Iterator[Finding]:
     """Report annotations that have ingressctl's prefix and no meaning."""
     for key in annotations_of(obj):
         if key.startswith(INGRESSCTL_PREFIX) and key not in _KNOWN:
-            path = variant_options.format_path(key)
+            path = format_annotation_path(key)
             yield Finding.of("IC1150", ref_of(obj), path=path, annotation=key, remedy=_suggest(key))
 
 

@@ -17,6 +17,7 @@ from ingressctl.sources.kserve.checks import (
     in_cluster_split,
     names,
     renames,
+    tenants,
     timeouts,
     visibility,
 )
@@ -32,6 +33,7 @@ _CHECKS = (
     gateway_settings.check,
     renames.check,
     graphs.check,
+    tenants.check,
 )
 
 

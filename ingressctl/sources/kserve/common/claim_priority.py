@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from ingressctl.api.refs import MAPPINGS, Raw, owner_of
 from ingressctl.core import route_status
 from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.passes import tenancy
 from ingressctl.core.source import cluster_local
 from ingressctl.core.world import Claim, Reads
 
@@ -19,7 +20,7 @@ from ingressctl.core.world import Claim, Reads
 def build_claims(
     obj: Raw, hosts: Iterable[str], reads: Reads, *, kept: bool = False
 ) -> tuple[Claim, ...]:
-    """Return a claim for each host.
+    """Return a claim for each host that the namespace may use.
 
     If the existing routes are retained (`kept`, or the object is paused), the hosts in its status
     stay claimed as well.
@@ -31,7 +32,9 @@ def build_claims(
         )  # path hosts are shared
         hosts = dict.fromkeys((*hosts, *own))
     return tuple(
-        Claim(owner.ref, host, host in published, owner.created, bool(published)) for host in hosts
+        Claim(owner.ref, host, host in published, owner.created, bool(published))
+        for host in hosts
+        if tenancy.can_claim(host, owner.ref.namespace, reads)
     )
 
 

@@ -18,7 +18,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.values import Value
 from ingressctl.core.world import Reads
 
-NAME = "inferenceservice-config"
+NAME = configmaps.NAME
 
 DEFAULT_CONFIG = {"security": '{"autoMountServiceAccountToken": true}'}
 """The defaults from KServe's stock ConfigMap that admission uses if there is no ConfigMap."""

@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Pairs
+from ingressctl.core.passes import tenancy
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.configuration import KServeConfig
@@ -36,7 +37,8 @@ def build_route_metadata(
             annotations.pop(INGRESS_CLASS_ANNOTATION, None)
     elif provider != "istio":
         labels = drop_disallowed(labels, config.disallowed_labels)
-    return tuple(sorted(labels.items())), tuple(sorted(annotations.items()))
+    allowed = tenancy.filter_annotations(annotations, service.namespace, reads)
+    return tuple(sorted(labels.items())), tuple(sorted(allowed.items()))
 
 
 INGRESSCTL_PREFIX = "ingressctl.dev/"

@@ -19,6 +19,7 @@ from ingressctl.sources.kserve.common import (
     gateways,
     ingress_extras,
     metadata,
+    public_access,
     visibility,
 )
 from ingressctl.sources.kserve.inferencegraph import router_pod, standard_workload
@@ -85,6 +86,7 @@ def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Rou
         labels=labels,
         annotations=annotations,
     )
+    result = public_access.configure(result, graph.annotations, ingress, provider, reads)
     return ingress_extras.add((result,), graph, ingress)[0] if provider == "ingress" else result
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.core import findings, naming, passes
+from ingressctl.core import naming, passes
 from ingressctl.core.conditions import Status
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Fault, Finding, Keep
@@ -21,7 +21,7 @@ NOT_PUBLISHED = ConditionState(
 class GraphRoutingResult(Value, frozen=True):
     """The desired routes, the RouteReady condition (`said`) and the URL to publish.
 
-    `url` is "" until the gateway serves it. `lost` means that another owner holds the host.
+    `url` is "" until the gateway serves it. `lost` means that the graph may not use its host.
     """
 
     said: ConditionState
@@ -41,16 +41,16 @@ def skip_route(condition: ConditionState) -> GraphRoutingResult:
 
 
 def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
-    """Check that the host Knative would assign does not belong to another owner."""
+    """Check that the host Knative would assign is allowed and has no other owner."""
     try:
         host = knative_workload.render_public_host(scope)
     except (ConfigError, naming.NameFault):  # Knative reports this itself
         return skip_route(ConditionState("True"))
-    found = passes.ownership.loss(host, scope.graph.ref, scope.reads)
-    if found is None:
-        return skip_route(ConditionState("True"))
-    condition = ConditionState("False", "HostInUse", findings.format_message(found))
-    return GraphRoutingResult(condition, lost=True, findings=(found,))
+    finding = passes.check_host(host, scope.graph.ref, scope.reads) if host else None
+    found = (finding,) if finding else ()
+    if removal := passes.explain_removed_hosts(found):
+        return GraphRoutingResult(ConditionState("False", *removal), lost=True, findings=found)
+    return skip_route(ConditionState("True"))
 
 
 def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
@@ -77,11 +77,8 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     except naming.NameFault as error:
         return _fail_invalid_host(scope, str(error))
     passed, found = passes.apply((route,), scope.reads)
-    lost = [finding for finding in found if finding.code == passes.ownership.CODE]
-    if lost:
-        condition = ConditionState(
-            "False", "HostInUse", "; ".join(map(findings.format_message, lost))
-        )
+    if removal := passes.explain_removed_hosts(found):
+        condition = ConditionState("False", *removal)
         return GraphRoutingResult(condition, passed, provider, lost=True, findings=found)
     verdict = scope.reads.providers[provider].readiness(passed[0], reads=scope.reads)
     result = GraphRoutingResult(ConditionState("True"), passed, provider, url=url, findings=found)

@@ -12,6 +12,7 @@ from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import public_access
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
@@ -19,13 +20,14 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 def validate(graph: GraphView, mode: str, reads: Reads) -> tuple[Refusal, ...]:
     """Return the validation errors of the graph in the given deployment mode."""
     pinned = {**graph.raw, "status": {**graph.status, "deploymentMode": mode}}
-    return admission.validate(
+    errors = admission.validate(
         pinned,
         operation="create",
         config={},
         differs=reads.differs,
         peers=tuple(_iter_reachable_graphs(graph, reads)),
     )
+    return (*errors, *public_access.find_errors(graph.annotations))
 
 
 def build_valid_condition(errors: tuple[Refusal, ...]) -> ConditionState:

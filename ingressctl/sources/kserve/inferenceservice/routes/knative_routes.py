@@ -30,7 +30,12 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.values import replace
-from ingressctl.sources.kserve.common import configuration, domain_templates, metadata
+from ingressctl.sources.kserve.common import (
+    configuration,
+    domain_templates,
+    metadata,
+    public_access,
+)
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import knative_tags, patterns
 
@@ -49,13 +54,16 @@ def build_route(context: RoutingContext, exposure: Exposure) -> Route:
     labels, annotations = metadata.build_route_metadata(
         context.service, context.config, context.labels, context.provider, context.reads
     )
-    return Route(
+    route = Route(
         ref=context.service.ref,
         owner=context.service.owner,
         groups=_build_groups(context, exposure),
         labels=labels,
         annotations=annotations,
         alias=context.ingress.localGatewayService,
+    )
+    return public_access.configure(
+        route, context.service.annotations, context.ingress, context.provider, context.reads
     )
 
 

@@ -28,7 +28,7 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.values import replace
-from ingressctl.sources.kserve.common import domain_templates, gateways, metadata
+from ingressctl.sources.kserve.common import domain_templates, gateways, metadata, public_access
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -280,16 +280,19 @@ def render_path(context: RoutingContext) -> str:
 
 
 def build_route(context: RoutingContext, name: str, groups: tuple[Group, ...]) -> Route:
-    """Return a route with the service's owner, labels and annotations."""
+    """Return a route with the service's owner, metadata, HTTPS and CORS settings."""
     labels, annotations = metadata.build_route_metadata(
         context.service, context.config, context.labels, context.provider, context.reads
     )
     ref = context.service.ref
-    return Route(
+    route = Route(
         ref=Ref(ref.group, ref.kind, ref.namespace, name),
         owner=context.service.owner,
         groups=groups,
         labels=labels,
         annotations=annotations,
         regex_paths=can_use_regex(context),
+    )
+    return public_access.configure(
+        route, context.service.annotations, context.ingress, context.provider, context.reads
     )

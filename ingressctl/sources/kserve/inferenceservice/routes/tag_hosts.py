@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import Group, Host, Rule
@@ -75,7 +76,7 @@ def _report_invalid_host(service: InferenceService, tag: str, text: str, reads: 
     return Finding.of(
         "IC3222",
         service.ref,
-        path=variant_options.format_path(TAG_ANNOTATION),
+        path=format_annotation_path(TAG_ANNOTATION),
         difference=Switch.TAG_ROUTING,
         tag=tag,
         text=text,

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 
 from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core.values import Value
 from ingressctl.core.world import Reads
@@ -84,17 +85,12 @@ def has_tag_routing(annotations: Mapping[str, str], reads: Reads) -> bool:
     return requested and reads.differs(Switch.TAG_ROUTING)
 
 
-def format_path(annotation: str) -> str:
-    """Return an annotation's field path."""
-    return f'metadata.annotations["{annotation}"]'
-
-
 def _read(annotations: Mapping[str, str], key: str, errors: list[Refusal]) -> str:
     text = annotations.get(key, "")
     pattern, expected, remedy = _FORMATS[key]
     if not text or pattern.fullmatch(text):
         return text
-    errors.append(Refusal(f"{text!r} is not {expected}", format_path(key), remedy))
+    errors.append(Refusal(f"{text!r} is not {expected}", format_annotation_path(key), remedy))
     return ""
 
 
@@ -118,6 +114,6 @@ def _read_mirrors(service: InferenceService, errors: list[Refusal]) -> tuple[tup
         else:
             mirrors[match[1]] = int(match[2] or 100)
             continue
-        errors.append(Refusal(problem, format_path(MIRROR), remedy))
+        errors.append(Refusal(problem, format_annotation_path(MIRROR), remedy))
         return ()
     return tuple((name, percent) for name, percent in mirrors.items() if percent)

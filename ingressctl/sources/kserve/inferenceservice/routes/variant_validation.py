@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations, findings
 from ingressctl.core.passes import ownership
@@ -33,7 +34,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
 
 
 def _check_sticky(service: InferenceService, mode: str, cookie: str) -> Iterator[Refusal]:
-    path = variant_options.format_path(variant_options.STICKY_COOKIE)
+    path = format_annotation_path(variant_options.STICKY_COOKIE)
     if mode != "Standard":
         yield Refusal(
             f"sticky canaries are not available in {mode} mode",
@@ -76,7 +77,7 @@ def _check_host_conflicts(service: InferenceService, reads: Reads) -> Iterator[R
         if conflict := ownership.loss(host, service.ref, reads):
             yield Refusal(
                 f"tag {tag}: {findings.format_message(conflict)}",
-                paths.get(tag) or variant_options.format_path(TAG_ANNOTATION),
+                paths.get(tag) or format_annotation_path(TAG_ANNOTATION),
                 f"rename the {'canary' if tag in paths else 'service'}, or disable tag routing",
                 Switch.TAG_ROUTING,
             )

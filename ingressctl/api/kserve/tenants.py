@@ -1,0 +1,74 @@
+"""Tenant policies: the hosts and route annotations that a namespace may use."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from fnmatch import fnmatchcase
+from typing import Annotated
+
+from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StrictStr
+
+from ingressctl.api import dns
+
+NAMESPACE_PLACEHOLDER = "{namespace}"
+
+_CONTROL_ANNOTATIONS = ("serving.kserve.io/*", "*.serving.kserve.io/*", "*.knative.dev/*")
+"""Annotations that configure KServe and Knative, and need no entry in `allowedAnnotations`."""
+
+
+def _normalize_suffix(text: str) -> str:
+    suffix = text.lower().removesuffix(".")
+    example = suffix.replace(NAMESPACE_PLACEHOLDER, "namespace")
+    if dns.subdomain_fault(f"host{example}" if example.startswith((".", "-")) else example):
+        raise ValueError(
+            f"{text[:100]!r} is not a host suffix; use team.example.com, .team.example.com or "
+            f"-{NAMESPACE_PLACEHOLDER}.example.com"
+        )
+    return suffix
+
+
+class TenantPolicy(BaseModel):
+    """The limits for a set of namespaces. A limit that is None does not apply.
+
+    Unknown fields are errors, because a misspelled limit would otherwise allow everything.
+    Namespaces and annotations are glob patterns.
+    """
+
+    model_config = ConfigDict(frozen=True, extra="forbid", defer_build=True)
+
+    namespaces: Annotated[tuple[StrictStr, ...], Field(min_length=1)]
+    hostSuffixes: tuple[Annotated[StrictStr, AfterValidator(_normalize_suffix)], ...] | None = None
+    allowedAnnotations: tuple[StrictStr, ...] | None = None
+    deniedAnnotations: tuple[StrictStr, ...] = ()
+
+    def is_for_namespace(self, namespace: str) -> bool:
+        """Return whether the policy lists the namespace."""
+        return _has_match(namespace, self.namespaces)
+
+    def list_suffixes(self, namespace: str) -> list[str]:
+        """Return the host suffixes with the namespace filled in."""
+        return [item.replace(NAMESPACE_PLACEHOLDER, namespace) for item in self.hostSuffixes or ()]
+
+    def is_host_allowed(self, host: str, namespace: str) -> bool:
+        """Return whether objects in `namespace` may use a public host."""
+        if self.hostSuffixes is None:
+            return True
+        name = host.lower().removesuffix(".")
+        return any(_has_suffix(name, suffix) for suffix in self.list_suffixes(namespace))
+
+    def is_annotation_allowed(self, key: str) -> bool:
+        """Return whether an annotation may be copied to routes."""
+        if _has_match(key, self.deniedAnnotations):
+            return False
+        allowed = self.allowedAnnotations
+        return allowed is None or _has_match(key, (*allowed, *_CONTROL_ANNOTATIONS))
+
+
+def _has_match(text: str, patterns: Iterable[str]) -> bool:
+    return any(fnmatchcase(text.lower(), pattern.lower()) for pattern in patterns)
+
+
+def _has_suffix(host: str, suffix: str) -> bool:
+    if suffix.startswith((".", "-")):
+        return host.endswith(suffix)
+    return host == suffix or host.endswith(f".{suffix}")

@@ -1,0 +1,97 @@
+"""Enforce the administrator's tenant policies on hosts and annotations.
+
+Invalid policies raise ConfigError, so that no route is written without them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.tenants import TenantPolicy
+from ingressctl.api.refs import Ref
+from ingressctl.core.model import Group, Host, Route
+from ingressctl.core.outcome import Finding
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+
+CODE = "IC2701"
+
+
+def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+    """Remove the public hosts that the owner's namespace may not use."""
+    if not routes or find_policy(routes[0].owner.ref.namespace, reads) is None:
+        return routes, ()
+    owner = routes[0].owner.ref
+    denied = {
+        name: finding
+        for route in routes
+        for name in _iter_restricted_hosts(route)
+        if (finding := check_host(name, owner, reads))
+    }
+    if not denied:
+        return routes, ()
+    kept = (_drop_hosts(route, denied) for route in routes)
+    return tuple(route for route in kept if route.groups or route.alias), tuple(denied.values())
+
+
+def find_policy(namespace: str, reads: Reads) -> TenantPolicy | None:
+    """Return the first policy that lists the namespace, or None."""
+    policies = reads.derived(("tenants", reads.settings.config_namespace), _load_policies)
+    return next((policy for policy in policies if policy.is_for_namespace(namespace)), None)
+
+
+def check_host(host: str, owner: Ref, reads: Reads) -> Finding | None:
+    """Return a finding if the owner's namespace may not use a public host."""
+    policy = find_policy(owner.namespace, reads)
+    if policy is None or policy.is_host_allowed(host, owner.namespace):
+        return None
+    allowed = ", ".join(policy.list_suffixes(owner.namespace)) or "none"
+    return Finding.of(CODE, owner, host=host, namespace=owner.namespace, allowed=allowed)
+
+
+def can_claim(host: str, namespace: str, reads: Reads) -> bool:
+    """Return whether a claim counts. All do while the policies are invalid and routes are kept."""
+    try:
+        policy = find_policy(namespace, reads)
+    except configmaps.ConfigError:
+        return True
+    return policy is None or policy.is_host_allowed(host, namespace)
+
+
+def filter_annotations(
+    annotations: Mapping[str, str], namespace: str, reads: Reads
+) -> Mapping[str, str]:
+    """Return the annotations that an object in `namespace` may copy to its routes."""
+    policy = find_policy(namespace, reads)
+    if policy is None:
+        return annotations
+    return {key: value for key, value in annotations.items() if policy.is_annotation_allowed(key)}
+
+
+def _load_policies(reads: Reads) -> tuple[TenantPolicy, ...]:
+    namespace = reads.settings.config_namespace
+    return configmaps.parse_tenants(reads.config(namespace, configmaps.NAME, "ingress"))
+
+
+def _is_restricted(host: Host) -> bool:
+    """The hosts of path-based routes are shared, and only the administrator chooses them."""
+    return host.reach == "public" and host.origin != "shared"
+
+
+def _iter_restricted_hosts(route: Route) -> Iterator[str]:
+    return (host.name for host in route.hosts() if _is_restricted(host))
+
+
+def _drop_hosts(route: Route, denied: Mapping[str, Finding]) -> Route:
+    groups: list[Group] = []
+    for group in route.groups:
+        hosts = (host for host in group.hosts if not (_is_restricted(host) and host.name in denied))
+        if remaining := tuple(hosts):
+            groups.append(replace(group, hosts=remaining))
+    certificates = tuple(
+        replace(tls, hosts=names)
+        for tls in route.tls
+        if (names := tuple(name for name in tls.hosts if name not in denied))
+    )
+    return replace(route, groups=tuple(groups), tls=certificates)

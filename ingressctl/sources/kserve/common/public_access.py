@@ -1,0 +1,82 @@
+"""Add certificates, the HTTPS redirect and CORS to the public routes of a service or graph.
+
+The ingress settings give the defaults, and each has an annotation that overrides it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ingressctl.api import dns
+from ingressctl.api.admission import Refusal
+from ingressctl.api.kserve import cors
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
+from ingressctl.api.refs import format_annotation_path
+from ingressctl.core.model import Cors, Route, Tls
+from ingressctl.core.ports import get_traits
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+
+CORS = "ingressctl.dev/cors"
+HTTPS_REDIRECT = "ingressctl.dev/https-redirect"
+
+_BOOLEANS = {"true": True, "false": False}
+
+
+def find_errors(annotations: Mapping[str, str]) -> Iterator[Refusal]:
+    """Report invalid annotations."""
+    redirect = annotations.get(HTTPS_REDIRECT)
+    if redirect is not None and redirect.lower() not in _BOOLEANS:
+        path = format_annotation_path(HTTPS_REDIRECT)
+        yield Refusal(f"{redirect[:100]!r} is not a boolean", path, 'use "true" or "false"')
+    if CORS in annotations:
+        try:
+            cors.parse_annotation(annotations[CORS])
+        except cors.CorsError as error:
+            remedy = 'use a comma-separated list of origins, a JSON policy, or "" to turn CORS off'
+            yield Refusal(f"invalid CORS policy: {error}", format_annotation_path(CORS), remedy)
+
+
+def configure(
+    route: Route,
+    annotations: Mapping[str, str],
+    ingress: IngressConfig,
+    provider: str,
+    reads: Reads,
+) -> Route:
+    """Return the route with the settings that apply to its public hosts."""
+    redirect = _BOOLEANS.get(annotations.get(HTTPS_REDIRECT, "").lower(), ingress.httpsRedirect)
+    policy = _select_cors(annotations, ingress)
+    secret = annotations.get(TLS_ANNOTATION, ingress.ingressTLSSecretName)
+    if not (redirect or policy or secret):
+        return route
+    public = [host for group in route.groups if not group.dead for host in group.hosts]
+    public = [host for host in public if host.reach == "public"]
+    if not public:
+        return route
+    route = replace(route, https_redirect=redirect, cors=policy)
+    # A certificate from one namespace must not stand for the host that all namespaces share.
+    names = tuple(dict.fromkeys(host.name for host in public if host.origin != "shared"))
+    uses_secret = get_traits(reads.providers.get(provider)).route_certificates
+    if names and uses_secret and not dns.subdomain_fault(secret):
+        return replace(route, tls=(Tls(names, secret),))
+    return route
+
+
+def _select_cors(annotations: Mapping[str, str], ingress: IngressConfig) -> Cors | None:
+    """An invalid annotation allows no origin, since it may have been meant to allow fewer."""
+    try:
+        config = cors.parse_annotation(annotations[CORS]) if CORS in annotations else ingress.cors
+    except cors.CorsError:
+        return None
+    if config is None or not config.allowOrigins:
+        return None
+    return Cors(
+        origins=config.allowOrigins,
+        methods=config.allowMethods,
+        headers=config.allowHeaders,
+        expose_headers=config.exposeHeaders,
+        credentials=config.allowCredentials,
+        max_age=config.maxAge,
+    )

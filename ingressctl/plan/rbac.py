@@ -19,6 +19,7 @@ from ingressctl.core.settings import Part
 from ingressctl.core.source import permissions
 from ingressctl.core.source.permissions import (
     KNATIVE,
+    READ,
     ROUTES,
     WORKLOADS,
     WRITES,
@@ -29,8 +30,9 @@ from ingressctl.core.world import Kind
 from ingressctl.plan import kinds
 from ingressctl.sources import registry
 
-RoleScope = Literal["everywhere", "config", "knative", "own"]
-"""The scope of a role: all watched namespaces, or one specific namespace."""
+RoleScope = Literal["everywhere", "config", "knative", "own", "tls"]
+"""The namespaces of a role: all watched ones, KServe's, Knative's, the controller's own, or those
+of --gateway-tls-namespace."""
 
 
 LEASE = "ingressctl-controller"
@@ -38,8 +40,13 @@ BASELINE = "ingressctl-routing-baseline"
 CERTIFICATES = "ingressctl-xds-certificates"
 XDS_SERVICE = "ingressctl-xds"
 """The Service that proxies connect to. The xDS server's certificate is issued for it."""
+WEBHOOK_SERVICE = "ingressctl-webhook"
+"""The Service that the API server calls. The webhook's certificate is issued for it."""
+WEBHOOK_CERTIFICATES = "ingressctl-webhook-certificates"
 
 LEADER: Feature = "leader"
+ISSUES_WEBHOOK_CERTIFICATES: Feature = "webhook-certificates"
+GATEWAY_TLS: Feature = "gateway-tls"
 XDS = "provider:envoy"
 
 
@@ -165,6 +172,20 @@ COORDINATION = (
 )
 """The roles for state that replicas share: the leader Lease and the xDS certificates."""
 
+SERVING_CERTIFICATES = (
+    Role(
+        "webhook-certificates",
+        "own",
+        (
+            PolicyRule("", "secrets", ("create",)),
+            PolicyRule("", "secrets", ("get", "patch"), names=(WEBHOOK_CERTIFICATES,)),
+        ),
+        (ISSUES_WEBHOOK_CERTIFICATES,),
+    ),
+    Role("gateway-certificates", "tls", (PolicyRule("", "secrets", READ),), (GATEWAY_TLS,)),
+)
+"""The roles for the webhook's certificate and for those that the Envoy gateway serves."""
+
 
 def build_provider_role(provider: ProviderInfo) -> Role:
     """Return the role for the kinds that a provider reads and writes.
@@ -203,7 +224,7 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     provider_roles = (
         build_provider_role(item) for item in sorted(providers, key=lambda item: item.name)
     )
-    return (BASE, COMPONENTS, *provider_roles, *CONFIGURATION, *COORDINATION)
+    return (BASE, COMPONENTS, *provider_roles, *CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES)
 
 
 def select_features(
@@ -213,9 +234,10 @@ def select_features(
     knative: bool,
     dry_run: bool = False,
     leader: bool = True,
+    pods: bool = False,
 ) -> frozenset[Feature]:
     """Return the features that the given `run` settings enable."""
-    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader}
+    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, "pods": pods}
     enabled = (feature for feature, is_on in chosen.items() if is_on)
     return frozenset((*enabled, *write, *map(get_provider_feature, providers)))
 

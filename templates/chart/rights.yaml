@@ -275,3 +275,27 @@ roles:
       resources: [secrets]
       resourceNames: [ingressctl-xds-certificates]
       verbs: [get]
+- name: webhook-certificates
+  place: own
+  when: [webhook-certificates]
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [secrets]
+      verbs: [create]
+    - apiGroups: ['']
+      resources: [secrets]
+      resourceNames: [ingressctl-webhook-certificates]
+      verbs: [get, patch]
+- name: gateway-certificates
+  place: tls
+  when: [gateway-tls]
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [secrets]
+      verbs: [get, list, watch]

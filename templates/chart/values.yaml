@@ -1,12 +1,17 @@
-# Default values. values.schema.json rejects unknown keys.
+# Default values. values.schema.json rejects unknown keys. The files in values/ override them for
+# each kind of installation; see docs/installation.md.
 
-# -- Routing providers the controller may use: istio, ingress, gateway_api, envoy, openshift,
-# traefik. Each adds a ClusterRole.
+# -- Routing providers the controller may use: istio, ingress, gateway_api, envoy, contour,
+# openshift, traefik, and the names in templateProviders. Each adds a ClusterRole.
 providers: [istio]
 
 # -- Provider for both deployment modes, overriding KServe's configuration. Must be listed in
 # providers. If empty, the configuration decides.
 provider: ""
+
+# -- Custom template providers by name. Each has `files`, a map from file name to content, and
+# optionally `extraRules`, RBAC rules in addition to those for the kinds in its provider.yaml.
+templateProviders: {}
 
 # -- What the controller manages: routes, workloads, or both. Include workloads only if KServe does
 # not manage them.
@@ -19,7 +24,8 @@ beside: kserve
 # -- Reconcile without writing to the cluster. The roles grant no write permissions.
 dryRun: false
 
-# -- Namespace of KServe's inferenceservice-config ConfigMap. It must already exist.
+# -- Namespace of KServe's inferenceservice-config ConfigMap. It must already exist. Empty means
+# the release namespace.
 configNamespace: kserve
 
 # The inferenceservice-config ConfigMap, for clusters without KServe.
@@ -40,11 +46,77 @@ configuration:
     resources:
       requests: {cpu: 100m, memory: 100Mi}
       limits: {cpu: "1", memory: 1Gi}
+  # KServe's images that the pod webhook injects.
+  images:
+    # -- Image of the init container that downloads a storageUri.
+    storageInitializer: kserve/storage-initializer:v0.21.0
+    # -- Image of the sidecar for loggers and batchers.
+    agent: kserve/agent:v0.21.0
+  # -- Further keys of the ConfigMap, such as `credentials` or `storageInitializer`. Each is a map
+  # that is merged over what the chart generates and stored as JSON.
+  extra: {}
+
+# ClusterServingRuntimes for KServe's model server images.
+runtimes:
+  # -- Create the runtimes. Leave disabled if KServe's are installed.
+  create: false
+  images:
+    # -- Image of kserve-sklearnserver. Empty omits the runtime.
+    sklearn: kserve/sklearnserver:v0.21.0
+    # -- Image of kserve-xgbserver. Empty omits the runtime.
+    xgboost: kserve/xgbserver:v0.21.0
+    # -- Image of kserve-huggingfaceserver. Empty omits the runtime. Services that request a GPU get
+    # the tag with a -gpu suffix.
+    huggingface: kserve/huggingfaceserver:v0.21.0
+
+webhook:
+  # -- Serve the admission webhooks. Without KServe, they also add the model download, logger and
+  # batcher to model pods.
+  enabled: false
+  # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is always
+  # Ignore.
+  failurePolicy: Fail
+  # -- Seconds that the API server waits for a response.
+  timeoutSeconds: 10
+  # -- NetworkPolicy peers (`from`) that may call the webhooks. Empty allows all sources.
+  allowFrom: []
+  certManager:
+    # -- Have cert-manager issue the serving certificate instead of the controller.
+    enabled: false
+    # -- The issuer to use. If empty, the chart creates one.
+    issuerRef: {}
+
+# HTTPS on the Envoy gateway (gateway.enabled) or on the Gateway that the chart creates
+# (gatewayResource.create).
+tls:
+  # -- Serve HTTPS in addition to HTTP, and report https URLs in the status.
+  enabled: false
+  # -- A kubernetes.io/tls Secret in the gateway's namespace. If empty, the chart generates a
+  # self-signed certificate for the domains in configuration.ingress.
+  secretName: ""
+  # -- Further namespaces whose TLS Secrets the Envoy gateway may serve. The controller can read
+  # every Secret in them and in the release namespace.
+  namespaces: []
+
+# A Gateway object for the istio or gateway_api provider, whichever `provider` names.
+gatewayResource:
+  # -- Create the Gateway and select it in the ConfigMap. Requires configuration.create.
+  create: false
+  # -- Namespace of the Gateway, which must exist. For Istio, use that of the ingress gateway pods,
+  # which read the certificate from there. Empty means the release namespace.
+  namespace: ""
+  # -- The GatewayClass. Required for gateway_api.
+  className: ""
+  # -- Labels of Istio's ingress gateway pods. Empty means `istio: ingressgateway`.
+  selector: {}
 
 knative:
   # -- Watch Knative Services and the ConfigMaps in the knative-serving namespace, which must exist.
   # Disable if Knative is not installed.
   enabled: true
+  # -- Be Knative's network layer for these ingress classes: istio, gateway-api, contour or kourier
+  # (the Envoy gateway). Uninstall Knative's own adapter for each of them.
+  ingressClasses: []
 
 # -- Namespaces to watch, using Roles instead of ClusterRoles. Empty means all namespaces.
 namespaces: []
@@ -173,6 +245,8 @@ gateway:
     type: LoadBalancer
     # -- Port of the public Service.
     port: 80
+    # -- HTTPS port of the public Service, if tls.enabled is set.
+    httpsPort: 443
     # -- Annotations for the public Service, such as cloud load balancer settings.
     annotations: {}
   # -- Envoy worker threads per pod. 0 starts one per CPU, which uses more memory on large nodes.

@@ -1,4 +1,9 @@
-{{/* Shared names, labels, RBAC rule selection and validation. */}}
+{{/* Shared names, labels and RBAC rule selection. */}}
+
+{{/* Fill in the values of files/defaults.yaml. Include this before reading any of them. */}}
+{{- define "ingressctl.applyDefaults" -}}
+{{- $_ := mergeOverwrite .Values (mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml) (deepCopy .Values)) -}}
+{{- end -}}
 
 {{- define "ingressctl.fullname" -}}
 {{- if contains .Chart.Name .Release.Name -}}
@@ -15,6 +20,10 @@
 
 {{- define "ingressctl.serviceAccountName" -}}
 {{- .Values.serviceAccount.name | default (include "ingressctl.fullname" .) -}}
+{{- end -}}
+
+{{- define "ingressctl.configNamespace" -}}
+{{- .Values.configNamespace | default .Release.Namespace -}}
 {{- end -}}
 
 {{/* Fixed across releases because the controller's certificate is issued for this name. */}}
@@ -37,11 +46,15 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 
 {{/* Space-separated list of the enabled features, as named in rights.yaml. */}}
 {{- define "ingressctl.features" -}}
+{{- include "ingressctl.applyDefaults" . -}}
 {{- $on := .Values.write -}}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}
 {{- if .Values.knative.enabled }}{{ $on = append $on "knative" }}{{ end -}}
 {{- if .Values.leaderElection }}{{ $on = append $on "leader" }}{{ end -}}
+{{- range .Values.knative.ingressClasses }}{{ $on = concat $on (list "kingress" (printf "kingress:%s" .)) }}{{ end -}}
+{{- if include "ingressctl.gateway.tlsNamespaces" . }}{{ $on = append $on "gateway-tls" }}{{ end -}}
+{{- if .Values.webhook.enabled }}{{ $on = append $on (include "ingressctl.webhook.features" .) }}{{ end -}}
 {{- join " " $on -}}
 {{- end -}}
 
@@ -61,25 +74,6 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{ toYaml .rules }}
 {{- end }}
 {{- end }}
-{{- end -}}
-
-{{/* Reject conflicting values. */}}
-{{- define "ingressctl.check" -}}
-{{- if and .Values.provider (not (has .Values.provider .Values.providers)) -}}
-{{- fail (printf "provider %s is not among providers: add it to that list to grant its RBAC permissions" .Values.provider) -}}
-{{- end -}}
-{{- if and .Values.gateway.enabled (not (has "envoy" .Values.providers)) -}}
-{{- fail "gateway.enabled needs envoy among providers: add envoy to that list, or set gateway.enabled to false" -}}
-{{- end -}}
-{{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection) -}}
-{{- fail "multiple replicas require leader election: enable leaderElection, or set replicas to 1" -}}
-{{- end -}}
-{{- if and (eq .Values.beside "kserve") .Values.configuration.create -}}
-{{- fail "KServe manages inferenceservice-config when beside=kserve: set configuration.create to false, or beside to \"\"" -}}
-{{- end -}}
-{{- if and (eq .Values.beside "kserve") (has "workloads" .Values.write) -}}
-{{- fail "KServe manages the workloads when beside=kserve: set beside to \"\" or leave workloads out of the write list" -}}
-{{- end -}}
 {{- end -}}
 
 {{/* Security contexts that satisfy the restricted Pod Security Standard. */}}

@@ -12,6 +12,7 @@ from ingressctl.plan import rbac
 
 ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "templates" / "chart"
+SITUATIONS = CHART / "values"
 RIGHTS = CHART / "rights.yaml"
 HEAD = """\
 # RBAC rules, generated from ingressctl/plan/rbac.py by `make chart`. Do not edit.

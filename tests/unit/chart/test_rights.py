@@ -144,10 +144,15 @@ def test_without_knative_nothing_of_it_is_asked_for() -> None:
     assert "knative" not in {role.scope for role in given}
 
 
-def test_no_verb_and_no_resource_is_a_wildcard_and_no_secret_is_read_by_list() -> None:
-    for role in ROLES:
+def test_no_rule_has_a_wildcard() -> None:
+    for rule in (rule for role in ROLES for rule in role.rules):
+        assert "*" not in (*rule.verbs, rule.resource, rule.group)
+
+
+@each_provider
+def test_other_secrets_are_readable_only_with_an_opt_in_feature(provider: str) -> None:
+    for role in granted(provider, BOTH):
         for rule in role.rules:
-            assert "*" not in (*rule.verbs, rule.resource, rule.group)
             if rule.resource == "secrets":
                 assert role.scope == "own"
                 assert rule.names or rule.verbs == ("create",)

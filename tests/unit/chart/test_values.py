@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
+from functools import reduce
+from operator import getitem
 from typing import Any, get_args
 
 import jsonschema
@@ -12,7 +14,6 @@ import pytest
 import yaml
 
 from ingressctl import __version__
-from ingressctl.cli import plugins
 from ingressctl.core.settings import Part
 from ingressctl.plan import rbac
 from tests.unit.chart import files
@@ -72,7 +73,9 @@ def test_the_shipped_values_are_valid() -> None:
 @pytest.mark.parametrize(
     "wrong",
     [
-        {"provider": "nginx"},
+        {"provider": "Not a name"},
+        {"templateProviders": {"mine": {"files": {"../provider.yaml": ""}}}},
+        {"configuration": {"extra": {"agent": "{}"}}},
         {"providers": []},
         {"provders": ["istio"]},
         {"write": ["everything"]},
@@ -95,13 +98,20 @@ def test_every_value_is_used(path: tuple[str, ...]) -> None:
 def test_the_templates_know_no_further_values() -> None:
     known = {".".join(path) for path in leaves(VALUES)}
     used = set(re.findall(r"\.Values\.([A-Za-z.]+)", TEMPLATES))
-    assert used == known
+    assert used - known == {"configuration.ingress.gatewayCertificates"}
 
 
-def test_the_schema_knows_the_providers() -> None:
-    names = sorted(plugins.load_providers())
-    assert SCHEMA["properties"]["providers"]["items"]["enum"] == names
-    assert SCHEMA["properties"]["provider"]["enum"] == ["", *names]
+@pytest.mark.parametrize(
+    "path", sorted(files.SITUATIONS.glob("*.yaml")), ids=lambda path: path.stem
+)
+def test_values_files_match_the_schema(path) -> None:
+    jsonschema.validate(yaml.safe_load(path.read_text("utf-8")), SCHEMA)
+
+
+def test_defaults_for_reused_values_match_values_yaml() -> None:
+    defaults = yaml.safe_load((files.CHART / "files" / "defaults.yaml").read_text("utf-8"))
+    for path in leaves(defaults):
+        assert reduce(getitem, path, defaults) == reduce(getitem, path, VALUES), path
 
 
 def test_the_schema_knows_the_parts() -> None:

@@ -1,35 +1,23 @@
 {{- /* KServe's ConfigMap, for clusters without KServe. */}}
 {{- if .Values.configuration.create }}
-{{- $own := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
-{{- $resources := .Values.configuration.router.resources }}
-{{- $settings := dict
-  "image" (.Values.configuration.router.image | default $own)
-  "command" (list "ingressctl" "router")
-  "imagePullPolicy" .Values.image.pullPolicy
-  "imagePullSecrets" .Values.imagePullSecrets
-  "graphSource" .Values.configuration.router.graphSource
-  "cpuRequest" $resources.requests.cpu
-  "memoryRequest" $resources.requests.memory
-  "cpuLimit" $resources.limits.cpu
-  "memoryLimit" $resources.limits.memory }}
-{{- $ingress := deepCopy .Values.configuration.ingress }}
-{{- /* Record the provider here too: CLI commands cannot see the controller's flags. */}}
-{{- with .Values.provider }}
-{{- $_ := set $ingress "provider" (dict "Standard" . "Knative" .) }}
-{{- end }}
-{{- $internal := include "ingressctl.gateway.internalHost" . }}
-{{- if and $internal (eq .Values.provider "envoy") }}
-{{- $_ := merge $ingress (dict "localGateway" "knative-serving/knative-local-gateway" "localGatewayService" $internal) }}
-{{- end }}
+{{- include "ingressctl.applyDefaults" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: inferenceservice-config
-  namespace: {{ .Values.configNamespace }}
+  namespace: {{ include "ingressctl.configNamespace" . }}
   labels:
     {{- include "ingressctl.labels" (dict "root" . "component" "configuration") | nindent 4 }}
 data:
-  deploy: {{ dict "defaultDeploymentMode" .Values.configuration.deploymentMode | toJson | quote }}
-  ingress: {{ $ingress | toJson | quote }}
-  router: {{ $settings | toJson | quote }}
+  {{- $data := dict
+    "deploy" (dict "defaultDeploymentMode" .Values.configuration.deploymentMode)
+    "ingress" (include "ingressctl.configuration.ingress" . | fromJson)
+    "router" (include "ingressctl.configuration.router" . | fromJson) }}
+  {{- if .Values.webhook.enabled }}
+  {{- $_ := set $data "storageInitializer" (dict "image" .Values.configuration.images.storageInitializer "enableModelcar" true) }}
+  {{- $_ := set $data "agent" (dict "image" .Values.configuration.images.agent) }}
+  {{- end }}
+  {{- range $key, $value := mergeOverwrite $data (deepCopy .Values.configuration.extra) }}
+  {{ $key }}: {{ toJson $value | quote }}
+  {{- end }}
 {{- end }}

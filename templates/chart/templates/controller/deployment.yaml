@@ -19,7 +19,12 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         {{- include "ingressctl.labels" $mine | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+      {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
+      {{- with .Values.templateProviders }}
+      {{- /* The controller reads templates only at startup, so a change must roll the pods. */}}
+      {{- $_ := set $annotations "checksum/template-providers" (toJson . | sha256sum) }}
+      {{- end }}
+      {{- with $annotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -43,7 +48,7 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - run
-        - --config-namespace={{ .Values.configNamespace }}
+        - --config-namespace={{ include "ingressctl.configNamespace" . }}
         - --write={{ join "," .Values.write }}
         {{- with .Values.beside }}
         - --beside={{ . }}
@@ -52,7 +57,13 @@ spec:
         {{- with .Values.provider }}
         - --provider={{ . }}
         {{- end }}
+        {{- if .Values.templateProviders }}
+        - --templates=/etc/ingressctl/providers
+        {{- end }}
         - --{{ if not .Values.knative.enabled }}no-{{ end }}knative
+        {{- with .Values.knative.ingressClasses }}
+        - --knative-ingress-class={{ join "," . }}
+        {{- end }}
         - --compat={{ .Values.compat }}
         {{- range .Values.namespaces }}
         - --namespace={{ . }}
@@ -92,6 +103,9 @@ spec:
         - {{ printf "--gateway-address=%s" .Values.gateway.address | quote }}
         {{- include "ingressctl.gateway.controllerArgs" . | nindent 8 }}
         {{- end }}
+        {{- if .Values.webhook.enabled }}
+        {{- include "ingressctl.webhook.args" . | nindent 8 }}
+        {{- end }}
         - --log-format={{ .Values.log.format }}
         - --log-level={{ .Values.log.level }}
         env:
@@ -105,6 +119,9 @@ spec:
         {{- if has "envoy" .Values.providers }}
         - {name: xds, containerPort: 18000}
         {{- end }}
+        {{- if .Values.webhook.enabled }}
+        {{- include "ingressctl.webhook.ports" . | nindent 8 }}
+        {{- end }}
         livenessProbe:
           httpGet: {path: /healthz, port: health}
         readinessProbe:
@@ -116,9 +133,21 @@ spec:
           {{- include "ingressctl.containerSecurity" . | nindent 10 }}
         volumeMounts:
         - {name: tmp, mountPath: /tmp}
+        {{- if .Values.templateProviders }}
+        - {name: template-providers, mountPath: /etc/ingressctl/providers, readOnly: true}
+        {{- end }}
+        {{- if .Values.webhook.enabled }}
+        {{- include "ingressctl.webhook.volumeMounts" . | nindent 8 }}
+        {{- end }}
       volumes:
       - name: tmp
         emptyDir: {}
+      {{- if .Values.templateProviders }}
+      {{- include "ingressctl.templateProviders.volume" . | nindent 6 }}
+      {{- end }}
+      {{- if .Values.webhook.enabled }}
+      {{- include "ingressctl.webhook.volumes" . | nindent 6 }}
+      {{- end }}
       topologySpreadConstraints:
         {{- include "ingressctl.spread" $mine | nindent 8 }}
       {{- with .Values.nodeSelector }}

@@ -1,42 +1,37 @@
-{{/*
-`helm upgrade --reuse-values` ignores the new chart's values.yaml, so values that an older release
-lacks need a default here too. Keep the two in sync.
-*/}}
-{{- define "ingressctl.gateway.defaults" -}}
-workers: 2
-accessLog: true
-upstreamIdleTimeoutSeconds: 1
-internal: {enabled: true}
-trustedProxies: {hops: 0, cidrs: []}
-drain: {delaySeconds: 10, timeoutSeconds: 300}
-limits:
-  bufferMiB: 1
-  maxHeadersKiB: 128
-  maxHeaderCount: 1000
-  headerTimeoutSeconds: 10
-  idleTimeoutSeconds: 900
-  streamIdleTimeoutSeconds: 3600
-  maxConnections: 20000
-  maxHeapMiB: 0
-{{- end -}}
-
-{{/* Fill in missing gateway values. Include this before reading any value listed above. */}}
-{{- define "ingressctl.gateway.applyDefaults" -}}
-{{- $defaults := include "ingressctl.gateway.defaults" . | fromYaml -}}
-{{- $_ := set .Values "gateway" (mergeOverwrite $defaults (get .Values "gateway")) -}}
-{{- end -}}
-
 {{/* DNS name of the internal Service, or empty if there is none. */}}
 {{- define "ingressctl.gateway.internalHost" -}}
-{{- include "ingressctl.gateway.applyDefaults" . -}}
+{{- include "ingressctl.applyDefaults" . -}}
 {{- if and .Values.gateway.enabled .Values.gateway.internal.enabled -}}
 {{ include "ingressctl.fullname" . }}-gateway-internal.{{ .Release.Namespace }}.svc.cluster.local
 {{- end -}}
 {{- end -}}
 
+{{/* "true" if the Envoy gateway has an HTTPS port. */}}
+{{- define "ingressctl.gateway.servesHttps" -}}
+{{- include "ingressctl.applyDefaults" . -}}
+{{- if and .Values.gateway.enabled (or .Values.tls.enabled (has "kourier" .Values.knative.ingressClasses)) }}true{{ end -}}
+{{- end -}}
+
+{{/* "true" if cluster-local hosts have an HTTPS port too, for Knative's cluster-local-domain-tls. */}}
+{{- define "ingressctl.gateway.servesInternalHttps" -}}
+{{- if and (include "ingressctl.gateway.internalHost" .) (has "kourier" .Values.knative.ingressClasses) }}true{{ end -}}
+{{- end -}}
+
+{{/* Space-separated list of the namespaces whose TLS Secrets the Envoy gateway may serve. */}}
+{{- define "ingressctl.gateway.tlsNamespaces" -}}
+{{- include "ingressctl.applyDefaults" . -}}
+{{- if and .Values.gateway.enabled .Values.tls.enabled -}}
+{{- $namespaces := prepend .Values.tls.namespaces (include "ingressctl.gatewayNamespace" .) -}}
+{{- range .Values.configuration.ingress.gatewayCertificates -}}
+{{- $namespaces = append $namespaces (splitList "/" . | first) -}}
+{{- end -}}
+{{- uniq $namespaces | join " " -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Controller flags for the gateway settings that are delivered over xDS. */}}
 {{- define "ingressctl.gateway.controllerArgs" -}}
-{{- include "ingressctl.gateway.applyDefaults" . -}}
+{{- include "ingressctl.applyDefaults" . -}}
 - --gateway-buffer-mib={{ .Values.gateway.limits.bufferMiB }}
 - --gateway-max-headers-kib={{ .Values.gateway.limits.maxHeadersKiB }}
 - --gateway-max-header-count={{ .Values.gateway.limits.maxHeaderCount }}
@@ -53,5 +48,18 @@ limits:
 {{- end }}
 {{- if include "ingressctl.gateway.internalHost" . }}
 - --gateway-internal-port=8082
+{{- end }}
+{{- if include "ingressctl.gateway.servesHttps" . }}
+- --gateway-https-port=8443
+{{- end }}
+{{- if include "ingressctl.gateway.servesInternalHttps" . }}
+- --gateway-internal-https-port=8444
+{{- end }}
+{{- range include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact }}
+- --gateway-tls-namespace={{ . }}
+{{- end }}
+{{- if and .Values.gateway.enabled (has "kourier" .Values.knative.ingressClasses) }}
+- --gateway-service={{ .Release.Namespace }}/{{ include "ingressctl.fullname" . }}-gateway
+- --gateway-internal-service={{ .Release.Namespace }}/{{ include "ingressctl.fullname" . }}-gateway-internal
 {{- end }}
 {{- end -}}

@@ -12,7 +12,7 @@
 
 {{/* Overload manager configuration: shed load before the container reaches its memory limit. */}}
 {{- define "ingressctl.gateway.overloadManager" -}}
-{{- include "ingressctl.gateway.applyDefaults" . -}}
+{{- include "ingressctl.applyDefaults" . -}}
 {{- $limit := include "ingressctl.gateway.memoryLimit" . | int64 -}}
 {{- $heap := mul .Values.gateway.limits.maxHeapMiB 1048576 | default (div (mul $limit 4) 5) -}}
 {{- if and $limit (ge $heap $limit) -}}

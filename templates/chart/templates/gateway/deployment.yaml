@@ -1,5 +1,5 @@
 {{- if .Values.gateway.enabled }}
-{{- include "ingressctl.gateway.applyDefaults" . }}
+{{- include "ingressctl.applyDefaults" . }}
 {{- $mine := dict "root" . "component" "gateway" }}
 apiVersion: apps/v1
 kind: Deployment
@@ -61,9 +61,15 @@ spec:
         - {name: DRAIN_TIMEOUT_SECONDS, value: {{ quote .Values.gateway.drain.timeoutSeconds }}}
         ports:
         - {name: http, containerPort: 8080}
+        {{- if include "ingressctl.gateway.servesHttps" . }}
+        - {name: https, containerPort: 8443}
+        {{- end }}
         - {name: health, containerPort: 8081}
         {{- if .Values.gateway.internal.enabled }}
         - {name: internal, containerPort: 8082}
+        {{- end }}
+        {{- if include "ingressctl.gateway.servesInternalHttps" . }}
+        - {name: internal-https, containerPort: 8444}
         {{- end }}
         # Envoy exits immediately on SIGTERM, so drain it first. See files/drain.yaml.
         lifecycle:

@@ -14,4 +14,7 @@ spec:
     {{- include "ingressctl.selector" $component | nindent 4 }}
   ports:
   - {name: http, port: 80, targetPort: internal}
+  {{- if include "ingressctl.gateway.servesInternalHttps" . }}
+  - {name: https, port: 443, targetPort: internal-https}
+  {{- end }}
 {{- end }}

@@ -17,4 +17,7 @@ spec:
     {{- include "ingressctl.selector" $mine | nindent 4 }}
   ports:
   - {name: http, port: {{ .Values.gateway.service.port }}, targetPort: http}
+  {{- if include "ingressctl.gateway.servesHttps" . }}
+  - {name: https, port: {{ .Values.gateway.service.httpsPort }}, targetPort: https}
+  {{- end }}
 {{- end }}

@@ -1,4 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- include "ingressctl.applyDefaults" . }}
 {{- $mine := dict "root" . "component" "controller" }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -25,5 +26,8 @@ spec:
   # Open to all sources because the xDS server requires a client certificate.
   - ports:
     - port: xds
+  {{- end }}
+  {{- if .Values.webhook.enabled }}
+  {{- include "ingressctl.webhook.ingressRule" . | nindent 2 }}
   {{- end }}
 {{- end }}

@@ -15,11 +15,17 @@ spec:
   ingress:
   - ports:
     - port: http
+    {{- if include "ingressctl.gateway.servesHttps" . }}
+    - port: https
+    {{- end }}
     - port: health
   {{- if include "ingressctl.gateway.internalHost" . }}
   # Only pods may reach cluster-local hosts, even where pod IPs are routable from outside.
   - ports:
     - port: internal
+    {{- if include "ingressctl.gateway.servesInternalHttps" . }}
+    - port: internal-https
+    {{- end }}
     from:
     - namespaceSelector: {}
   {{- end }}

@@ -3,8 +3,9 @@
 {{- $on := splitList " " (include "ingressctl.features" .) }}
 {{- $places := dict
   "everywhere" (.Values.namespaces | default (list ""))
-  "config" (list .Values.configNamespace)
+  "config" (list (include "ingressctl.configNamespace" .))
   "knative" (list "knative-serving")
+  "tls" (include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact)
   "own" (list .Release.Namespace) }}
 {{- range $role := (.Files.Get "rights.yaml" | fromYaml).roles }}
 {{- if include "ingressctl.covers" (dict "on" $on "wanted" $role.when) }}

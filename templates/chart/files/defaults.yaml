@@ -1,0 +1,40 @@
+# `helm upgrade --reuse-values` ignores the new chart's values.yaml, so the values that an older
+# release lacks need a default here too. A test keeps the two files in sync.
+configuration:
+  images:
+    storageInitializer: kserve/storage-initializer:v0.21.0
+    agent: kserve/agent:v0.21.0
+  extra: {}
+runtimes:
+  create: false
+  images:
+    sklearn: kserve/sklearnserver:v0.21.0
+    xgboost: kserve/xgbserver:v0.21.0
+    huggingface: kserve/huggingfaceserver:v0.21.0
+templateProviders: {}
+webhook:
+  enabled: false
+  failurePolicy: Fail
+  timeoutSeconds: 10
+  allowFrom: []
+  certManager: {enabled: false, issuerRef: {}}
+knative: {ingressClasses: []}
+tls: {enabled: false, secretName: "", namespaces: []}
+gatewayResource: {create: false, namespace: "", className: "", selector: {}}
+gateway:
+  service: {httpsPort: 443}
+  workers: 2
+  accessLog: true
+  upstreamIdleTimeoutSeconds: 1
+  internal: {enabled: true}
+  trustedProxies: {hops: 0, cidrs: []}
+  drain: {delaySeconds: 10, timeoutSeconds: 300}
+  limits:
+    bufferMiB: 1
+    maxHeadersKiB: 128
+    maxHeaderCount: 1000
+    headerTimeoutSeconds: 10
+    idleTimeoutSeconds: 900
+    streamIdleTimeoutSeconds: 3600
+    maxConnections: 20000
+    maxHeapMiB: 0

@@ -1,0 +1,74 @@
+{{/* Reject conflicting values. */}}
+{{- define "ingressctl.check" -}}
+{{- include "ingressctl.applyDefaults" . -}}
+{{- include "ingressctl.check.providers" . -}}
+{{- include "ingressctl.check.gateways" . -}}
+{{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection) -}}
+{{- fail "multiple replicas require leader election: enable leaderElection, or set replicas to 1" -}}
+{{- end -}}
+{{- if and (eq .Values.beside "kserve") .Values.configuration.create -}}
+{{- fail "KServe manages inferenceservice-config when beside=kserve: set configuration.create to false, or beside to \"\"" -}}
+{{- end -}}
+{{- if and (eq .Values.beside "kserve") (has "workloads" .Values.write) -}}
+{{- fail "KServe manages the workloads when beside=kserve: set beside to \"\" or leave workloads out of the write list" -}}
+{{- end -}}
+{{- if and (eq .Values.beside "kserve") .Values.runtimes.create -}}
+{{- fail "KServe installs its own runtimes when beside=kserve: set runtimes.create to false, or beside to \"\"" -}}
+{{- end -}}
+{{- if and .Values.runtimes.create .Values.namespaces (not .Values.clusterScopedReads) -}}
+{{- fail "the controller cannot read ClusterServingRuntimes without clusterScopedReads: enable it, or set runtimes.create to false" -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "ingressctl.check.providers" -}}
+{{- $known := keys .Values.templateProviders -}}
+{{- range (.Files.Get "rights.yaml" | fromYaml).roles -}}
+{{- range .when }}{{ if hasPrefix "provider:" . }}{{ $known = append $known (trimPrefix "provider:" .) }}{{ end }}{{ end -}}
+{{- end -}}
+{{- range .Values.providers -}}
+{{- if not (has . $known) -}}
+{{- fail (printf "providers: unknown provider %q; choose from %s, or define it in templateProviders" . (uniq $known | sortAlpha | join ", ")) -}}
+{{- end -}}
+{{- end -}}
+{{- range $name, $_ := .Values.templateProviders -}}
+{{- if not (has $name $.Values.providers) -}}
+{{- fail (printf "templateProviders.%s is not among providers: add it to that list" $name) -}}
+{{- end -}}
+{{- end -}}
+{{- $providerByClass := dict "istio" "istio" "gateway-api" "gateway_api" "contour" "contour" "kourier" "envoy" -}}
+{{- range .Values.knative.ingressClasses -}}
+{{- if not (has (get $providerByClass .) $.Values.providers) -}}
+{{- fail (printf "knative.ingressClasses: %s needs %s among providers: add it to that list" . (get $providerByClass .)) -}}
+{{- end -}}
+{{- end -}}
+{{- if and .Values.knative.ingressClasses (not .Values.knative.enabled) -}}
+{{- fail "knative.ingressClasses needs knative.enabled, to read Knative's ConfigMaps" -}}
+{{- end -}}
+{{- if and .Values.provider (not (has .Values.provider .Values.providers)) -}}
+{{- fail (printf "provider %s is not among providers: add it to that list to grant its RBAC permissions" .Values.provider) -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "ingressctl.check.gateways" -}}
+{{- if and .Values.gateway.enabled (not (has "envoy" .Values.providers)) -}}
+{{- fail "gateway.enabled needs envoy among providers: add envoy to that list, or set gateway.enabled to false" -}}
+{{- end -}}
+{{- if and .Values.gateway.enabled (has "kourier" .Values.knative.ingressClasses) (not .Values.gateway.internal.enabled) -}}
+{{- fail "the kourier ingress class needs gateway.internal.enabled, because every Knative Service has a cluster-local host" -}}
+{{- end -}}
+{{- if and .Values.gatewayResource.create (not (has .Values.provider (list "istio" "gateway_api"))) -}}
+{{- fail "gatewayResource.create needs provider istio or gateway_api: set provider, or set gatewayResource.create to false" -}}
+{{- end -}}
+{{- if and .Values.gatewayResource.create (eq .Values.provider "gateway_api") (not .Values.gatewayResource.className) -}}
+{{- fail "gatewayResource.className is required: choose one of the classes that `kubectl get gatewayclasses` lists" -}}
+{{- end -}}
+{{- if and .Values.tls.enabled (not (or .Values.gateway.enabled .Values.gatewayResource.create)) -}}
+{{- fail "tls.enabled needs a gateway of this release: set gateway.enabled or gatewayResource.create, or disable it and configure HTTPS on your own gateway" -}}
+{{- end -}}
+{{- if and .Values.tls.enabled (not (or .Values.tls.secretName .Values.configuration.create)) -}}
+{{- fail "tls.secretName is required without configuration.create, because the chart does not know your domains" -}}
+{{- end -}}
+{{- if and .Values.gatewayResource.create (not .Values.configuration.create) -}}
+{{- fail "gatewayResource.create needs configuration.create, which selects the Gateway: enable it, or create the Gateway yourself" -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,55 @@
+{{/* The keys of inferenceservice-config, as JSON. */}}
+
+{{- define "ingressctl.configuration.ingress" -}}
+{{- $ingress := deepCopy .Values.configuration.ingress -}}
+{{- /* Record the provider here too: CLI commands do not use the controller's flags. */ -}}
+{{- with .Values.provider -}}
+{{- $_ := set $ingress "provider" (dict "Standard" . "Knative" .) -}}
+{{- end -}}
+{{- $internal := include "ingressctl.gateway.internalHost" . -}}
+{{- if and $internal (eq .Values.provider "envoy") -}}
+{{- $_ := merge $ingress (dict "localGateway" "knative-serving/knative-local-gateway" "localGatewayService" $internal) -}}
+{{- end -}}
+{{- if .Values.gatewayResource.create -}}
+{{- $gateway := printf "%s/%s" (include "ingressctl.gatewayNamespace" .) (include "ingressctl.gatewayResource.name" .) -}}
+{{- if eq .Values.provider "istio" -}}
+{{- $_ := set $ingress "ingressGateway" $gateway -}}
+{{- else -}}
+{{- $_ := mergeOverwrite $ingress (dict "enableGatewayApi" true "kserveIngressGateway" $gateway) -}}
+{{- end -}}
+{{- end -}}
+{{- if .Values.tls.enabled -}}
+{{- $_ := merge $ingress (dict "urlScheme" "https") -}}
+{{- if .Values.gateway.enabled -}}
+{{- $secret := printf "%s/%s" (include "ingressctl.gatewayNamespace" .) (include "ingressctl.tls.secretName" .) -}}
+{{- $_ := set $ingress "gatewayCertificates" (prepend ($ingress.gatewayCertificates | default list) $secret | uniq) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $ingress -}}
+{{- end -}}
+
+{{- define "ingressctl.configuration.router" -}}
+{{- $own := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- $resources := .Values.configuration.router.resources -}}
+{{- dict
+  "image" (.Values.configuration.router.image | default $own)
+  "command" (list "ingressctl" "router")
+  "imagePullPolicy" .Values.image.pullPolicy
+  "imagePullSecrets" .Values.imagePullSecrets
+  "graphSource" .Values.configuration.router.graphSource
+  "cpuRequest" $resources.requests.cpu
+  "memoryRequest" $resources.requests.memory
+  "cpuLimit" $resources.limits.cpu
+  "memoryLimit" $resources.limits.memory
+  | toJson -}}
+{{- end -}}
+
+{{/* A JSON list of the configured domains, each followed by its wildcard. */}}
+{{- define "ingressctl.configuration.hosts" -}}
+{{- $ingress := .Values.configuration.ingress -}}
+{{- $hosts := list -}}
+{{- range prepend ($ingress.additionalIngressDomains | default list) ($ingress.ingressDomain | default "example.com") -}}
+{{- $hosts = concat $hosts (list . (printf "*.%s" .)) -}}
+{{- end -}}
+{{- concat $hosts ($ingress.pathTemplateHosts | default list) | uniq | toJson -}}
+{{- end -}}

@@ -1,0 +1,19 @@
+{{/* The namespace of the release's gateway and of its certificate. */}}
+{{- define "ingressctl.gatewayNamespace" -}}
+{{- .Values.gatewayResource.create | ternary .Values.gatewayResource.namespace "" | default .Release.Namespace -}}
+{{- end -}}
+
+{{- define "ingressctl.gatewayResource.name" -}}
+{{- $isOwnNamespace := eq (include "ingressctl.gatewayNamespace" .) .Release.Namespace -}}
+{{- include ($isOwnNamespace | ternary "ingressctl.fullname" "ingressctl.outsideName") . -}}
+{{- end -}}
+
+{{/* Accept routes from the namespaces that the controller watches. */}}
+{{- define "ingressctl.gatewayResource.allowedRoutes" -}}
+{{- $namespaces := dict "from" "All" -}}
+{{- with .Values.namespaces -}}
+{{- $term := dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" . -}}
+{{- $namespaces = dict "from" "Selector" "selector" (dict "matchExpressions" (list $term)) -}}
+{{- end -}}
+{{- dict "namespaces" $namespaces | toJson -}}
+{{- end -}}

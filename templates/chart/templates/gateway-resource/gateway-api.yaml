@@ -1,0 +1,27 @@
+{{- include "ingressctl.applyDefaults" . }}
+{{- if and .Values.gatewayResource.create (eq .Values.provider "gateway_api") }}
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  name: {{ include "ingressctl.gatewayResource.name" . }}
+  namespace: {{ include "ingressctl.gatewayNamespace" . }}
+  labels:
+    {{- include "ingressctl.labels" (dict "root" . "component" "gateway-resource") | nindent 4 }}
+spec:
+  gatewayClassName: {{ quote .Values.gatewayResource.className }}
+  listeners:
+  - name: http
+    port: 80
+    protocol: HTTP
+    allowedRoutes: {{ include "ingressctl.gatewayResource.allowedRoutes" . }}
+  {{- if .Values.tls.enabled }}
+  - name: https
+    port: 443
+    protocol: HTTPS
+    allowedRoutes: {{ include "ingressctl.gatewayResource.allowedRoutes" . }}
+    tls:
+      mode: Terminate
+      certificateRefs:
+      - {kind: Secret, name: {{ include "ingressctl.tls.secretName" . | quote }}}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,20 @@
+# A cluster with a Gateway API implementation, but without KServe. Set gatewayResource.className.
+providers: [gateway_api]
+provider: gateway_api
+gatewayResource:
+  create: true
+tls:
+  enabled: true
+
+# ingressctl manages the workloads and brings its own configuration and runtimes.
+beside: ""
+write: [routes, workloads]
+configNamespace: ""
+configuration:
+  create: true
+runtimes:
+  create: true
+webhook:
+  enabled: true
+knative:
+  enabled: false

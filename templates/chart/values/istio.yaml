@@ -1,0 +1,21 @@
+# A cluster with Istio and its ingress gateway, but without KServe.
+providers: [istio]
+provider: istio
+gatewayResource:
+  create: true
+  namespace: istio-system
+tls:
+  enabled: true
+
+# ingressctl manages the workloads and brings its own configuration and runtimes.
+beside: ""
+write: [routes, workloads]
+configNamespace: ""
+configuration:
+  create: true
+runtimes:
+  create: true
+webhook:
+  enabled: true
+knative:
+  enabled: false

@@ -1,0 +1,20 @@
+# A cluster without KServe or a gateway. The chart deploys Envoy.
+providers: [envoy]
+provider: envoy
+gateway:
+  enabled: true
+tls:
+  enabled: true
+
+# ingressctl manages the workloads and brings its own configuration and runtimes.
+beside: ""
+write: [routes, workloads]
+configNamespace: ""
+configuration:
+  create: true
+runtimes:
+  create: true
+webhook:
+  enabled: true
+knative:
+  enabled: false

@@ -3710,7 +3710,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"Made": "ComponentsResult", "Made.services": "list_services"},
     ),
     "sources.kserve.components.merging": (
-        "sources.kserve.inferenceservice.podspec.strategic_merge",
+        "sources.kserve.pods.strategic_merge",
         {
             "container": "merge_container",
             "strategic": "merge_fields",

@@ -9,7 +9,8 @@ from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.sources.kserve.canary_edits import overrides, weights
-from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, strategic_merge
+from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
+from ingressctl.sources.kserve.pods import strategic_merge
 
 
 def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:

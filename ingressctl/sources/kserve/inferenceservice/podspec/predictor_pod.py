@@ -27,7 +27,6 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
     pods,
     runtime_selection,
     server_types,
-    strategic_merge,
 )
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import (
     COLLOCATED,
@@ -35,6 +34,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec.pods import (
     MAIN,
     ComponentPod,
 )
+from ingressctl.sources.kserve.pods import strategic_merge
 
 V2_FRAMEWORKS = frozenset({"triton", "onnx", "huggingface"})
 NON_CONTAINER_FIELDS = frozenset(

@@ -14,8 +14,9 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
-from ingressctl.sources.kserve.inferenceservice.podspec import strategic_merge, webhook_annotations
+from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.pods import strategic_merge
 
 STORAGE_CONTAINER: Kind = ("serving.kserve.io", "ClusterStorageContainer")
 SCHEMES = (

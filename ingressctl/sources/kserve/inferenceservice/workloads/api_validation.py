@@ -10,7 +10,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.refs import Raw
-from ingressctl.sources.kserve.inferenceservice.podspec import strategic_merge
+from ingressctl.sources.kserve.pods import strategic_merge
 
 _PERCENTAGE = re.compile("[0-9]+%")
 

@@ -18,10 +18,10 @@ from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import (
     predictor_pod,
     runtime_selection,
-    strategic_merge,
 )
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.pods import strategic_merge
 
 NOT_INHERITED = frozenset(
     (

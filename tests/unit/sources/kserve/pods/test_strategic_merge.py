@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.sources.kserve.inferenceservice.podspec import strategic_merge
+from ingressctl.sources.kserve.pods import strategic_merge
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,1 @@
+"""Complete model pods: storage, credentials, the agent sidecar and metrics annotations."""

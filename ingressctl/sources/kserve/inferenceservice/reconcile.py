@@ -10,7 +10,7 @@ from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import findings, passes
+from ingressctl.core import passes
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
 from ingressctl.core.source import cluster_local
@@ -161,11 +161,9 @@ def _run_passes(routing: RoutingResult, context: RoutingContext) -> RoutingResul
     routes, found = passes.apply(routing.routes, context.reads)
     if not found:
         return routing
-    lost = [finding for finding in found if finding.code == passes.ownership.CODE]
-    if lost:
+    if removal := passes.explain_removed_hosts(found):
         context.draft.fields.pop("url", None)
-        message = "; ".join(findings.format_message(finding) for finding in lost)
-        context.draft.conditions.set("IngressReady", "False", "HostInUse", message)
+        context.draft.conditions.set("IngressReady", "False", *removal)
     return replace(routing, routes=routes, findings=(*routing.findings, *found))
 
 

@@ -16,7 +16,12 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve.common import configuration, deployment_modes, visibility
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    public_access,
+    visibility,
+)
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
@@ -38,6 +43,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
         errors
         or tuple(check_split(service, reads))
         or tuple(rollout_target.find_errors(service, mode))
+        or tuple(public_access.find_errors(service.annotations))
         or variant_validation.find_errors(service, mode, reads)
     )
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -49,10 +49,17 @@ def bed(request: pytest.FixtureRequest, make_bed: Callable[..., Bed]) -> Bed:
 
 
 @pytest.fixture(scope="module")
-def pods(bed: Bed) -> PodRuntime:
+def images() -> Mapping[str, Sequence[str]]:
+    """Provide commands by image pattern. A module overrides this to add its own images."""
+    return {}
+
+
+@pytest.fixture(scope="module")
+def pods(bed: Bed, images: Mapping[str, Sequence[str]]) -> PodRuntime:
     """Run pods for the module's cluster until it stops."""
     # The gateway's Envoy runs on the host, so the host also takes the gateway Pod's IP.
-    running = PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=[gateways.DEFAULT_SETTINGS.pod])
+    hosts = [gateways.DEFAULT_SETTINGS.pod]
+    running = PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=hosts, images=images)
     try:
         running.start()
     except prerequisites.UnavailableError as error:

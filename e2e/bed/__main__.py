@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from e2e.bed import crds, go_build, prerequisites, programs, shell, timing
+from e2e.bed import go_build, go_modules, prerequisites, programs, shell, timing
 
 
 def build() -> int:
@@ -30,9 +30,10 @@ def build() -> int:
 
 
 def _fetch() -> int:
-    """Download the Go modules that contain vendor CRDs, and return the exit code."""
+    """Download vendor manifests before the network is isolated, and return the exit code."""
     try:
-        crds.download_vendor_modules()
+        for module in go_modules.ALL:
+            go_modules.download(module)
     except prerequisites.UnavailableError as error:
         return _report_missing(error)
     return 0

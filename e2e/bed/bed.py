@@ -101,7 +101,7 @@ class Bed:
         if CONTROLLERS in parts:
             self._start_controllers()
         if ISTIOD in parts:
-            self.xds = self._start_istiod(envoy.xds, environment)
+            self.xds = self.start_istiod(envoy.xds, environment)
             if GATEWAY in parts:
                 self._start_gateway(envoy, self.xds)
 
@@ -162,7 +162,7 @@ class Bed:
             )
         )
 
-    def _start_istiod(self, address: str, environment: Mapping[str, str]) -> tuple[str, int]:
+    def start_istiod(self, address: str, environment: Mapping[str, str]) -> tuple[str, int]:
         """Start istiod and return its xDS host and port."""
         self.apply(_dump_yaml(_build_namespace(istiod.NAMESPACE)))
         istiod_ports = istiod.Ports(*ports.allocate(3))

@@ -17,16 +17,12 @@ from e2e.bed import go_modules
 
 PROJECT_CRDS = Path(__file__).resolve().parents[2] / "crds"
 
-_GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
-_ISTIO = "istio.io/api@v1.32.0"
-_OPENSHIFT = "github.com/openshift/api@v0.0.0-20260501191448-a49973eaef53"
-_TRAEFIK = "github.com/traefik/traefik/v3@v3.7.13"
-
 VENDORS = (
-    (_GATEWAY_API, "config/crd/standard/*.yaml"),
-    (_ISTIO, "kubernetes/customresourcedefinitions.gen.yaml"),
-    (_OPENSHIFT, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
-    (_TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
+    (go_modules.GATEWAY_API, "config/crd/standard/*.yaml"),
+    (go_modules.ISTIO_API, "kubernetes/customresourcedefinitions.gen.yaml"),
+    (go_modules.OPENSHIFT_API, "route/v1/zz_generated.crd-manifests/routes.crd.yaml"),
+    (go_modules.TRAEFIK, "integration/fixtures/k8s/01-traefik-crd.yml"),
+    (go_modules.CONTOUR, "examples/contour/01-crds.yaml"),
 )
 """Each vendor's Go module and the glob of its CRD files."""
 
@@ -68,18 +64,12 @@ SCHEMALESS_KINDS = (
 )
 
 
-def download_vendor_modules() -> None:
-    """Download vendor modules before the network is isolated. Raises UnavailableError."""
-    for module, _ in VENDORS:
-        go_modules.download(module)
-
-
 def load_all() -> list[dict[str, Any]]:
     """Return all CRDs, preferring real ones to schemaless ones. Raises UnavailableError."""
     by_name: dict[str, dict[str, Any]] = {}
     for crd in (
         *_load_vendor_crds(),
-        *_load_files(sorted(PROJECT_CRDS.glob("*.yaml"))),
+        *_load_project_crds(),
         *map(build_schemaless, SCHEMALESS_KINDS),
     ):
         by_name.setdefault(crd["metadata"]["name"], crd)
@@ -121,11 +111,14 @@ def build_schemaless(kind: Schemaless) -> dict[str, Any]:
 
 def _load_vendor_crds() -> Iterator[dict[str, Any]]:
     for module, pattern in VENDORS:
-        yield from _load_files(sorted(go_modules.download(module).glob(pattern)))
+        yield from filter(is_crd, go_modules.load_manifests(module, pattern))
 
 
-def _load_files(files: Iterable[Path]) -> Iterator[dict[str, Any]]:
-    for path in files:
-        for obj in yaml.load_all(path.read_text(), yaml.CSafeLoader):
-            if obj and obj.get("kind") == "CustomResourceDefinition":
-                yield obj
+def _load_project_crds() -> Iterator[dict[str, Any]]:
+    for path in sorted(PROJECT_CRDS.glob("*.yaml")):
+        yield from filter(is_crd, filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader)))
+
+
+def is_crd(obj: dict[str, Any]) -> bool:
+    """Return whether an object is a CustomResourceDefinition."""
+    return obj.get("kind") == "CustomResourceDefinition"

@@ -35,6 +35,7 @@ class Settings:
 
     Fields:
         prefix: Command prefix, such as ``ip netns exec NAME``.
+        name: The Pod's name.
         pod: The Pod IP. istiod creates no listeners if it is a loopback address.
         reached: The address at which tests connect to Envoy.
         ports: Envoy's actual port for each Gateway listener port.
@@ -44,6 +45,7 @@ class Settings:
     """
 
     prefix: tuple[str, ...] = ()
+    name: str = NAME
     pod: str = "10.244.0.10"
     reached: str = "127.0.0.1"
     ports: Mapping[int, int] | None = None
@@ -117,7 +119,7 @@ def build_readiness_check(socket: Path) -> Callable[[], bool]:
 
 
 def _register(kubectl: Kubectl, settings: Settings, ports: Mapping[int, int]) -> None:
-    text = yaml.safe_dump_all(_build_objects(settings.namespace, ports))
+    text = yaml.safe_dump_all(_build_objects(settings, ports))
     kubectl("apply", "--server-side", "-f", "-", stdin=text)
     status = {
         "phase": "Running",
@@ -126,11 +128,12 @@ def _register(kubectl: Kubectl, settings: Settings, ports: Mapping[int, int]) ->
         "conditions": [{"type": kind, "status": "True"} for kind in ("Ready", "ContainersReady")],
     }
     patch = json.dumps({"status": status})
-    args = ("patch", "pod", NAME, "-n", settings.namespace, "--subresource=status")
+    args = ("patch", "pod", settings.name, "-n", settings.namespace, "--subresource=status")
     kubectl(*args, "--type=merge", "-p", patch)
 
 
-def _build_objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, Any]]:
+def _build_objects(settings: Settings, ports: Mapping[int, int]) -> list[dict[str, Any]]:
+    namespace = settings.namespace
     metadata = {"namespace": namespace}
     return [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}},
@@ -138,7 +141,7 @@ def _build_objects(namespace: str, ports: Mapping[int, int]) -> list[dict[str, A
         {
             "apiVersion": "v1",
             "kind": "Pod",
-            "metadata": {"name": NAME, "labels": LABELS, **metadata},
+            "metadata": {"name": settings.name, "labels": LABELS, **metadata},
             "spec": {"nodeName": NODE, "containers": [{"name": "envoy", "image": "envoy"}]},
         },
         {
@@ -176,10 +179,10 @@ def build_bootstrap(socket: Path, xds: tuple[str, int], settings: Settings) -> d
 def _build_node(settings: Settings) -> dict[str, Any]:
     namespace = settings.namespace
     return {
-        "id": f"router~{settings.pod}~{NAME}.{namespace}~{namespace}.svc.cluster.local",
+        "id": f"router~{settings.pod}~{settings.name}.{namespace}~{namespace}.svc.cluster.local",
         "cluster": f"{SERVICE}.{namespace}",
         "metadata": {
-            "NAME": NAME,
+            "NAME": settings.name,
             "NAMESPACE": namespace,
             "LABELS": LABELS,
             "ISTIO_VERSION": "1.32.0",

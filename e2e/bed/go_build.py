@@ -94,7 +94,8 @@ def _build(program: Program, path: Path) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="building-", dir=get_cache_dir()) as folder:
         output = Path(folder) / program.name
-        command = (find_go(), "build", "-buildvcs=false", "-ldflags", program.ldflags)
+        verb = ("test", "-c", "-vet=off", "-tags=e2e") if program.is_test else ("build",)
+        command = (find_go(), *verb, "-buildvcs=false", "-ldflags", program.ldflags)
         _run((*command, "-o", str(output), program.package), program)
         output.replace(path)
 

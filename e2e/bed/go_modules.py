@@ -1,4 +1,4 @@
-"""Locate Go modules in the module cache, from which vendor CRDs are read."""
+"""Locate Go modules in the module cache, from which vendor manifests are read."""
 
 from __future__ import annotations
 
@@ -6,12 +6,38 @@ import functools
 import json
 import subprocess
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
+
+import yaml
 
 from e2e.bed import go_build
 from e2e.bed.prerequisites import UnavailableError
 
 FETCH_SECONDS = 300
+
+GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
+ISTIO_API = "istio.io/api@v1.32.0"
+OPENSHIFT_API = "github.com/openshift/api@v0.0.0-20260501191448-a49973eaef53"
+TRAEFIK = "github.com/traefik/traefik/v3@v3.7.13"
+# These must match tools/knative/go.mod.
+CONTOUR = "github.com/projectcontour/contour@v1.33.5"
+KNATIVE_SERVING = "knative.dev/serving@v0.48.1"
+KNATIVE_NETWORKING = "knative.dev/networking@v0.0.0-20260120131110-a7cdca238a0d"
+KNATIVE_CACHING = "knative.dev/caching@v0.0.0-20260120130310-f1fc03b7f5ee"
+
+ALL = (
+    *(GATEWAY_API, ISTIO_API, OPENSHIFT_API, TRAEFIK),
+    *(CONTOUR, KNATIVE_SERVING, KNATIVE_NETWORKING, KNATIVE_CACHING),
+)
+
+
+def load_manifests(module: str, *patterns: str) -> Iterator[dict[str, Any]]:
+    """Yield the objects in a module's files that match these globs. Raises UnavailableError."""
+    for pattern in patterns:
+        for path in sorted(download(module).glob(pattern)):
+            yield from filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader))
 
 
 @functools.cache

@@ -7,6 +7,8 @@ from collections.abc import Callable
 from typing import TypeVar
 
 INTERVAL = 0.05
+KUBECTL_INTERVAL = 0.5
+"""For long waits whose condition runs kubectl, which would otherwise occupy a core."""
 
 Value = TypeVar("Value")
 
@@ -20,6 +22,7 @@ def until(
     condition: Callable[[], Value],
     *,
     seconds: float,
+    interval: float = INTERVAL,
     watch: Callable[[], None] | None = None,
 ) -> Value:
     """Return the first truthy result of `condition`, or raise WaitTimeoutError.
@@ -37,4 +40,4 @@ def until(
             raise WaitTimeoutError(
                 f"{description}: timed out after {seconds:.0f} s; last result: {result!r}"
             )
-        time.sleep(INTERVAL)
+        time.sleep(interval)

@@ -17,12 +17,21 @@ _KUBERNETES_STAMPS = (
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A Go program. `module` is a directory under tools/; `package` is the build target."""
+    """A Go program. `module` is a directory under tools/; `package` is the build target.
+
+    With `is_test`, the program is the package's test binary, including tests tagged `e2e`.
+    """
 
     name: str
     module: str
     package: str
     stamps: tuple[str, ...] = ()
+    is_test: bool = False
+
+    @property
+    def image(self) -> str:
+        """The image name that runs this program in a pod, as Knative's manifests spell it."""
+        return f"ko://{self.package}"
 
     @property
     def ldflags(self) -> str:
@@ -41,4 +50,24 @@ ETCD = Program("etcd", "etcd", "go.etcd.io/etcd/server/v3")
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 HELM = Program("helm", "helm", "helm.sh/helm/v3/cmd/helm")
 
-ALL = (ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, ISTIOD, HELM)
+KNATIVE = tuple(
+    Program(name, "knative", f"knative.dev/serving/cmd/{name}")
+    for name in ("controller", "webhook", "autoscaler", "activator", "queue")
+)
+INGRESS_CONFORMANCE = Program(
+    "ingress-conformance",
+    "knative",
+    "knative.dev/networking/test/conformance/ingress",
+    is_test=True,
+)
+INGRESS_TEST_IMAGES = tuple(
+    Program(name, "knative", f"knative.dev/networking/test/test_images/{name}")
+    for name in ("grpc-ping", "httpproxy", "retry", "runtime", "timeout", "wsserver")
+)
+# Contour uses the same Kubernetes libraries as Knative, so one module compiles them once.
+CONTOUR = Program("contour", "knative", "github.com/projectcontour/contour/cmd/contour")
+
+ALL = (
+    *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, ISTIOD, HELM),
+    *(*KNATIVE, INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
+)

@@ -18,7 +18,7 @@ from pathlib import Path
 from e2e.pods import api
 from e2e.pods.images import table
 from e2e.pods.kubelet import pod_manager
-from e2e.pods.network import addresses, commands, lock, namespaces, service_sync
+from e2e.pods.network import addresses, api_service, commands, lock, namespaces, service_sync
 
 SERVER_SECONDS = 60
 
@@ -65,6 +65,7 @@ async def _serve(args: argparse.Namespace, folder: Path) -> None:
 async def _run(context: pod_manager.NodeContext) -> None:
     async with asyncio.TaskGroup() as tasks:
         tasks.create_task(service_sync.ServiceSync(context.client, context.node).run())
+        tasks.create_task(api_service.serve(context.client))
         tasks.create_task(pod_manager.serve(context))
 
 

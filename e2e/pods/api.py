@@ -13,6 +13,7 @@ import ssl
 from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import aiohttp
 
@@ -40,10 +41,12 @@ REQUEST_ERRORS = (ApiError, aiohttp.ClientError, TimeoutError)
 
 
 class Client:
-    """An open session with the API server."""
+    """An open session with the API server, whose host and port are `address`."""
 
-    def __init__(self, session: aiohttp.ClientSession) -> None:
+    def __init__(self, session: aiohttp.ClientSession, url: str) -> None:
         self._session = session
+        parts = urlsplit(url)
+        self.address = parts.hostname, parts.port
 
     async def get(self, path: str) -> Object:
         """Get an object. Raises ApiError."""
@@ -116,7 +119,7 @@ async def connect(config_path: Path) -> AsyncIterator[Client]:
         timeout=aiohttp.ClientTimeout(total=TIMEOUT_SECONDS),
         read_bufsize=LINE_BYTES,
     ) as session:
-        yield Client(session)
+        yield Client(session, settings.host)
 
 
 def _get_key(obj: Mapping[str, Any]) -> tuple[str, str]:

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import sys
 import threading
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -32,17 +32,28 @@ class PodCommandError(Exception):
 
 
 class PodRuntime:
-    """The process that runs a test cluster's pods."""
+    """The process that runs a test cluster's pods. `images` maps extra patterns to commands."""
 
     name = "pods"
 
-    def __init__(self, kubeconfig: Path, *, logs: Path, hosts: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        kubeconfig: Path,
+        *,
+        logs: Path,
+        hosts: Sequence[str] = (),
+        images: Mapping[str, Sequence[str]] | None = None,
+    ) -> None:
         self._logs = logs
         shutil.rmtree(logs / "pods", ignore_errors=True)  # left by an earlier run
         (logs / "pods").mkdir(parents=True)
         self._command = [sys.executable, "-m", "e2e.pods", "--kubeconfig", str(kubeconfig)]
         self._command += ["--folder", str(logs / "pods")]
         self._command += [f"--host-address={host}" for host in hosts]
+        if images:
+            path = logs / "pods" / "images.json"
+            path.write_text(json.dumps(images))
+            self._command.append(f"--images={path}")
         self._process: subprocess.Popen[str] | None = None
 
     @property

@@ -1,21 +1,24 @@
 """Map image names to local programs by pattern, trying custom patterns first.
 
 As with real images, a container's `command` replaces the program and its `args` are appended. An
-image that matches no pattern fails to pull.
+image named `ko://PACKAGE` is the test cluster's Go program of that package. An image that matches
+no pattern fails to pull.
 """
 
 from __future__ import annotations
 
 import asyncio
 import fnmatch
+import functools
 import json
+import os
 import shlex
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from e2e.bed import prerequisites
+from e2e.bed import gateways, go_build, prerequisites, programs
 from e2e.pods.images import kserve_home
 from e2e.pods.network import commands
 
@@ -39,13 +42,25 @@ def _build_module_program(name: str) -> Program:
     return Program((sys.executable, "-m", name), {"PYTHONPATH": str(ROOT)})
 
 
+def _build_binary_program(path: str | Path) -> Program:
+    """Put the binary on the PATH too, since commands and hooks may call it by name."""
+    return Program((str(path),), {"PATH": os.pathsep.join([str(Path(path).parent), PATH])})
+
+
+def _build_go_program(program: programs.Program) -> Program:
+    return _build_binary_program(go_build.ensure_built(program))
+
+
 def _build_kserve_program() -> Program:
     model = Path(__file__).with_name("kserve_model.py")
     return Program((str(kserve_home.ensure_python()), str(model)))
 
 
-# Patterns match the image's last path segment, without the tag. A factory may take minutes.
+# Patterns match the image or its last path segment without the tag. A factory may take minutes.
 _BUILT_IN: tuple[tuple[str, Callable[[], Program]], ...] = (
+    *((item.image, functools.partial(_build_go_program, item)) for item in programs.ALL),
+    ("envoy", lambda: _build_binary_program(gateways.find_envoy())),
+    ("ingressctl", lambda: _build_module_program("ingressctl")),
     ("echo", lambda: _build_module_program("e2e.pods.images.echo")),
     ("stub", lambda: _build_module_program("e2e.pods.images.stub")),
     ("kserve", _build_kserve_program),
@@ -64,12 +79,11 @@ class ImageTable:
 
     async def find(self, image: str) -> Program:
         """Return the program for an image. Raises ImagePullError."""
-        name = _get_base_name(image)
         for pattern, program in self._added.items():
-            if fnmatch.fnmatchcase(image, pattern) or fnmatch.fnmatchcase(name, pattern):
+            if _is_match(image, pattern):
                 return program
         for pattern, make in _BUILT_IN:
-            if fnmatch.fnmatchcase(name, pattern):
+            if _is_match(image, pattern):
                 try:
                     return await asyncio.to_thread(make)
                 except prerequisites.UnavailableError as error:
@@ -85,5 +99,6 @@ def read(path: Path) -> dict[str, list[str]]:
     }
 
 
-def _get_base_name(image: str) -> str:
-    return image.partition("@")[0].rsplit("/", 1)[-1].partition(":")[0]
+def _is_match(image: str, pattern: str) -> bool:
+    base_name = image.partition("@")[0].rsplit("/", 1)[-1].partition(":")[0]
+    return any(fnmatch.fnmatchcase(name, pattern) for name in (image, base_name))

@@ -8,7 +8,15 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from e2e.pods.images import table
-from e2e.pods.kubelet import environment, probes, processes, sources, status, volumes
+from e2e.pods.kubelet import (
+    environment,
+    probes,
+    processes,
+    service_accounts,
+    sources,
+    status,
+    volumes,
+)
 
 if TYPE_CHECKING:
     from e2e.pods.kubelet.pod import Pod
@@ -96,6 +104,8 @@ class Container:
             self.spec, self.pod.obj, data=mounts.data, address=sandbox.address
         )
         base = {"PATH": table.PATH, "HOME": str(folder), "HOSTNAME": self.pod.name}
+        if mounts.account:
+            base |= service_accounts.ENVIRONMENT
         self._env = {**base, **program.env, **container_env}
         return await processes.start(
             environment.build_command(self.spec, program.argv, container_env),
@@ -161,7 +171,7 @@ class Container:
         probe = self.spec.get("readinessProbe")
         if probe is None:
             return
-        async for healthy in probes.watch_health(probe, lambda: self._attempt(probe)):
+        async for healthy in probes.watch_health(probe, lambda: self._attempt(probe), eager=True):
             if healthy != self.ready:
                 self.ready = healthy
                 self.pod.mark_dirty()

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from e2e.pods import api
-from e2e.pods.kubelet import container, sources, status, volumes
+from e2e.pods.kubelet import container, service_accounts, sources, status, volumes
 from e2e.pods.network import namespaces
 
 if TYPE_CHECKING:
@@ -117,7 +117,10 @@ class Pod:
         while True:
             try:
                 data = await sources.read(self.context.client, self.obj)
-                return volumes.write(self, data)
+                account = await service_accounts.write(
+                    self.context.client, self.obj, self.folder / "account"
+                )
+                return volumes.write(self, data, account)
             except (sources.MissingSourceError, *api.REQUEST_ERRORS) as error:
                 for ctr in self.list_containers():
                     ctr.set_waiting("ContainerCreating", str(error))

@@ -15,6 +15,7 @@ HEALTH_CHECK = "/grpc.health.v1.Health/Check"
 SERVING = b"\x08\x01"
 # TimeoutError is an OSError.
 FAILURES = (OSError, aiohttp.ClientError, grpc.RpcError, ValueError)
+EAGER_INTERVAL, EAGER_BACKOFF = 0.1, 1.3
 Execute = Callable[[list[str]], Awaitable[int]]
 
 
@@ -32,14 +33,19 @@ class Target:
 
 
 async def watch_health(
-    probe: Mapping[str, Any], attempt: Callable[[], Awaitable[bool]]
+    probe: Mapping[str, Any], attempt: Callable[[], Awaitable[bool]], *, eager: bool = False
 ) -> AsyncIterator[bool]:
-    """Probe indefinitely, yielding the result whenever its threshold is reached."""
+    """Probe indefinitely, yielding the result whenever its threshold is reached.
+
+    With `eager`, probe more often until the first success, as a kubelet may for readiness.
+    """
     await asyncio.sleep(probe.get("initialDelaySeconds", 0))
     needed = {
         True: probe.get("successThreshold", 1),
         False: probe.get("failureThreshold", 3),
     }
+    period = probe.get("periodSeconds", 10)
+    interval = EAGER_INTERVAL if eager else period
     last, streak = False, 0
     while True:
         healthy = await _attempt_with_timeout(probe.get("timeoutSeconds", 1), attempt)
@@ -47,7 +53,8 @@ async def watch_health(
         last = healthy
         if streak >= needed[healthy]:
             yield healthy
-        await asyncio.sleep(probe.get("periodSeconds", 10))
+        interval = period if healthy else min(interval * EAGER_BACKOFF, period)
+        await asyncio.sleep(interval)
 
 
 async def _attempt_with_timeout(seconds: float, attempt: Callable[[], Awaitable[bool]]) -> bool:

@@ -12,12 +12,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from e2e.pods.kubelet import environment, sources
+from e2e.pods.kubelet import environment, service_accounts, sources
 
 if TYPE_CHECKING:
     from e2e.pods.kubelet.pod import Pod
 
 DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+RESOLVER = Path("/etc/resolv.conf")
 
 
 class MountError(Exception):
@@ -26,13 +27,14 @@ class MountError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Mounts:
-    """A pod's volume directories by name, and its ConfigMap and Secret data."""
+    """A pod's volume directories by name, its ConfigMap and Secret data, and its credentials."""
 
     folders: Mapping[str, Path]
     data: sources.Data
+    account: Path | None
 
 
-def write(pod: Pod, data: sources.Data) -> Mounts:
+def write(pod: Pod, data: sources.Data, account: Path | None) -> Mounts:
     """Write all volumes of a pod. Raises MissingSourceError."""
     folders: dict[str, Path] = {}
     for volume in pod.obj["spec"].get("volumes", ()):
@@ -47,7 +49,7 @@ def write(pod: Pod, data: sources.Data) -> Mounts:
             for name, content in _list_files(part, pod, data):
                 (folder / name).parent.mkdir(parents=True, exist_ok=True)
                 (folder / name).write_bytes(content)
-    return Mounts(folders, data)
+    return Mounts(folders, data, account)
 
 
 def _list_files(
@@ -82,33 +84,53 @@ def _select_items(
 
 def build_script(container: Mapping[str, Any], mounts: Mounts, scratch: Path) -> str:
     """Return a shell script that mounts the volumes and execs. Raises MountError."""
-    steps: list[str] = []
-    for number, mount in enumerate(
-        sorted(container.get("volumeMounts", ()), key=lambda item: item["mountPath"])
-    ):
-        target = Path(mount["mountPath"])
-        source = mounts.folders[mount["name"]] / mount.get("subPath", "")
-        if not source.exists():
-            source.mkdir(parents=True)
-        steps += _mount(source, target, scratch / str(number))
+    binds = dict(_list_binds(container, mounts))
+    bases = sorted({_find_base(target) for target in binds if not target.exists()})
+    steps = [_build_layer(base, scratch / str(number)) for number, base in enumerate(bases)]
+    if RESOLVER.parent in bases:  # a layer hides the pod's resolv.conf, which is a mount
+        copy = scratch / RESOLVER.name
+        copy.touch()
+        steps.insert(0, shlex.join(["cp", str(RESOLVER), str(copy)]))
+        binds.setdefault(RESOLVER, copy)
+    for target, source in sorted(binds.items()):
+        steps += _build_bind(source, target)
     setup = " && ".join(steps) or "true"
     return f'(PATH={DEFAULT_PATH}; {setup}) || exit 125\nexec "$@"'
 
 
-def _mount(source: Path, target: Path, layer: Path) -> Iterator[str]:
-    if not target.exists():
-        base = next(parent for parent in target.parents if parent.exists()).resolve()
-        if base == Path("/"):
-            raise MountError(f"mount path {target} must be under an existing directory")
-        for part in ("upper", "work"):
-            (layer / part).mkdir(parents=True, exist_ok=True)
-        options = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"
-        layered = shlex.join(["mount", "-t", "overlay", "overlay", "-o", options, str(base)])
-        # Without real root, a directory with submounts cannot be overlaid, so hide it instead.
-        hidden = shlex.join(["mount", "-t", "tmpfs", "tmpfs", str(base)])
-        yield f"{{ {layered} 2>/dev/null || {hidden}; }}"
-        folder = target if source.is_dir() else target.parent
-        yield shlex.join(["mkdir", "-p", str(folder)])
-        if not source.is_dir():
-            yield shlex.join(["touch", str(target)])
+def _list_binds(container: Mapping[str, Any], mounts: Mounts) -> Iterator[tuple[Path, Path]]:
+    """Yield each mount path with its source."""
+    for mount in container.get("volumeMounts", ()):
+        source = mounts.folders[mount["name"]] / mount.get("subPath", "")
+        if not source.exists():
+            source.mkdir(parents=True)
+        yield Path(mount["mountPath"]), source
+    if mounts.account:
+        yield service_accounts.MOUNT_PATH, mounts.account
+
+
+def _find_base(target: Path) -> Path:
+    base = next(parent for parent in target.parents if parent.exists()).resolve()
+    if base == Path("/"):
+        raise MountError(f"mount path {target} must be under an existing directory")
+    return base
+
+
+def _build_layer(base: Path, layer: Path) -> str:
+    """Return a command that makes `base` writable without changing it on the host."""
+    for part in ("upper", "work"):
+        (layer / part).mkdir(parents=True, exist_ok=True)
+    options = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"
+    layered = shlex.join(["mount", "-t", "overlay", "overlay", "-o", options, str(base)])
+    # Without real root, a directory with submounts cannot be overlaid, so hide it instead.
+    hidden = shlex.join(["mount", "-t", "tmpfs", "tmpfs", str(base)])
+    return f"{{ {layered} 2>/dev/null || {hidden}; }}"
+
+
+def _build_bind(source: Path, target: Path) -> Iterator[str]:
+    if source.is_dir():
+        yield shlex.join(["mkdir", "-p", str(target)])
+    else:
+        yield shlex.join(["mkdir", "-p", str(target.parent)])
+        yield f"{{ test -e {shlex.quote(str(target))} || touch {shlex.quote(str(target))}; }}"
     yield shlex.join(["mount", "--bind", str(source), str(target)])

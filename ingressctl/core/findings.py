@@ -523,6 +523,28 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         ("F107",),
     ),
     FindingDefinition(
+        "IC5801",
+        "warning",
+        "host without a certificate",
+        "no certificate of gateway {gateway} covers {hosts}",
+        "add the names to a certificate, or change the domain template; a wildcard covers only "
+        "one label",
+    ),
+    FindingDefinition(
+        "IC5802",
+        "warning",
+        "unusable TLS Secret",
+        "the Secret cannot serve HTTPS: {text}",
+        "create it with kubectl create secret tls, or correct the reference to it",
+    ),
+    FindingDefinition(
+        "IC5803",
+        "warning",
+        "published URL is redirected",
+        "the published URL {url} only redirects to HTTPS, and many clients do not repeat a POST",
+        'set ingress.urlScheme to "https"',
+    ),
+    FindingDefinition(
         "IC5601",
         "warning",
         "ingress class annotation ignored",

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import cache
 
-from ingressctl.core.kinds import Resource
+from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.world import Kind
 from ingressctl.plan.kinds import RESOURCES
 from ingressctl.sources import registry
@@ -59,13 +59,15 @@ def resolve(name: str) -> tuple[Resource, ...]:
     """Return the resources that a name refers to, most common first.
 
     Accepts ``vs``, ``VirtualService``, ``virtualservices`` and
-    ``virtualservice.networking.istio.io``.
+    ``virtualservice.networking.istio.io``. Secrets have no name, so that no command prints them.
     """
     plain, _, group = name.lower().partition(".")
     return tuple(
         resource
         for resource in ALL_RESOURCES
-        if plain in _list_aliases(resource) and group in ("", resource.group)
+        if plain in _list_aliases(resource)
+        and group in ("", resource.group)
+        and resource.identity != SECRET
     )
 
 

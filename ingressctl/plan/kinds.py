@@ -22,6 +22,7 @@ _GATEWAY = ("v1", "v1beta1")
 RESOURCES: tuple[Resource, ...] = (
     Resource("", "ConfigMap", "configmaps", ("v1",)),
     Resource("", "Namespace", "namespaces", ("v1",), namespaced=False),
+    Resource("", "Secret", "secrets", ("v1",)),
     Resource("", "Service", "services", ("v1",)),
     Resource("apps", "Deployment", "deployments", ("v1",)),
     Resource("discovery.k8s.io", "EndpointSlice", "endpointslices", ("v1",)),

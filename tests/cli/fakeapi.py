@@ -141,6 +141,8 @@ class FakeApi:
         if self.only_in and namespace != self.only_in:
             return 403, {"kind": "Status", "message": f"{plural} is forbidden"}
         found = [obj for obj in self.objects if _matches(obj, group, plural, namespace)]
+        for selector in parse_qs(parts.query).get("fieldSelector", ()):
+            found = [obj for obj in found if selector in _list_fields(obj)]
         start = int(parse_qs(parts.query).get("continue", ["0"])[0])
         end = start + self.page
         meta = {"resourceVersion": "100"}
@@ -161,6 +163,10 @@ def _group(name: str) -> dict[str, Any]:
         for version in resource.versions
     }
     return {"name": name, "versions": [{"version": version} for version in sorted(versions)]}
+
+
+def _list_fields(obj: Mapping[str, Any]) -> tuple[str, ...]:
+    return (f"metadata.name={obj['metadata']['name']}", f"type={obj.get('type')}")
 
 
 def _matches(obj: Mapping[str, Any], group: str, plural: str, namespace: str | None) -> bool:

@@ -13,6 +13,7 @@ from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import SECRET
 from ingressctl.core.outcome import Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, World
@@ -23,11 +24,11 @@ from ingressctl.sources import registry
 
 if TYPE_CHECKING:
     from ingressctl.cluster.client.connection import KubeOptions
-    from ingressctl.cluster.client.lister import AccessDenial, ListRequest
+    from ingressctl.cluster.client.lister import AccessDenial, ListRequest, ListResult
 
 HPA = "HorizontalPodAutoscaler"
-SKIPPED_KINDS = frozenset({"EndpointSlice", HPA})
-"""Kinds that do not affect routes and are not listed by default."""
+SKIPPED_KINDS = frozenset({"EndpointSlice", "Secret", HPA})
+"""Kinds that are not listed by default. `tls_secrets` reads the Secrets that routes need."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,18 +84,10 @@ def read(
 
     `with_descendants` also lists Pods, Revisions and similar kinds in `namespace`.
     """
-    from ingressctl.cluster.client import connection, lister
+    from ingressctl.cluster.client import lister
 
-    seconds = parse_duration(base.request_timeout)
     queries = (*_build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
-    try:
-        result = lister.list_objects(
-            queries, to_kubeconfig_selection(base), seconds=seconds, default_namespace=namespace
-        )
-    except connection.ClusterAccessError as error:
-        raise CommandError.of(
-            str(error), "check the kubeconfig and network, or work offline with --against none"
-        ) from None
+    result = list_objects(queries, base, namespace)
     report_forbidden(result.refused, printer)
     world = World.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
@@ -111,6 +104,23 @@ def read(
     )
 
 
+def list_objects(
+    queries: Iterable[ListRequest], base: options.BaselineFlags, namespace: str = ""
+) -> ListResult:
+    """Run queries, falling back to `namespace` where RBAC requires it. Raises CommandError."""
+    from ingressctl.cluster.client import connection, lister
+
+    seconds = parse_duration(base.request_timeout)
+    try:
+        return lister.list_objects(
+            queries, to_kubeconfig_selection(base), seconds=seconds, default_namespace=namespace
+        )
+    except connection.ClusterAccessError as error:
+        raise CommandError.of(
+            str(error), "check the kubeconfig and network, or work offline with --against none"
+        ) from None
+
+
 def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
     """Mark the inputs that `read` does not list, such as Secrets. They may well exist."""
     scopes = {query.resource.identity: query.namespaces for query in _build_queries(settings)}
@@ -120,7 +130,7 @@ def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
         if ref[:2] not in scopes or (scopes[ref[:2]] and ref.namespace not in scopes[ref[:2]])
     )
     notices = overlaid.notices
-    if known := sorted(ref for ref in unread if kinds.is_known(ref[:2])):
+    if known := sorted(ref for ref in unread if kinds.is_known(ref[:2]) and ref[:2] != SECRET):
         more = f" and {len(known) - 1} more" if known[1:] else ""
         text = f"{known[0]}{more}: not used for routing, so not compared with the cluster"
         notices += (Diagnostic(text, "", Origin("inputs")),)

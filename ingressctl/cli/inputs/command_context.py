@@ -15,7 +15,13 @@ from typing import get_args
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import options, plugins, suggestions, templates
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_reader, config_location, git_base, manifest_files
+from ingressctl.cli.inputs import (
+    cluster_reader,
+    config_location,
+    git_base,
+    manifest_files,
+    tls_secrets,
+)
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
@@ -104,8 +110,17 @@ def build(
         *build_overrides(reconcile_flags, baseline, sources.documents, settings),
     )
     namespace = input_flags.namespace or baseline.namespace or "default"
+    is_explicit = bool(input_flags.namespace)
+    on_cluster = not (baseline.is_directory or baseline.is_empty)
+    if on_cluster:
+        inputs, _ = overlay.default_namespaces(
+            documents, namespace=namespace, is_explicit=is_explicit
+        )
+        objects = (item.obj for item in inputs)
+        baseline = tls_secrets.add_to_baseline(baseline, objects, base, settings, printer)
+        settings = replace(settings, listed=baseline.listed)
     overlaid = overlay.build(
-        baseline.world, documents, namespace=namespace, is_explicit=bool(input_flags.namespace)
+        baseline.world, documents, namespace=namespace, is_explicit=is_explicit
     )
     now = datetime.now(UTC)
     if on_commit:
@@ -114,7 +129,7 @@ def build(
         )
     elif baseline.is_directory:
         overlaid = add_base_routes(overlaid, settings, now, providers, whole=whole)
-    elif not baseline.is_empty:
+    elif on_cluster:
         overlaid = cluster_reader.mark_unread(overlaid, settings)
     printer.print_notices((*sources.notices, *overlaid.notices))
     # Offline, a missing ConfigMap is normal and shares one notice with the assumed readiness.
@@ -134,7 +149,6 @@ def build(
         printer.info(f"notice: no {CONFIG_MAP} in the input; assuming KServe's defaults{ready}")
     elif settings.fresh:
         report_assumed_ready(overlaid, printer)
-    on_cluster = not (baseline.is_directory or baseline.is_empty)
     return CommandContext(
         overlaid,
         settings,

@@ -37,6 +37,7 @@ class ListRequest:
 
     resource: Resource
     namespaces: tuple[str, ...] = ()
+    field_selector: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,14 +174,16 @@ async def _list_kind(
     refused: list[AccessDenial] = []
     for namespace in namespaces:
         try:
-            objects += await reader.list_objects(resource, version, namespace)
+            objects += await reader.list_objects(
+                resource, version, namespace, request.field_selector
+            )
         except ApiStatusError as error:
             if error.status == NOT_FOUND:
                 return KindResult(absent=True)
             if error.status != FORBIDDEN:
                 raise
             fallback = await _list_fallback(
-                reader, resource, version, "" if namespace else default_namespace
+                reader, request, version, "" if namespace else default_namespace
             )
             objects += fallback or ()
             fallback_namespace = default_namespace if fallback is not None else ""
@@ -189,13 +192,15 @@ async def _list_kind(
 
 
 async def _list_fallback(
-    reader: ApiReader, resource: Resource, version: str, default_namespace: str
+    reader: ApiReader, request: ListRequest, version: str, default_namespace: str
 ) -> list[Raw] | None:
     """List one namespace after a cluster-wide denial, or return None if that is denied."""
-    if not (default_namespace and resource.namespaced):
+    if not (default_namespace and request.resource.namespaced):
         return None
     try:
-        return await reader.list_objects(resource, version, default_namespace)
+        return await reader.list_objects(
+            request.resource, version, default_namespace, request.field_selector
+        )
     except ApiStatusError as error:
         if error.status != FORBIDDEN:
             raise

@@ -54,30 +54,35 @@ class ApiReader:
             for group in body.get("groups") or ()
         }
 
-    async def list_objects(self, resource: Resource, version: str, namespace: str) -> list[Raw]:
+    async def list_objects(
+        self, resource: Resource, version: str, namespace: str, field_selector: str = ""
+    ) -> list[Raw]:
         """List a kind in a namespace ("" for all). Raises ApiStatusError."""
-        return (await self.list_with_version(resource, version, namespace))[0]
+        return (await self.list_with_version(resource, version, namespace, field_selector))[0]
 
     async def list_with_version(
-        self, resource: Resource, version: str, namespace: str
+        self, resource: Resource, version: str, namespace: str, field_selector: str = ""
     ) -> tuple[list[Raw], str]:
         """List a kind and return the resourceVersion to watch from. Raises ApiStatusError."""
-        items, resource_version = await self._list(resource.path(version, namespace))
+        query = {"fieldSelector": field_selector} if field_selector else {}
+        items, resource_version = await self._list(resource.path(version, namespace), query)
         type_meta = {"apiVersion": resource.api_version(version), "kind": resource.kind}
         return [{**type_meta, **item} for item in items], resource_version
 
-    async def _list(self, path: str) -> tuple[list[dict[str, Any]], str]:
+    async def _list(self, path: str, query: Mapping[str, str]) -> tuple[list[dict[str, Any]], str]:
         """Fetch all pages, restarting once if the continue token expires."""
         try:
-            return await self._fetch_pages(path)
+            return await self._fetch_pages(path, query)
         except ApiStatusError as error:
             if error.status != GONE:
                 raise
-            return await self._fetch_pages(path)
+            return await self._fetch_pages(path, query)
 
-    async def _fetch_pages(self, path: str) -> tuple[list[dict[str, Any]], str]:
+    async def _fetch_pages(
+        self, path: str, selectors: Mapping[str, str]
+    ) -> tuple[list[dict[str, Any]], str]:
         items: list[dict[str, Any]] = []
-        query: dict[str, str] = {"limit": str(PAGE_SIZE)}
+        query = {**selectors, "limit": str(PAGE_SIZE)}
         while True:
             body = await self._get(path, query)
             items.extend(body.get("items") or ())

@@ -17,6 +17,7 @@ from ingressctl.plan import registry
 from ingressctl.plan.checks import (
     backend_refs,
     backends,
+    certificates,
     finding_report,
     gateways,
     inputs,
@@ -32,6 +33,7 @@ CHECKS: tuple[Check, ...] = (
     inputs.check,
     gateways.check,
     listeners.check,
+    certificates.check,
     shadowing.check,
     backends.check,
     backend_refs.check,

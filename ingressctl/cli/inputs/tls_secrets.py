@@ -1,0 +1,67 @@
+"""Read the TLS Secrets that gateways and routes refer to, and no other Secrets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from ingressctl.api import dns
+from ingressctl.api.formats import certificates
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cli import options
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.checks import get_spec
+from ingressctl.plan import kinds
+from ingressctl.plan.routing import tls_listeners
+
+MAX_NAMED_READS = 50
+"""Above this number of references, one list of all TLS Secrets replaces the single reads."""
+
+
+def add_to_baseline(
+    baseline: BaseSnapshot,
+    inputs: Iterable[Raw],
+    flags: options.BaselineFlags,
+    settings: Settings,
+    printer: Printer,
+) -> BaseSnapshot:
+    """Return a cluster's snapshot with the Secrets that it or the inputs refer to.
+
+    Secrets count as listed if none of them was forbidden. Raises CommandError.
+    """
+    from ingressctl.cluster.client.lister import ListRequest
+
+    world = baseline.world.overlay(inputs)
+    missing = set(filter(_is_valid, tls_listeners.list_referenced_secrets(world, settings)))
+    if not missing:
+        return baseline
+    resource = kinds.BY_IDENTITY[SECRET]
+    secrets: list[Raw] = []
+    # A KIngress's Secret may also have copies beside its gateways.
+    if len(missing) > MAX_NAMED_READS or any(
+        get_spec(obj).get("tls") for obj in world.list(KNATIVE_INGRESS)
+    ):
+        request = ListRequest(resource, field_selector=f"type={certificates.SECRET_TYPE}")
+        secrets += cluster_reader.list_objects([request], flags).objects
+        missing -= set(map(ref_of, secrets))
+    requests = [
+        ListRequest(resource, (ref.namespace,), f"metadata.name={ref.name}")
+        for ref in sorted(missing)
+    ]
+    result = cluster_reader.list_objects(requests, flags)
+    if result.refused:
+        namespaces = ", ".join(sorted({denial.namespace for denial in result.refused}))
+        printer.info(f"notice: no permission to read the TLS Secrets in {namespaces}")
+    return replace(
+        baseline,
+        world=baseline.world.overlay((*secrets, *result.objects)),
+        listed=baseline.listed if result.refused else baseline.listed | {SECRET},
+    )
+
+
+def _is_valid(ref: Ref) -> bool:
+    return not (dns.label_fault(ref.namespace) or dns.subdomain_fault(ref.name))

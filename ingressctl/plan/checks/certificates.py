@@ -1,0 +1,168 @@
+"""Check that a certificate covers every public host that is served over HTTPS.
+
+A certificate's names come from its Secret, or from the cert-manager Certificate that will create
+the Secret. If the snapshot has neither, the certificate is assumed to cover its listener's hosts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property
+
+from ingressctl.api.formats import certificates
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
+from ingressctl.core.model import Entry, Route
+from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.ports import get_traits
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.core.table import host_matches
+from ingressctl.core.world import Reads
+from ingressctl.plan.routing import tls_listeners
+from ingressctl.plan.routing.tls_listeners import TlsListener
+
+CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report hosts without a certificate, and the unusable Secrets of the others."""
+    coverage = _Coverage(context)
+    for owner, result in context.steps.items():
+        for gateway, hosts in coverage.find_uncovered(result.outcome).items():
+            yield Finding.of("IC5801", owner, gateway=gateway, hosts=", ".join(hosts))
+    yield from coverage.secret_findings
+
+
+class _Coverage:
+    """Matches hosts against certificates, reading each gateway and Secret once."""
+
+    def __init__(self, context: CheckContext) -> None:
+        self._context = context
+        self._listeners: dict[tuple[str, Entry], tuple[TlsListener, ...] | None] = {}
+        self._names: dict[Ref, tuple[str, ...] | None] = {}
+        self.secret_findings: list[Finding] = []
+
+    def find_uncovered(self, outcome: Outcome) -> Mapping[str, list[str]]:
+        """Return one owner's hosts that lack a certificate, by gateway."""
+        uncovered: dict[str, set[str]] = {}
+        for route in outcome.routes:
+            for entry, hosts in _list_public_hosts(route).items():
+                listeners = self._list_listeners(outcome.provider, entry)
+                if listeners is None or not _expects_https(route, listeners, outcome):
+                    continue
+                if route is outcome.routes[0]:
+                    hosts.extend(_list_knative_hosts(outcome, self._context.reads))
+                missing = (host for host in hosts if not self._is_covered(host, route, listeners))
+                uncovered.setdefault(entry.name or "default", set()).update(missing)
+        return {gateway: sorted(hosts) for gateway, hosts in uncovered.items() if hosts}
+
+    def _list_listeners(self, provider: str, entry: Entry) -> tuple[TlsListener, ...] | None:
+        """Return a gateway's HTTPS listeners, or None if the gateway is not in the snapshot."""
+        if (provider, entry) not in self._listeners:
+            self._listeners[provider, entry] = self._read_listeners(provider, entry)
+        return self._listeners[provider, entry]
+
+    def _read_listeners(self, name: str, entry: Entry) -> tuple[TlsListener, ...] | None:
+        world, provider = self._context.world, self._context.reads.providers.get(name)
+        if provider is not None and not provider.kinds:
+            secrets = tls_listeners.list_gateway_certificates(world, self._context.settings)
+            return (TlsListener(("*",), secrets),) if secrets else ()
+        kinds = get_traits(provider).gateway_kinds
+        if not kinds:
+            return ()
+        namespace, _, gateway_name = entry.name.rpartition("/")
+        gateway = world.get(Ref(*kinds[0], namespace, gateway_name))
+        return None if gateway is None else tls_listeners.list_listeners(gateway, world)
+
+    def _is_covered(self, host: str, route: Route, listeners: Iterable[TlsListener]) -> bool:
+        for tls in route.tls:
+            if host in tls.hosts:
+                secret = Ref(*SECRET, tls.namespace or route.ref.namespace, tls.secret)
+                return self._may_cover(secret, host)
+        listener = _select_listener(host, listeners)
+        return listener is not None and (
+            not listener.secrets or any(self._may_cover(ref, host) for ref in listener.secrets)
+        )
+
+    def _may_cover(self, secret: Ref, host: str) -> bool:
+        if secret not in self._names:
+            self._names[secret] = self._read_names(secret)
+        names = self._names[secret]
+        return names is None or certificates.is_covered(host, names)
+
+    def _read_names(self, ref: Ref) -> tuple[str, ...] | None:
+        """Return the names in a certificate, or None if they are unknown."""
+        if ref in self._requested_names:
+            return self._requested_names[ref]
+        secret = self._context.world.get(ref)
+        if secret is None:
+            if SECRET in self._context.settings.listed:
+                self.secret_findings.append(Finding.of("IC5802", ref, text="it does not exist"))
+            return None
+        try:
+            return certificates.parse_secret(secret).dns_names
+        except certificates.CertificateError as error:
+            self.secret_findings.append(Finding.of("IC5802", ref, text=str(error)))
+            return None
+
+    @cached_property
+    def _requested_names(self) -> Mapping[Ref, tuple[str, ...]]:
+        """The names that cert-manager Certificates request, by Secret."""
+        requested = {}
+        for obj in self._context.world.list(CERT_MANAGER_CERTIFICATE):
+            spec = get_spec(obj)
+            if isinstance(spec, dict) and isinstance(spec.get("dnsNames"), list):
+                secret = Ref(*SECRET, ref_of(obj).namespace, str(spec.get("secretName")))
+                requested[secret] = tuple(str(name).lower() for name in spec["dnsNames"])
+        return requested
+
+
+def _list_public_hosts(route: Route) -> Mapping[Entry, list[str]]:
+    hosts: dict[Entry, list[str]] = {}
+    for group in route.groups:
+        names = [host.name for host in group.hosts if host.reach == "public" and host.name != "*"]
+        for entry in group.entries:
+            if entry.reach == "public" and not group.dead:
+                hosts.setdefault(entry, []).extend(names)
+    return hosts
+
+
+def _expects_https(route: Route, listeners: tuple[TlsListener, ...], outcome: Outcome) -> bool:
+    """An https URL alone is no evidence, because a load balancer in front may terminate TLS."""
+    return bool(
+        route.tls or route.https_redirect or (listeners and "url" in (outcome.status or ()))
+    )
+
+
+def _select_listener(host: str, listeners: Iterable[TlsListener]) -> TlsListener | None:
+    """Return the listener that SNI selects: an exact name first, then the longest wildcard."""
+    matches = [
+        ((pattern == host, len(pattern)), listener)
+        for listener in listeners
+        for pattern in listener.hosts
+        if host_matches(pattern, host)
+    ]
+    return max(matches, key=lambda match: match[0])[1] if matches else None
+
+
+def _list_knative_hosts(outcome: Outcome, reads: Reads) -> list[str]:
+    """Return the component and tag hosts that Knative serves, unless it issues certificates."""
+    services = [child.body for child in outcome.children if child.ref[:2] == KNATIVE_SERVICE]
+    try:
+        if not services or knative_hosts.load_network_config(reads).tls:
+            return []
+        return [host for service in services for host in _iter_service_hosts(service, reads)]
+    except (ConfigError, naming.NameFault):  # reported by other checks
+        return []
+
+
+def _iter_service_hosts(service: Raw, reads: Reads) -> Iterator[str]:
+    ref, labels, annotations = ref_of(service), labels_of(service), annotations_of(service)
+    if knative_hosts.is_local(labels, reads=reads):
+        return
+    for tag in {"", *(target.get("tag", "") for target in get_spec(service).get("traffic") or ())}:
+        yield knative_hosts.render_host(
+            ref.name, ref.namespace, labels=labels, annotations=annotations, reads=reads, tag=tag
+        )

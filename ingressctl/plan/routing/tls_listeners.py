@@ -1,0 +1,108 @@
+"""Find the HTTPS listeners of gateways, and the TLS Secrets that a snapshot refers to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.core.kinds import GATEWAY, ISTIO_GATEWAY, KNATIVE_INGRESS, SECRET, SERVICE
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads, World
+from ingressctl.providers.gateway_api import listeners
+from ingressctl.sources import registry
+from ingressctl.sources.kserve.common import configuration
+
+
+class TlsListener(Value, frozen=True):
+    """The host patterns of an HTTPS listener. `secrets` is empty if it uses other credentials."""
+
+    hosts: tuple[str, ...]
+    secrets: tuple[Ref, ...]
+
+
+def list_listeners(gateway: Raw, world: World) -> tuple[TlsListener, ...]:
+    """Return the HTTPS listeners of an Istio or Gateway API Gateway."""
+    is_istio = ref_of(gateway)[:2] == ISTIO_GATEWAY
+    return tuple((_iter_istio_servers if is_istio else _iter_listeners)(gateway, world))
+
+
+def list_gateway_certificates(world: World, settings: Settings) -> tuple[Ref, ...]:
+    """Return the Secrets of the Envoy gateway."""
+    names = _load_ingress(world, settings).gatewayCertificates
+    return tuple(Ref(*SECRET, *name.split("/")) for name in names)
+
+
+def list_referenced_secrets(world: World, settings: Settings) -> set[Ref]:
+    """Return the TLS Secrets of all gateways and routes."""
+    found = set(list_gateway_certificates(world, settings))
+    for gateway in (*world.list(ISTIO_GATEWAY), *world.list(GATEWAY)):
+        found.update(ref for listener in list_listeners(gateway, world) for ref in listener.secrets)
+    for ingress in world.list(KNATIVE_INGRESS):
+        found.update(
+            _build_ref(tls.get("secretNamespace") or ref_of(ingress).namespace, tls["secretName"])
+            for tls in get_spec(ingress).get("tls") or ()
+            if isinstance(tls, dict) and tls.get("secretName")
+        )
+    default = _load_ingress(world, settings).ingressTLSSecretName
+    for source in registry.PRIMARY:
+        for obj in world.list(source.resource.identity):
+            if name := annotations_of(obj).get(TLS_ANNOTATION, default):
+                found.add(_build_ref(ref_of(obj).namespace, name))
+    return found
+
+
+def _load_ingress(world: World, settings: Settings) -> configmaps.IngressConfig:
+    try:
+        return configuration.load_ingress(Reads(world, settings, providers={}))
+    except configmaps.ConfigError:  # reported by the configuration check
+        return configmaps.IngressConfig()
+
+
+def _build_ref(namespace: object, name: object) -> Ref:
+    return Ref(*SECRET, str(namespace), str(name))
+
+
+def _iter_listeners(gateway: Raw, world: World) -> Iterator[TlsListener]:
+    listener_sets = (
+        obj
+        for kind in listeners.LISTENER_SETS
+        for obj in world.list(kind)
+        if listeners.get_gateway_ref(obj) == ref_of(gateway)
+    )
+    for listener in listeners.merge(gateway, listener_sets):
+        if listener.protocol != "HTTPS" or listener.conflict:
+            continue
+        tls = listener.spec.get("tls")
+        references = tls.get("certificateRefs") if isinstance(tls, dict) else None
+        secrets = (
+            _build_ref(item.get("namespace") or listener.owner.namespace, item.get("name"))
+            for item in (references if isinstance(references, list) else ())
+            if isinstance(item, dict) and item.get("kind", "Secret") == "Secret"
+        )
+        yield TlsListener((listener.hostname,), tuple(secrets))
+
+
+def _iter_istio_servers(gateway: Raw, world: World) -> Iterator[TlsListener]:
+    for server in get_spec(gateway).get("servers") or ():
+        if str((server.get("port") or {}).get("protocol")).upper() != "HTTPS":
+            continue
+        name = (server.get("tls") or {}).get("credentialName")
+        hosts = tuple(str(host).rpartition("/")[2].lower() for host in server.get("hosts") or ())
+        namespace = _find_pod_namespace(gateway, world) if name else ""
+        yield TlsListener(hosts, (_build_ref(namespace, name),) if name else ())
+
+
+def _find_pod_namespace(gateway: Raw, world: World) -> str:
+    """Istio reads credentials from the namespace of the gateway's pods, not of the Gateway."""
+    selector = (get_spec(gateway).get("selector") or {}).items()
+    namespaces = [
+        ref_of(service).namespace
+        for service in world.list(SERVICE)
+        if selector and selector <= (get_spec(service).get("selector") or {}).items()
+    ]
+    own = ref_of(gateway).namespace
+    return namespaces[0] if namespaces and own not in namespaces else own

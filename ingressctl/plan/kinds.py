@@ -57,6 +57,7 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("inference.networking.x-k8s.io", "InferencePool", "inferencepools", ("v1alpha2",)),
     Resource("networking.k8s.io", "Ingress", "ingresses", ("v1",)),
     Resource("networking.k8s.io", "IngressClass", "ingressclasses", ("v1",), namespaced=False),
+    Resource("projectcontour.io", "HTTPProxy", "httpproxies", ("v1",)),
     Resource("autoscaling", "HorizontalPodAutoscaler", "horizontalpodautoscalers", ("v2",)),
     Resource("keda.sh", "ScaledObject", "scaledobjects", ("v1alpha1",)),
     Resource("route.openshift.io", "Route", "routes", ("v1",)),

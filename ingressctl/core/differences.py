@@ -603,6 +603,50 @@ TABLE: tuple[Difference, ...] = (
         "Unused pods waste resources.",
     ),
     Difference(
+        (Switch.ISTIO_PROBE_TLS_SERVERS,),
+        "net-istio does not probe the HTTPS servers that it creates for a KIngress.",
+        "Those servers are probed too.",
+        "A KIngress must not be Ready before its HTTPS URL works.",
+    ),
+    Difference(
+        (Switch.ISTIO_TRACK_SECRET_COPIES,),
+        "Deleting a KIngress makes net-istio delete every copy of its Secrets, including those "
+        "that others use. Copies of replaced Secrets are never deleted.",
+        "A copy is deleted when the last Gateway stops using it.",
+        "Deleting one service must not break HTTPS for another, or leave private keys behind.",
+    ),
+    Difference(
+        (Switch.ISTIO_SKIP_UNBOUND_RULES,),
+        "If config-istio has no local gateway, net-istio serves cluster-local rules on the public "
+        "gateways.",
+        "A rule is served only by the gateways of its visibility, and by the mesh.",
+        "A cluster-local host must not be reachable from outside.",
+    ),
+    Difference(
+        (Switch.ISTIO_PRUNE_GATEWAYS,),
+        "net-istio keeps a KIngress's Gateway after its TLS entries or redirect are removed.",
+        "Gateways that are no longer needed are deleted.",
+        "A leftover Gateway keeps redirecting the hosts to HTTPS.",
+    ),
+    Difference(
+        (Switch.ISTIO_SPARE_ACME_PATHS,),
+        "With httpOption Redirected, net-istio also redirects ACME HTTP-01 challenges.",
+        "Challenges are served over plain HTTP.",
+        "The redirect leads nowhere until the first certificate has been issued.",
+    ),
+    Difference(
+        (Switch.ISTIO_LOCAL_TLS_GATEWAY,),
+        "net-istio puts cluster-local HTTPS servers on the pods of the public gateways.",
+        "They are put on the pods of the local gateways.",
+        "In-cluster clients connect to the local gateway, which may be a separate Deployment.",
+    ),
+    Difference(
+        (Switch.ISTIO_VALIDATE_PRIVATE_KEY,),
+        "net-istio copies a TLS Secret without checking its private key.",
+        "A Secret with a missing, invalid or mismatched key sets a condition and is not copied.",
+        "The last good certificate must keep serving.",
+    ),
+    Difference(
         (Switch.GRAPH_REJECT_CYCLES,),
         "A cyclic graph is accepted; its first request never ends or crashes the router.",
         "Cycles, including those across graphs, are rejected at admission and router start-up. "
@@ -904,6 +948,19 @@ ALWAYS: tuple[Difference, ...] = (
         "An object with the same name and a different owner is overwritten.",
         "The object is left unchanged, and a condition and a finding name it.",
         "A new model must not take another application down.",
+    ),
+    Difference(
+        (Switch.ISTIO_OMIT_DISABLED_SERVER,),
+        "For a KIngress with TLS and an empty httpOption, net-istio adds a null Gateway server.",
+        "The Gateway has only its HTTPS servers.",
+        "A null server is invalid.",
+    ),
+    Difference(
+        (Switch.ISTIO_PROBE_CONFIGURED_SERVICE,),
+        "net-istio probes the first Service in any namespace whose labels match a Gateway's "
+        "selector.",
+        "The Service that config-istio names is probed.",
+        "An unrelated Service must not decide readiness.",
     ),
     Difference(
         (Switch.EXCLUSIVE_OBJECTS,),

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
 
-from ingressctl.api.admission import Admitted
+from ingressctl.api.admission import Admitted, Refusal
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Finding, Outcome
@@ -16,6 +16,7 @@ from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
 from ingressctl.core.source.permissions import PolicyRule
+from ingressctl.core.source.pod_mutation import PodMutator
 from ingressctl.core.world import Claimant, Reads, World
 
 
@@ -65,6 +66,10 @@ class Source:
 
     admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission for `resource` and the related kinds."""
+    find_spec_errors: Callable[[Raw, Reads], Iterable[Refusal]] | None = None
+    """Returns the errors for which `reconcile` rejects an object, so the webhook can deny it."""
+    pod_mutator: PodMutator | None = None
+    """Completes the pods of this source's workloads when they are created."""
     reports_type_errors: bool = False
     """Whether malformed objects reach the reconciler instead of being skipped."""
     checks: tuple[Check, ...] = ()

@@ -1,10 +1,13 @@
-"""Label selectors in kubectl syntax: `a=b,c!=d,e,!f,g in (x,y),h notin (z)`."""
+"""Label selectors, as objects or in kubectl syntax: `a=b,c!=d,e,!f,g in (x,y),h notin (z)`."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Literal
+
+import msgspec
 
 _NAME = r"(?:[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?"
 _VALUE = r"(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?"
@@ -49,6 +52,37 @@ class Selector:
 
 
 EVERYTHING = Selector()
+
+
+class _Expression(msgspec.Struct, frozen=True):
+    """An item of matchExpressions."""
+
+    key: str
+    operator: Literal["In", "NotIn", "Exists", "DoesNotExist"]
+    values: frozenset[str] | None = None
+
+    def __post_init__(self) -> None:
+        if bool(self.values) != (self.operator in ("In", "NotIn")):
+            raise ValueError("In and NotIn need values, and the other operators take none")
+
+
+class LabelSelector(msgspec.Struct, frozen=True, rename="camel", forbid_unknown_fields=True):
+    """Kubernetes' LabelSelector, which `msgspec.convert` validates."""
+
+    match_labels: dict[str, str] | None = None
+    match_expressions: tuple[_Expression, ...] | None = None
+
+    def compile(self) -> Selector:
+        """Return the equivalent selector."""
+        labels = (
+            _Requirement(key, frozenset({value}), negated=False)
+            for key, value in (self.match_labels or {}).items()
+        )
+        expressions = (
+            _Requirement(item.key, item.values or None, item.operator in ("NotIn", "DoesNotExist"))
+            for item in self.match_expressions or ()
+        )
+        return Selector((*labels, *expressions))
 
 
 def parse(text: str) -> Selector:

@@ -6,10 +6,12 @@ the host and gateways. CORS and HTTPS redirects apply only to the matches of pub
 
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
@@ -36,6 +38,9 @@ from ingressctl.core.world import Reads
 
 API_VERSION = "networking.istio.io/v1beta1"
 
+_REDIRECT_STATUS = 308
+"""Unlike 301, it makes clients repeat a POST with its body."""
+
 
 def build_virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
     """Return the VirtualService for a route that has at least one group."""
@@ -54,7 +59,7 @@ def _build_http_routes(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
         return
     public = _select_groups(route.groups, "public")
     if route.https_redirect and public:
-        yield _build_https_redirect(public, reads)
+        yield build_https_redirect(_iter_group_matches(public, reads), _REDIRECT_STATUS)
     yield from _build_forwarding_routes(_select_groups(route.groups, "local"), reads)
     policy = {"corsPolicy": _build_cors_policy(route.cors)} if route.cors else {}
     yield from (http | policy for http in _build_forwarding_routes(public, reads))
@@ -69,30 +74,30 @@ def _select_groups(groups: Iterable[Group], reach: Reach) -> list[Group]:
     ]
 
 
-def _build_https_redirect(groups: Iterable[Group], reads: Reads) -> dict[str, Any]:
-    """Redirect the plain HTTP requests that the groups' rules match, except ACME challenges.
+def build_https_redirect(matches: Iterable[Raw], status: int) -> dict[str, Any]:
+    """Return a route that redirects matching plain HTTP requests, except ACME challenges.
 
     Like a Gateway's `httpsRedirect`, this tests X-Forwarded-Proto, so that it does not loop behind
     a trusted load balancer that terminates TLS.
     """
-    matches = [
+    plain = [
         {
-            **entry,
-            "headers": {**entry.get("headers", {}), "x-forwarded-proto": {"exact": "http"}},
+            **match,
+            "headers": {**match.get("headers", {}), "x-forwarded-proto": {"exact": "http"}},
             "withoutHeaders": {":path": {"prefix": f"{ACME_PATH}/"}},
         }
-        for group in groups
-        for host in group.hosts
-        for match in _list_distinct_matches(group)
-        for entry in _build_matches(group, host, match, reads)
+        for match in matches
     ]
-    return {"name": "https-redirect", "match": matches, "redirect": {"scheme": "https"}}
+    redirect = {"scheme": "https", "redirectCode": status}
+    return {"name": "https-redirect", "match": plain, "redirect": redirect}
 
 
-def _list_distinct_matches(group: Group) -> tuple[Match, ...]:
-    """Return matches that cover the group's requests, and no other owner's on a shared host."""
-    matches = tuple(dict.fromkeys(match for rule in group.rules for match in rule.matches))
-    return ANY if ANY[0] in matches else matches
+def _iter_group_matches(groups: Iterable[Group], reads: Reads) -> Iterator[Raw]:
+    """Yield matches that cover the groups' requests, and no other owner's on a shared host."""
+    for group in groups:
+        distinct = dict.fromkeys(match for rule in group.rules for match in rule.matches)
+        for host, match in itertools.product(group.hosts, ANY if Match() in distinct else distinct):
+            yield from _build_matches(group, host, match, reads)
 
 
 def _build_cors_policy(policy: Cors) -> dict[str, Any]:

@@ -30,6 +30,7 @@ class GatewayServer:
     redirects: bool = False
     section: Literal["http", "tls", "tcp"] = "http"
     """The list of a VirtualService's routes that the server uses."""
+    needs_client_certificate: bool = False
 
     def can_bind(self, host: str, namespace: str) -> bool:
         """Return whether a VirtualService in `namespace` may bind the host to this server."""
@@ -86,7 +87,8 @@ def _parse_server(raw: dict[str, Any], namespace: str) -> GatewayServer:
     if tls.get("mode") in ("PASSTHROUGH", "AUTO_PASSTHROUGH"):
         return GatewayServer(number, "https", hosts, section="tls")
     if protocol == "HTTPS":
-        return GatewayServer(number, "https", hosts)
+        is_mutual = tls.get("mode") in ("MUTUAL", "ISTIO_MUTUAL")
+        return GatewayServer(number, "https", hosts, needs_client_certificate=is_mutual)
     return GatewayServer(number, "https" if protocol == "TLS" else "", hosts, section="tcp")
 
 

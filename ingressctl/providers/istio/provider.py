@@ -21,6 +21,7 @@ from ingressctl.core.ports import (
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.istio import emit, read
+from ingressctl.providers.istio.knative.adapter import IstioAdapter
 
 VIRTUAL_SERVICE: Kind = ("networking.istio.io", "VirtualService")
 
@@ -37,6 +38,7 @@ class Istio:
         in_cluster_split="mesh",
     )
     capabilities: frozenset[Capability] = EVERYTHING | EXTENDED
+    knative = IstioAdapter()
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
         """Return each route's VirtualService and, if it has an alias, its Service."""

@@ -40,14 +40,14 @@ def preflight(obj, entry, url, origin):
 def test_plain_http_is_redirected_and_https_is_served(url):
     obj = emit(https_redirect=True)
     plain = send(obj, PUBLIC, url)
-    assert (plain.rule.status, plain.location) == (301, f"https://{url}")
+    assert (plain.rule.status, plain.location) == (308, f"https://{url}")
     assert send(obj, PUBLIC, url, scheme="https").rule.status == 0
 
 
 def test_acme_challenges_are_not_redirected():
     obj = emit(https_redirect=True)
     assert get_destination(send(obj, PUBLIC, f"{HOST}/.well-known/acme-challenge/token")) == SPLIT
-    assert get_destination(send(obj, PUBLIC, f"{HOST}/.well-known/acme-challenges")) == 301
+    assert get_destination(send(obj, PUBLIC, f"{HOST}/.well-known/acme-challenges")) == 308
 
 
 def test_tls_terminated_by_a_load_balancer_is_not_redirected():

@@ -1,0 +1,137 @@
+"""The adapter that replaces net-istio."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET, VIRTUAL_SERVICE
+from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Translation
+from ingressctl.core.outcome import Finding
+from ingressctl.core.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio.knative import (
+    cleanup,
+    config,
+    probes,
+    tls_gateways,
+    virtual_services,
+)
+from ingressctl.providers.istio.knative.config import ConfiguredGateway, IstioConfig
+from ingressctl.providers.istio.knative.tls_gateways import TlsGateways
+from ingressctl.providers.istio.knative.virtual_services import GatewayNames
+
+
+class IstioAdapter:
+    """Serves KIngresses with VirtualServices, and with Gateways for TLS and redirects."""
+
+    ingress_class = ingresses.expand_class("istio")
+    access = Access(
+        owned=(VIRTUAL_SERVICE, ISTIO_GATEWAY),
+        shared=(ISTIO_GATEWAY, SECRET),
+        edited=(ISTIO_GATEWAY,),
+    )
+    rejects_conflicts = False
+
+    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+        """Translate a valid KIngress. Raises TranslationError or ConfigError."""
+        selected = config.load(reads).select(ingress.labels)
+        public = tls_gateways.build_public(ingress, selected, reads)
+        local = tls_gateways.build_local(ingress, selected, reads)
+        names = _bind(ingress, selected, public, local)
+        owned = [*public.owned, *local.owned]
+        return Translation(
+            objects=(
+                *owned,
+                *_keep_stale_gateways(ingress, selected, owned, reads),
+                *virtual_services.build_all(ingress, names, reads),
+            ),
+            shared=_collect_shared(ingress, selected, public, local, reads),
+            public=_get_load_balancer(selected.external),
+            private=_get_load_balancer(selected.local),
+            probes=tuple(
+                dict.fromkeys(
+                    (
+                        *probes.list_probes(
+                            ingress, EXTERNAL, selected.external, public.gateways, reads
+                        ),
+                        *probes.list_probes(
+                            ingress, CLUSTER_LOCAL, selected.local, local.gateways, reads
+                        ),
+                    )
+                )
+            ),
+            findings=(*public.findings, *_report_exposed_hosts(ingress, names, reads)),
+        )
+
+    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+        """Delete the KIngress's Secret copies, and its servers in the configured Gateways."""
+        try:
+            configured = config.load(reads)
+        except ConfigError:  # a typo in the ConfigMap must not block deletions
+            configured = config.parse({}, reads.settings)
+        return SharedChanges(
+            edits=tuple(cleanup.remove_legacy_servers(ingress, configured, reads)),
+            obsolete=cleanup.find_all_copies(ingress, configured, reads),
+        )
+
+
+def _bind(
+    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways
+) -> GatewayNames:
+    external = () if tls_gateways.replaces_public_gateways(ingress) else selected.external
+    return {
+        EXTERNAL: _list_names(external, public.gateways),
+        CLUSTER_LOCAL: _list_names(selected.local, local.gateways),
+    }
+
+
+def _list_names(configured: Iterable[ConfiguredGateway], created: Iterable[Raw]) -> list[str]:
+    names = {f"{ref.namespace}/{ref.name}" for ref in map(ref_of, created)}
+    return sorted(names.union(gateway.name for gateway in configured))
+
+
+def _keep_stale_gateways(
+    ingress: KIngress, selected: IstioConfig, desired: Iterable[Raw], reads: Reads
+) -> Iterator[Raw]:
+    """Yield the Gateways that net-istio would leave in place although they are not needed."""
+    if selected.is_mesh_only or reads.differs(Switch.ISTIO_PRUNE_GATEWAYS):
+        return
+    needed = set(map(ref_of, desired))
+    for stored in cleanup.list_owned_gateways(ingress, reads):
+        if ref_of(stored) not in needed:
+            yield tls_gateways.build_owned_gateway(
+                ingress, ref_of(stored).name, stored.get("spec") or {}
+            )
+
+
+def _collect_shared(
+    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reads
+) -> SharedChanges:
+    if selected.is_mesh_only:
+        return SharedChanges(obsolete=cleanup.find_all_copies(ingress, selected, reads))
+    copies = public.copies | local.copies
+    return SharedChanges(
+        objects=(*copies.values(), *map(SharedObject, public.wildcards)),
+        obsolete=cleanup.find_replaced_copies(ingress, selected, copies, reads),
+    )
+
+
+def _get_load_balancer(gateways: tuple[ConfiguredGateway, ...]) -> LoadBalancer:
+    """Return the first gateway's address, because Knative Serving accepts only one."""
+    return LoadBalancer(gateways[0].host) if gateways else LoadBalancer()
+
+
+def _report_exposed_hosts(ingress: KIngress, names: GatewayNames, reads: Reads) -> list[Finding]:
+    """Report a cluster-local rule without gateways, which Istio applies to the public ones."""
+    switch = Switch.ISTIO_SKIP_UNBOUND_RULES
+    if names[CLUSTER_LOCAL] or reads.differs(switch):
+        return []
+    hosts = ingress.list_hosts(CLUSTER_LOCAL)
+    if not (hosts and names[EXTERNAL] and ingress.list_hosts(EXTERNAL)):
+        return []
+    return [Finding.of("IC4501", ingress.owner.ref, host=hosts[-1], difference=switch)]

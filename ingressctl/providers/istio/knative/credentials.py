@@ -1,0 +1,99 @@
+"""Load the TLS Secrets of a KIngress, and decide under which name each gateway finds them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.api.formats import certificates
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import SECRET
+from ingressctl.core.kingress.adapter import TranslationError
+from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
+
+
+@dataclass(frozen=True, slots=True)
+class Credential:
+    """A TLS Secret and the name of its copies."""
+
+    secret: Raw
+    copy_name: str
+    wildcard_hosts: tuple[str, ...] = ()
+    """The names in a wildcard certificate, which one Gateway serves for all KIngresses."""
+    finding: Finding | None = None
+
+    def locate(self, namespace: str) -> Ref:
+        """Return the Secret that a gateway in `namespace` reads: the original or a copy."""
+        origin = ref_of(self.secret)
+        return origin if origin.namespace == namespace else Ref(*SECRET, namespace, self.copy_name)
+
+
+def load_local(ingress: KIngress, ref: Ref, reads: Reads) -> Credential:
+    """Load a Secret for cluster-local hosts. Raises TranslationError."""
+    secret = _get_secret(ref, reads)
+    if reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
+        try:
+            certificates.parse_secret(secret)
+        except certificates.CertificateError as error:
+            raise _invalid(ref, error) from None
+    return _build_exclusive(ingress, secret)
+
+
+def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reads: Reads) -> Credential:
+    """Load a Secret for the public gateways in `namespaces`. Raises TranslationError."""
+    secret = _get_secret(ref, reads)
+    exclusive = _build_exclusive(ingress, secret)
+    try:
+        hosts = _read_hosts(secret, reads)
+    except certificates.CertificateError as error:
+        if not _is_copied(exclusive, namespaces, reads):
+            raise _invalid(ref, error) from None
+        # Refusing it would protect nothing. This also lets redacted dumps be previewed.
+        name = f"{ref.namespace}/{ref.name}"
+        finding = Finding.of("IC4502", ingress.owner.ref, secret=name, problem=str(error))
+        return Credential(secret, exclusive.copy_name, finding=finding)
+    if not hosts[0].startswith("*."):
+        return exclusive
+    return Credential(secret, f"{ref.namespace}--{ref.name}-wildcard", hosts)
+
+
+def _get_secret(ref: Ref, reads: Reads) -> Raw:
+    secret = reads.get(ref)
+    if secret is None:
+        raise TranslationError(
+            "SecretNotFound",
+            f"unable to get the original secret {ref.namespace}/{ref.name}; "
+            "create it or correct spec.tls",
+        )
+    return secret
+
+
+def _build_exclusive(ingress: KIngress, secret: Raw) -> Credential:
+    return Credential(secret, f"{ingress.name}-{uid_of(secret)}")
+
+
+def _read_hosts(secret: Raw, reads: Reads) -> tuple[str, ...]:
+    if reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
+        hosts = certificates.parse_secret(secret).dns_names
+    else:
+        hosts = certificates.read_dns_names(secret)
+    if not hosts:
+        raise certificates.CertificateError(f"{certificates.CHAIN_FIELD} has no DNS names")
+    return hosts
+
+
+def _is_copied(credential: Credential, namespaces: list[str], reads: Reads) -> bool:
+    """Return whether every gateway already has a copy with the Secret's current content."""
+    origin, data = ref_of(credential.secret), credential.secret.get("data")
+    return all(
+        ref != origin and (copy := reads.get(ref)) is not None and copy.get("data") == data
+        for ref in map(credential.locate, namespaces)
+    )
+
+
+def _invalid(ref: Ref, error: certificates.CertificateError) -> TranslationError:
+    return TranslationError(
+        "InvalidSecret", f"failed to decode PEM data for secret {ref.namespace}/{ref.name}: {error}"
+    )

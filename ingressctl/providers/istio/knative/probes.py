@@ -1,0 +1,68 @@
+"""Choose the gateway ports and hosts to probe before a KIngress is Ready.
+
+Istio applies a VirtualService as a whole, so one host for each server is enough.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Visibility
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.kingress.adapter import Probe
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import gateways
+from ingressctl.providers.istio.gateways import GatewayServer
+from ingressctl.providers.istio.knative import tls_gateways
+from ingressctl.providers.istio.knative.config import ConfiguredGateway
+
+_DEFAULT_SERVER = GatewayServer(tls_gateways.HTTP_PORT, "http", (("*", "*"),))
+"""Assumed for a missing Gateway, so that failing probes keep the KIngress from being Ready."""
+
+
+def list_probes(
+    ingress: KIngress,
+    visibility: Visibility,
+    configured: Iterable[ConfiguredGateway],
+    created: Iterable[Raw],
+    reads: Reads,
+) -> Iterator[Probe]:
+    """Yield the probes for the `configured` gateways and the Gateways `created` on their pods."""
+    servers = [server for obj in created for server in gateways.list_servers(obj)]
+    if not reads.differs(Switch.ISTIO_PROBE_TLS_SERVERS):
+        servers = [server for server in servers if server.scheme == "http"]
+    is_replaced = visibility == EXTERNAL and tls_gateways.replaces_public_gateways(ingress)
+    for gateway in configured:
+        for server in servers if is_replaced else (*servers, *_list_servers(gateway, reads)):
+            if probe := _build_probe(ingress, visibility, gateway.service, server, reads):
+                yield probe
+
+
+def _list_servers(gateway: ConfiguredGateway, reads: Reads) -> tuple[GatewayServer, ...]:
+    stored = gateways.find(gateway.name, reads)
+    return gateways.list_servers(stored) if stored else (_DEFAULT_SERVER,)
+
+
+def _build_probe(
+    ingress: KIngress, visibility: Visibility, service: Ref, server: GatewayServer, reads: Reads
+) -> Probe | None:
+    hosts = ingress.list_hosts(visibility)
+    host = next((host for host in hosts if server.can_bind(host, ingress.namespace)), "")
+    port = _find_service_port(service, server.port, reads) if host else 0
+    if not port or server.needs_client_certificate:
+        return None
+    if server.scheme == "https":
+        return Probe((host,), service, port, "https")
+    is_redirected = server.redirects or (visibility == EXTERNAL and ingress.is_redirected)
+    return Probe((host,), service, port, accepts_redirect=is_redirected)
+
+
+def _find_service_port(ref: Ref, number: int, reads: Reads) -> int:
+    """Return the Service port that leads to a server, or 0. A server names either end of it."""
+    service = reads.get(ref)
+    if service is None:
+        return number
+    ports = (service.get("spec") or {}).get("ports") or ()
+    found = (item for key in ("port", "targetPort") for item in ports if item.get(key) == number)
+    return int(next(found, {}).get("port") or 0)

@@ -1,0 +1,220 @@
+"""Build the Gateways that terminate TLS for a KIngress or redirect it to HTTPS.
+
+A KIngress gets one Gateway for each gateway Service. A wildcard certificate gets one that all its
+KIngresses share, because Istio cannot serve one certificate from several servers over HTTP/2.
+"""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ingressctl.api import dns
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Tls, Visibility
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.kingress.adapter import TranslationError, read_config
+from ingressctl.core.outcome import Finding
+from ingressctl.core.shared_objects import SharedObject
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import emit
+from ingressctl.providers.istio.knative import credentials, secret_copies, virtual_services
+from ingressctl.providers.istio.knative.config import ConfiguredGateway, IstioConfig
+from ingressctl.providers.istio.knative.credentials import Credential
+
+HTTP_PORT = 80
+HTTPS_PORTS: Mapping[Visibility, int] = {EXTERNAL: 443, CLUSTER_LOCAL: 8444}
+
+
+@dataclass(slots=True)
+class TlsGateways:
+    """The Gateways for one visibility, and the Secrets that they need."""
+
+    owned: list[Raw] = field(default_factory=list)
+    wildcards: list[Raw] = field(default_factory=list)
+    copies: dict[Ref, SharedObject] = field(default_factory=dict)
+    findings: list[Finding] = field(default_factory=list)
+
+    @property
+    def gateways(self) -> list[Raw]:
+        """All Gateways."""
+        return self.owned + self.wildcards
+
+    def add_credential(self, credential: Credential, namespace: str) -> str:
+        """Copy the Secret to a gateway's namespace if necessary, and return its name there."""
+        target = credential.locate(namespace)
+        if target != ref_of(credential.secret):
+            self.copies[target] = secret_copies.build(credential.secret, target)
+        return target.name
+
+
+def replaces_public_gateways(ingress: KIngress) -> bool:
+    """Return whether the KIngress's own Gateways serve it instead of the configured ones."""
+    has_hosts = bool(ingress.list_hosts(EXTERNAL))
+    return has_hosts and (ingress.is_redirected or bool(ingress.select_tls(EXTERNAL)))
+
+
+def build_public(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGateways:
+    """Return the Gateways for public hosts. Raises TranslationError."""
+    if not (config.external and replaces_public_gateways(ingress)):
+        return TlsGateways()
+    entries = ingress.select_tls(EXTERNAL)
+    namespaces = [gateway.service.namespace for gateway in config.external]
+    loaded = {
+        entry.secret: credentials.load_public(ingress, entry.secret, namespaces, reads)
+        for entry in entries
+    }
+    exclusive = [
+        (one, loaded[one.secret]) for one in entries if not loaded[one.secret].wildcard_hosts
+    ]
+    result = TlsGateways(findings=[item.finding for item in loaded.values() if item.finding])
+    for service in _get_services(config.external, reads):
+        servers = _build_tls_servers(ingress, EXTERNAL, exclusive, service, result)
+        if servers := servers + _build_http_servers(ingress, reads):
+            result.owned.append(build_gateway(ingress, EXTERNAL, service, servers))
+        result.wildcards += [
+            _build_wildcard_gateway(item, service, result)
+            for item in loaded.values()
+            if item.wildcard_hosts
+        ]
+    return result
+
+
+def build_local(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGateways:
+    """Return the Gateways for cluster-local hosts. Raises TranslationError."""
+    result, entries = TlsGateways(), ingress.select_tls(CLUSTER_LOCAL)
+    gateways = config.local if reads.differs(Switch.ISTIO_LOCAL_TLS_GATEWAY) else config.external
+    if not (entries and gateways and _has_local_tls(reads)):
+        return result
+    loaded = [(entry, credentials.load_local(ingress, entry.secret, reads)) for entry in entries]
+    for service in _get_services(gateways, reads):
+        servers = _build_tls_servers(ingress, CLUSTER_LOCAL, loaded, service, result)
+        result.owned.append(build_gateway(ingress, CLUSTER_LOCAL, service, servers))
+    return result
+
+
+def build_gateway(
+    ingress: KIngress, visibility: Visibility, service: Raw, servers: Sequence[Raw]
+) -> Raw:
+    """Return the KIngress's Gateway for the pods of a gateway Service."""
+    ref = ref_of(service)
+    key = f"{ref.namespace}/{ref.name}{'-local' if visibility == CLUSTER_LOCAL else ''}"
+    suffix = f"-{_checksum(key)}"
+    name = _get_label(ingress)[: dns.LABEL_LIMIT - len(suffix)] + suffix
+    return build_owned_gateway(ingress, name, _build_spec(service, servers))
+
+
+def build_owned_gateway(ingress: KIngress, name: str, spec: Raw) -> Raw:
+    """Return a Gateway that the KIngress controls."""
+    metadata = {
+        "name": name,
+        "namespace": ingress.namespace,
+        "labels": {ingresses.INGRESS_LABEL: ingress.name},
+        "ownerReferences": [ingress.owner.reference()],
+    }
+    return _build_object(metadata, spec)
+
+
+def format_port_prefix(ingress: KIngress) -> str:
+    """Return the start of the port names of a KIngress's HTTPS servers."""
+    return f"{ingress.namespace}/{_get_label(ingress)}:"
+
+
+def get_port_name(server: Raw) -> str:
+    """Return the port name, which identifies a server within its Gateway."""
+    return str((server.get("port") or {}).get("name") or "")
+
+
+def _has_local_tls(reads: Reads) -> bool:
+    return (
+        read_config("config-network", reads).get("cluster-local-domain-tls", "").lower()
+        == "enabled"
+    )
+
+
+def _get_services(gateways: Iterable[ConfiguredGateway], reads: Reads) -> list[Raw]:
+    """Return the distinct Services. Raises TranslationError unless each of them selects pods."""
+    services = []
+    for ref in dict.fromkeys(gateway.service for gateway in gateways):
+        service = reads.get(ref)
+        if service is None or not (service.get("spec") or {}).get("selector"):
+            problem = "does not exist" if service is None else "has no selector"
+            raise TranslationError(
+                "GatewayServiceInvalid",
+                f"{ref} {problem}; config-istio must name the Service of the gateway's pods",
+            )
+        services.append(service)
+    return services
+
+
+def _build_tls_servers(
+    ingress: KIngress,
+    visibility: Visibility,
+    entries: Iterable[tuple[Tls, Credential]],
+    service: Raw,
+    result: TlsGateways,
+) -> list[Raw]:
+    servers = (
+        _build_https_server(
+            entry.hosts,
+            f"{format_port_prefix(ingress)}{index}",
+            HTTPS_PORTS[visibility],
+            result.add_credential(credential, ref_of(service).namespace),
+        )
+        for index, (entry, credential) in enumerate(entries)
+    )
+    return sorted(servers, key=get_port_name)
+
+
+def _build_http_servers(ingress: KIngress, reads: Reads) -> list[Raw]:
+    """Return the plain HTTP server, or nothing if an empty httpOption disables HTTP."""
+    if not ingress.http_option:
+        return []
+    server: dict[str, Any] = {
+        "hosts": list(ingress.list_hosts(EXTERNAL)),
+        "port": {"name": "http-server", "number": HTTP_PORT, "protocol": "HTTP"},
+    }
+    if ingress.is_redirected and not virtual_services.has_redirect_route(ingress, reads):
+        server["tls"] = {"httpsRedirect": True}
+    return [server]
+
+
+def _build_wildcard_gateway(credential: Credential, service: Raw, result: TlsGateways) -> Raw:
+    """Return the Gateway of a wildcard certificate, which is deleted with its Secret."""
+    secret, ref = owner_of(credential.secret), ref_of(service)
+    metadata = {
+        "name": f"wildcard-{_checksum(f'{secret.ref.name}-{ref.namespace}-{ref.name}'):x}",
+        "namespace": secret.ref.namespace,
+        "ownerReferences": [secret.reference()],
+    }
+    name = result.add_credential(credential, ref.namespace)
+    server = _build_https_server(credential.wildcard_hosts, "https", HTTPS_PORTS[EXTERNAL], name)
+    return _build_object(metadata, _build_spec(service, [server]))
+
+
+def _build_https_server(hosts: Iterable[str], name: str, port: int, credential_name: str) -> Raw:
+    return {
+        "hosts": list(hosts),
+        "port": {"name": name, "number": port, "protocol": "HTTPS"},
+        "tls": {"mode": "SIMPLE", "credentialName": credential_name},
+    }
+
+
+def _build_spec(service: Raw, servers: Sequence[Raw]) -> Raw:
+    return {"selector": dict(service["spec"]["selector"]), "servers": list(servers)}
+
+
+def _build_object(metadata: Raw, spec: Raw) -> Raw:
+    return {"apiVersion": emit.API_VERSION, "kind": "Gateway", "metadata": metadata, "spec": spec}
+
+
+def _get_label(ingress: KIngress) -> str:
+    """Return the KIngress's name, or its checksum if the name is not a DNS label."""
+    return str(_checksum(ingress.name)) if dns.label_fault(ingress.name) else ingress.name
+
+
+def _checksum(text: str) -> int:
+    return zlib.adler32(text.encode())

@@ -1,0 +1,163 @@
+"""Build the two VirtualServices of a KIngress: one for its gateways and one for the mesh."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ingressctl.api.knative import ingresses, names
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, KIngress, Path, Rule, Split, Visibility
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.kingress import routes
+from ingressctl.core.model import ACME_PATH
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import emit
+from ingressctl.providers.istio.gateways import MESH
+
+GatewayNames = Mapping[Visibility, Sequence[str]]
+"""The sorted ``namespace/name`` of the Gateways that serve each visibility."""
+
+_COPIED_LABELS = ("serving.knative.dev/route", "serving.knative.dev/routeNamespace")
+_REDIRECT_STATUS = 301
+
+
+def build_all(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> tuple[Raw, ...]:
+    """Return the VirtualServices that have hosts, including their probe routes."""
+    probed = ingress.with_probe_paths()
+    built = (build_for_mesh(probed, gateways, reads), build_for_gateways(probed, gateways, reads))
+    return tuple(obj for obj in built if obj)
+
+
+def build_for_mesh(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> Raw | None:
+    """Return the VirtualService for sidecars, or None if there is no cluster-local host."""
+    domain = reads.settings.cluster_domain
+    hosts: Collection[str] = {
+        host for host in _iter_hosts(ingress.rules) if host.endswith(f".svc.{domain}")
+    }
+    if not hosts:
+        return None
+    if gateways[CLUSTER_LOCAL]:
+        hosts = names.expand_hosts(hosts, domain)
+    http = [route for rule in ingress.rules for route in _build_routes(rule, hosts, [MESH], reads)]
+    return _build_object(ingress, "-mesh", hosts, http)
+
+
+def build_for_gateways(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> Raw | None:
+    """Return the VirtualService for gateways, or None if no rule has one."""
+    bound = [rule for rule in ingress.rules if rule.hosts and gateways[rule.visibility]]
+    if not bound:
+        return None
+    rules = bound if reads.differs(Switch.ISTIO_SKIP_UNBOUND_RULES) else ingress.rules
+    hosts = names.expand_hosts(_iter_hosts(rules), reads.settings.cluster_domain)
+    http = [
+        route
+        for rule in rules
+        for route in _build_routes(rule, hosts, gateways[rule.visibility], reads)
+    ]
+    if has_redirect_route(ingress, reads) and gateways[ingresses.EXTERNAL]:
+        http.insert(0, _build_redirect(ingress, gateways[ingresses.EXTERNAL], reads))
+    return _build_object(ingress, "-ingress", hosts, http)
+
+
+def has_redirect_route(ingress: KIngress, reads: Reads) -> bool:
+    """Return whether a route redirects to HTTPS, because a Gateway cannot exempt ACME paths."""
+    return (
+        ingress.is_redirected
+        and reads.differs(Switch.ISTIO_SPARE_ACME_PATHS)
+        and any(
+            path.path.startswith(ACME_PATH)
+            for rule in ingress.rules
+            if rule.hosts and not rule.is_local
+            for path in rule.paths
+        )
+    )
+
+
+def _iter_hosts(rules: Iterable[Rule]) -> Iterator[str]:
+    return (host for rule in rules for host in rule.hosts)
+
+
+def _build_object(
+    ingress: KIngress, suffix: str, hosts: Iterable[str], http: list[dict[str, Any]]
+) -> Raw:
+    labels = {key: ingress.labels[key] for key in _COPIED_LABELS if key in ingress.labels}
+    metadata: dict[str, Any] = {
+        "name": names.build_child_name(ingress.name, suffix),
+        "namespace": ingress.namespace,
+        "labels": {**labels, ingresses.INGRESS_LABEL: ingress.name},
+        "ownerReferences": [ingress.owner.reference()],
+    }
+    if ingress.annotations:
+        metadata["annotations"] = dict(ingress.annotations)
+    matches = (match for route in http for match in route["match"])
+    gateways = sorted({name for match in matches for name in match.get("gateways", ())})
+    return {
+        "apiVersion": emit.API_VERSION,
+        "kind": "VirtualService",
+        "metadata": metadata,
+        "spec": _drop_empty(hosts=sorted(hosts), gateways=gateways, http=http),
+    }
+
+
+def _build_routes(
+    rule: Rule, hosts: Collection[str], gateways: Sequence[str], reads: Reads
+) -> Iterator[dict[str, Any]]:
+    """Yield a route for each path, if the rule has one of the VirtualService's `hosts`."""
+    prefixes = _list_authority_prefixes((host for host in rule.hosts if host in hosts), reads)
+    for path in rule.paths if prefixes else ():
+        route = _drop_empty(
+            match=[_build_match(prefix, path, gateways) for prefix in prefixes],
+            route=[_build_destination(split, reads) for split in path.splits],
+            headers=_set_request_headers(path.append_headers),
+            rewrite=_drop_empty(authority=path.rewrite_host),
+        )
+        yield {**route, "retries": {}}  # an empty policy turns Istio's default retries off
+
+
+def _list_authority_prefixes(hosts: Iterable[str], reads: Reads) -> list[str]:
+    """Return the fewest prefixes that match the hosts with any port and in any short form."""
+    prefixes: list[str] = []
+    for host in sorted(hosts):
+        prefix = host.removesuffix(f".svc.{reads.settings.cluster_domain}")
+        if not prefix.startswith(tuple(prefixes)):
+            prefixes.append(prefix)
+    return sorted(prefixes)
+
+
+def _build_match(authority: str, path: Path, gateways: Sequence[str]) -> dict[str, Any]:
+    return _drop_empty(
+        gateways=list(gateways),
+        authority={"prefix": authority},
+        uri=_drop_empty(prefix=path.path),
+        headers={name: {"exact": match.exact} for name, match in path.headers.items()},
+    )
+
+
+def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
+    domain = reads.settings.cluster_domain
+    destination = {
+        "host": naming.internal_host(split.service_name, split.service_namespace, domain),
+        "port": _drop_empty(number=routes.resolve_port(split, reads)),
+    }
+    return _drop_empty(
+        destination=destination,
+        weight=split.percent,
+        headers=_set_request_headers(split.append_headers),
+    )
+
+
+def _build_redirect(ingress: KIngress, gateways: Sequence[str], reads: Reads) -> dict[str, Any]:
+    prefixes = _list_authority_prefixes(ingress.list_hosts(ingresses.EXTERNAL), reads)
+    matches = (_build_match(prefix, Path(), gateways) for prefix in prefixes)
+    return emit.build_https_redirect(matches, _REDIRECT_STATUS)
+
+
+def _set_request_headers(headers: Mapping[str, str]) -> dict[str, Any]:
+    return {"request": {"set": dict(headers)}} if headers else {}
+
+
+def _drop_empty(**fields: Any) -> dict[str, Any]:
+    """Omit empty and zero fields, as the protobuf JSON of net-istio's objects does."""
+    return {name: value for name, value in fields.items() if value}

@@ -940,6 +940,38 @@ TABLE: tuple[Difference, ...] = (
         "Unreachable nodes, ignored fields and always-true conditions produce warnings.",
         "They are usually mistakes.",
     ),
+    Difference(
+        (Switch.KOURIER_KEEP_SERVING,),
+        "Kourier silently skips a KIngress while any backend has no ready endpoint, even one that "
+        "gets 0% of the traffic.",
+        "A change waits only for backends that get traffic, and a condition names them. A KIngress "
+        "that is Ready stays served.",
+        "One failed revision must not take down the other hosts of a Route after a restart.",
+    ),
+    Difference(
+        (Switch.KOURIER_REQUIRE_SERVICE_PORT,),
+        "Kourier sends traffic to port 80 of the pods if the Service has no such port.",
+        "A condition names the missing port, and the previous routes stay active.",
+        "Traffic must not go to a port that the Service does not expose.",
+    ),
+    Difference(
+        (Switch.KOURIER_SELECTED_PORT_PROTOCOL,),
+        "Kourier uses HTTP/2 if any port of the Service is named http2 or h2c.",
+        "The name or appProtocol of the selected port decides.",
+        "A Service can have an HTTP/1.1 port beside a gRPC port.",
+    ),
+    Difference(
+        (Switch.KOURIER_PUBLIC_REDIRECT_ONLY,),
+        "Kourier also redirects ACME challenges, and public hosts on its internal port, to HTTPS.",
+        "Only the public port redirects, and never below /.well-known/acme-challenge/.",
+        "Certificates must be renewable, and the internal port has no public certificates.",
+    ),
+    Difference(
+        (Switch.KOURIER_ISOLATE_BAD_SECRET,),
+        "Kourier applies no change to a KIngress whose TLS Secret is missing or invalid.",
+        "The routes are applied, the last valid certificate is kept, and a condition says why.",
+        "The ACME challenge that would replace the Secret needs its route.",
+    ),
 )
 
 ALWAYS: tuple[Difference, ...] = (
@@ -980,6 +1012,27 @@ ALWAYS: tuple[Difference, ...] = (
         "Objects are written in every reconcile, even if they have not changed.",
         "Unchanged objects are not written.",
         "An idle cluster should cause no API writes.",
+    ),
+    Difference(
+        (Switch.KOURIER_INDEPENDENT_LISTENERS, "K-4"),
+        "Cluster-local TLS turns off the PROXY protocol on Kourier's public HTTPS port, and its "
+        "probe listener collides with the public one.",
+        "Each listener has its own settings, and probes use the ports that serve traffic.",
+        "A cluster-local certificate must not break public traffic.",
+    ),
+    Difference(
+        (Switch.KOURIER_DOCUMENTED_AUTHZ_KEYS,),
+        "Kourier ignores the documented key extauthz-pack-as-byte, and requires extauthz-protocol "
+        "although it documents a default.",
+        "Both spellings of the key work, and the protocol defaults to grpc.",
+        "The documented configuration should work.",
+    ),
+    Difference(
+        (Switch.KOURIER_CLUSTER_PER_PORT,),
+        "KIngresses that use one Service share a Kourier cluster, with the port and protocol of "
+        "any one of them.",
+        "Each port and protocol of a Service has its own cluster.",
+        "An annotation on one KIngress must not affect another.",
     ),
 )
 """Differences that cannot be switched off."""

@@ -782,9 +782,25 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
     FindingDefinition(
         "IC4202",
         "info",
-        "served without TLS",
-        "{hosts} is served over plain HTTP on this machine",
-        "use http:// URLs with `up`",
+        "TLS Secret not available",
+        "{secret} is not available, so {hosts} can be served over HTTPS only with a gateway "
+        "certificate",
+        "create the Secret; the controller must watch its namespace (--gateway-tls-namespace), and "
+        "`up` needs it in the files",
+    ),
+    FindingDefinition(
+        "IC4401",
+        "error",
+        "invalid TLS Secret",
+        "{secret} cannot be used: {text}",
+        "fix the Secret; until then Envoy keeps its last valid certificate",
+    ),
+    FindingDefinition(
+        "IC4402",
+        "warning",
+        "config-kourier setting ignored",
+        "{key} in config-kourier has no effect on the Envoy gateway",
+        "{remedy}",
     ),
     FindingDefinition(
         "IC7101",

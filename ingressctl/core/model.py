@@ -159,6 +159,8 @@ class Split(Value, frozen=True):
     cookie: str = ""
     subset: str = ""
     """The DestinationRule subset of a backend that was read from a VirtualService."""
+    protocol: Literal["", "http", "h2c", "https", "h2"] = ""
+    """How the envoy provider connects to the backend. "" detects it from the Service port."""
 
 
 class Retries(Value, frozen=True):

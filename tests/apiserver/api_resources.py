@@ -29,6 +29,10 @@ class Kind(NamedTuple):
 
 
 _OTHERS = (
+    *(
+        Kind("admissionregistration.k8s.io", kind, f"{kind.lower()}s", ("v1",), namespaced=False)
+        for kind in ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+    ),
     Kind("coordination.k8s.io", "Lease", "leases", ("v1",)),
     Kind("events.k8s.io", "Event", "events", ("v1",)),
     Kind("", "Secret", "secrets", ("v1",)),

@@ -120,11 +120,30 @@ def _default_predictor(service: Dict, spec: Dict, old: Raw | None, differs: Diff
     predictor = _as_dict(spec.get("predictor"))
     if predictor is None:
         return
+    _drop_superseded_model(predictor, old)
     _default_model(predictor, differs)
     _default_format_annotation(service, predictor, old, differs)
     if differs(Switch.DEFAULT_CANARY_MODEL):
         for canary in _as_dicts(spec.get("canary")):
             _default_model(_as_dict(canary.get("predictor")) or {}, differs)
+
+
+def _drop_superseded_model(predictor: Dict, old: Raw | None) -> None:
+    """Drop a stored `model` that was defaulted from a framework key, if such a key is set again.
+
+    Applying a manifest with a framework key a second time adds the key next to the stored `model`.
+    """
+    stored = _as_dict((_as_dict((old or {}).get("spec")) or {}).get("predictor")) or {}
+    model = _as_dict(stored.get("model"))
+    if model is None or model != predictor.get("model") or _has_framework_key(stored):
+        return
+    is_defaulted = _get_model_format(stored) in FRAMEWORKS and "runtime" not in model
+    if is_defaulted and _has_framework_key(predictor):
+        del predictor["model"]
+
+
+def _has_framework_key(predictor: Dict) -> bool:
+    return any(isinstance(predictor.get(key), dict) for key in FRAMEWORKS)
 
 
 def _default_model(predictor: Dict, differs: Differs) -> None:

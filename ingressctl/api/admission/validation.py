@@ -7,6 +7,7 @@ come first and suppress the other rules. Invalid input never raises.
 from __future__ import annotations
 
 import functools
+import itertools
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import graphs, runtimes, schema, services, updates
@@ -60,8 +61,10 @@ def _validate_service(
     stored = schema.parse(InferenceService, old)[0] if old is not None else None
     if stored is None:
         return tuple(services.validate(service, config=config, differs=differs, peers=peers))
-    check = functools.partial(services.validate, config=config, differs=differs, peers=tuple(peers))
-    return (*updates.validate(service, stored), *_drop_preexisting(check(service), check(stored)))
+    check = functools.partial(services.validate, config=config, differs=differs)
+    peers, old_peers = itertools.tee(peers)
+    errors = _drop_preexisting(check(service, peers=peers), check(stored, peers=old_peers))
+    return (*updates.validate(service, stored), *errors)
 
 
 def _is_terminating(obj: Raw) -> bool:
@@ -112,9 +115,9 @@ def _validate_graph(
     if spec is None:
         return errors
     stored = None if old is None else inferencegraphs.parse_lenient(old)
-    check = functools.partial(
-        graphs.validate_object, config=config, differs=differs, peers=tuple(peers)
-    )
+    check = functools.partial(graphs.validate_object, config=config, differs=differs)
     if old is None or stored is None:
-        return tuple(check(new, spec))
-    return tuple(_drop_preexisting(check(new, spec), check(old, stored)))
+        return tuple(check(new, spec, peers=peers))
+    peers, old_peers = itertools.tee(peers)
+    previous = check(old, stored, peers=old_peers)
+    return tuple(_drop_preexisting(check(new, spec, peers=peers), previous))

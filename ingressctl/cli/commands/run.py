@@ -12,7 +12,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from ingressctl.cli import diagnostics, label_selector, options, suggestions, xds_options
+from ingressctl.cli import (
+    diagnostics,
+    label_selector,
+    options,
+    suggestions,
+    webhook_options,
+    xds_options,
+)
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.core.ports import Provider
@@ -204,6 +211,7 @@ def command(
     scope: ScopeFlags,
     process: ProcessFlags,
     proxies: xds_options.XdsFlags,
+    webhooks: webhook_options.WebhookFlags,
     output_flags: options.OutputFlags,
 ) -> None:
     """Run the controller against a cluster.
@@ -219,6 +227,9 @@ def command(
     """
     with diagnostics.handle_errors(output_flags):
         plan = _build_config(reconcile_flags, provider_flags, scope, process)
+        plan = replace(
+            plan, webhook=webhook_options.build_options(webhooks, dry_run=process.dry_run)
+        )
         _run(plan, reach, process, xds_options.build_server(plan, proxies))
 
 

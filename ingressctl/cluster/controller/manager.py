@@ -1,7 +1,7 @@
 """Wire up `ingressctl run`: client, informers, leader election, controller, servers.
 
-Shutdown is ordered: reject new writes, let in-flight ones finish, release the Lease, then stop
-everything else. A second signal exits immediately.
+Shutdown is ordered: reject new writes, let in-flight ones finish, release the Lease, drain the
+webhooks, then stop everything else. A second signal exits immediately.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ import os
 import signal
 import socket
 import uuid
-from collections.abc import Coroutine, Iterator, Sequence
-from functools import cache
+from collections.abc import Callable, Coroutine, Iterator, Sequence
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from ingressctl.cluster.cache.informers import Informer
@@ -26,6 +26,7 @@ from ingressctl.cluster.controller.leader_election import LeaderElector
 from ingressctl.cluster.controller.manager_config import (
     ManagerConfig,
     RouteServer,
+    build_admission_config,
     build_options,
     list_watches,
     resolve_settings,
@@ -34,6 +35,9 @@ from ingressctl.cluster.controller.reconcile_loop import Controller
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.health import HealthServer
 from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.cluster.webhook.metrics import WebhookMetrics
+from ingressctl.cluster.webhook.service import AdmissionService
+from ingressctl.cluster.webhook.thread import AdmissionThread
 from ingressctl.plan import cache_filter, rbac
 
 if TYPE_CHECKING:
@@ -59,9 +63,11 @@ async def run(
     """Run the controller until a signal arrives. Raises ClusterAccessError or ListenError."""
     gc.set_threshold(*GC_THRESHOLDS)
     metrics = Metrics()
-    async with RestClient(kube_options, seconds=config.request_seconds) as client:
+    create_client = partial(RestClient, kube_options, seconds=config.request_seconds)
+    async with create_client() as client:
         client.observe = _build_request_counter(metrics, client.host)
-        await _Manager(config, client, metrics, route_server).run()
+        create_client = partial(create_client, observe=client.observe)
+        await _Manager(config, client, metrics, route_server, create_client).run()
 
 
 def _build_request_counter(metrics: Metrics, host: str) -> RequestObserver:
@@ -82,6 +88,7 @@ class _Manager:
         client: RestClient,
         metrics: Metrics,
         route_server: RouteServer | None,
+        create_client: Callable[[], RestClient],
     ) -> None:
         self._config = config
         self._client = client
@@ -122,6 +129,7 @@ class _Manager:
             route_sink=route_server,
         )
         self._informers = tuple(self._create_informers())
+        self._admission = self._create_admission(create_client)
         self._started = False
         self._catch_up_task: asyncio.Task[None] | None = None
 
@@ -165,6 +173,8 @@ class _Manager:
         if self._route_server is not None:
             yield self._route_server.serve()
             yield self._create_rotator(self._route_server).run()
+        if self._admission is not None:
+            yield self._admission.run()
         if self._config.resync:
             yield self._resync_periodically()
 
@@ -211,6 +221,13 @@ class _Manager:
             may_write=self._may_write,
             on_change=route_server.set_certificates,
         )
+
+    def _create_admission(self, create_client: Callable[[], RestClient]) -> AdmissionThread | None:
+        if self._config.webhook is None:
+            return None
+        config = build_admission_config(self._config, self._config.webhook, self._namespace)
+        service = AdmissionService(config, WebhookMetrics(self._metrics.registry))
+        return AdmissionThread(service, create_client)
 
     async def _resync_periodically(self) -> None:
         while True:
@@ -279,7 +296,8 @@ class _Manager:
 
     def _list_unready_reasons(self) -> Sequence[str]:
         proxies = self._route_server.unready if self._route_server is not None else ""
-        return [reason for reason in (self._describe_startup_wait(), proxies) if reason]
+        webhooks = self._admission.service.unready if self._admission is not None else ""
+        return [reason for reason in (self._describe_startup_wait(), proxies, webhooks) if reason]
 
     def _describe_startup_wait(self) -> str:
         """Return the reason why reconciling has not started, or "" once it has."""

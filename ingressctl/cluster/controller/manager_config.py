@@ -11,12 +11,16 @@ from ingressctl.cluster.cache.informers import InformerTiming
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
-from ingressctl.core.kinds import KNATIVE_SERVICE, Resource
+from ingressctl.cluster.webhook.options import WebhookOptions
+from ingressctl.cluster.webhook.service import AdmissionConfig
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, Resource
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import World
 from ingressctl.plan import rbac
+from ingressctl.plan.admission import registration
+from ingressctl.sources import registry
 
 
 class RouteServer(RouteSink, Protocol):
@@ -72,6 +76,13 @@ class ManagerConfig:
     timing: InformerTiming = field(default_factory=InformerTiming)
     lease_timing: LeaseTiming = field(default_factory=LeaseTiming)
     request_seconds: float = 30.0
+    webhook: WebhookOptions | None = None
+
+    @property
+    def mutates_pods(self) -> bool:
+        """Whether the pod webhook is served. Beside KServe, its webhook completes the pods."""
+        owns_workloads = "workloads" in self.settings.write and not self.settings.beside_kserve
+        return self.webhook is not None and owns_workloads
 
 
 def resolve_settings(config: ManagerConfig) -> Settings:
@@ -105,7 +116,10 @@ def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:
 def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
     """Return (resource, namespace, required label) for each watch; "" matches all."""
     features = rbac.select_features(
-        providers=config.providers, write=config.settings.write, knative=config.knative
+        providers=config.providers,
+        write=config.settings.write,
+        knative=config.knative,
+        pods=config.mutates_pods,
     )
     roles = rbac.list_roles(config.providers.values())
     labels: dict[tuple[Resource, str], str] = {}
@@ -118,6 +132,33 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
             else:
                 labels[resource, namespace] = ""
     return ((*key, label) for key, label in labels.items())
+
+
+def build_admission_config(
+    config: ManagerConfig, options: WebhookOptions, namespace: str
+) -> AdmissionConfig:
+    """Return the configuration of the enabled sources' webhooks, served from `namespace`.
+
+    Its watches are among the controller's, so they need no further permissions.
+    """
+    sources = [source for kind, source in registry.BY_KIND.items() if kind in config.sources]
+    cached = registration.list_cached_resources(sources)
+    config_maps = (CONFIG_MAP, config.settings.config_namespace)
+    return AdmissionConfig(
+        options=options,
+        settings=config.settings,
+        providers=config.providers,
+        sources=sources,
+        mutates_pods=config.mutates_pods,
+        own_namespace=namespace,
+        namespaces=config.namespaces,
+        watches=[
+            (resource, scope)
+            for resource, scope, _ in list_watches(config)
+            if resource in cached or (resource.identity, scope) == config_maps
+        ],
+        timing=config.timing,
+    )
 
 
 def _list_namespaces(

@@ -1,1 +1,1 @@
-"""Certificates for mutual TLS between the controller and its Envoy gateways."""
+"""Self-managed certificates for the xDS server and the admission webhooks."""

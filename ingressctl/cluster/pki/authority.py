@@ -1,4 +1,4 @@
-"""Issue and renew the certificates shared by the controller and its Envoys.
+"""Issue and renew the certificates of the xDS server, its Envoys and the webhook server.
 
 `renew_certificates` maps the current Secret data to the desired data. Server and client
 certificates are valid for a week, and a CA for a year. Three months before a CA expires, a second
@@ -28,11 +28,22 @@ CLOCK_SKEW = timedelta(hours=1)
 """Certificates are backdated by this much, because other machines' clocks may be behind."""
 
 SecretData = Mapping[str, bytes]
-_PEM_BLOCK = re.compile(rb"-----BEGIN [A-Z ]+-----.+?-----END [A-Z ]+-----\n?", re.DOTALL)
+_PEM_BLOCK = re.compile(rb"-----BEGIN [A-Z ]+-----.+?-----END [A-Z ]+-----", re.DOTALL)
 _EXTENDED_KEY_USAGES: Mapping[str, ObjectIdentifier] = {
     SERVER: ExtendedKeyUsageOID.SERVER_AUTH,
     CLIENT: ExtendedKeyUsageOID.CLIENT_AUTH,
 }
+
+
+@dataclass(frozen=True, slots=True)
+class Profile:
+    """What a Secret holds: a CA that is named after `purpose`, and a key pair for each role."""
+
+    purpose: str
+    roles: tuple[str, ...]
+
+
+XDS = Profile("xDS", (SERVER, CLIENT))
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +69,7 @@ class KeyPair:
 
 
 def renew_certificates(
-    data: SecretData, names: Sequence[str], now: datetime
+    data: SecretData, names: Sequence[str], now: datetime, profile: Profile = XDS
 ) -> dict[str, bytes] | None:
     """Return the new Secret data, or None if `data` is still current.
 
@@ -69,13 +80,13 @@ def renew_certificates(
     ]
     trusted = unexpired
     if not unexpired or unexpired[-1].certificate.not_valid_after_utc - now < CA_RENEW_BEFORE:
-        trusted = [*unexpired, _create_authority(now)]
+        trusted = [*unexpired, _create_authority(profile.purpose, now)]
     signer = _select_signer(trusted, now)
     desired = {
         CA_CERT: b"".join(pair.certificate_pem for pair in trusted),
         CA_KEY: b"".join(pair.key_pem for pair in trusted),
     }
-    for role in (SERVER, CLIENT):
+    for role in profile.roles:
         dns_names = tuple(names) if role == SERVER else ()
         leaf = _load_leaf(data, role)
         if leaf is None or not _is_current(leaf, signer, dns_names, now):
@@ -84,10 +95,15 @@ def renew_certificates(
     return desired if desired != dict(data) else None
 
 
-def is_complete(data: SecretData) -> bool:
-    """Return whether `data` has the CA bundle and the server and client key pairs."""
-    pairs = (f"{role}.{part}" for role in (SERVER, CLIENT) for part in ("crt", "key"))
+def is_complete(data: SecretData, profile: Profile = XDS) -> bool:
+    """Return whether `data` has the CA bundle and a key pair for each role."""
+    pairs = (f"{role}.{part}" for role in profile.roles for part in ("crt", "key"))
     return all(data.get(key) for key in (CA_CERT, *pairs))
+
+
+def split_pem(text: bytes) -> list[bytes]:
+    """Return the PEM blocks in `text`, each ending in a newline."""
+    return [block + b"\n" for block in _PEM_BLOCK.findall(text)]
 
 
 def _select_signer(trusted: Sequence[KeyPair], now: datetime) -> KeyPair:
@@ -104,7 +120,7 @@ def _load_authorities(data: SecretData) -> Iterator[KeyPair]:
     """Yield the stored CAs, oldest first."""
     try:
         certificates = x509.load_pem_x509_certificates(data.get(CA_CERT, b""))
-        keys = [_load_key(text) for text in _PEM_BLOCK.findall(data.get(CA_KEY, b""))]
+        keys = [_load_key(text) for text in split_pem(data.get(CA_KEY, b""))]
     except (ValueError, TypeError):
         return
     for certificate, key in zip(certificates, keys, strict=False):
@@ -151,10 +167,10 @@ def _get_dns_names(certificate: x509.Certificate) -> tuple[str, ...]:
     return tuple(extension.value.get_values_for_type(x509.DNSName))
 
 
-def _create_authority(now: datetime) -> KeyPair:
+def _create_authority(purpose: str, now: datetime) -> KeyPair:
     key = ec.generate_private_key(ec.SECP256R1())
     # Give each CA a distinct subject, so that an issuer lookup never picks the other one.
-    name = _build_subject(f"ingressctl xDS {now:%Y-%m-%dT%H:%M:%S}")
+    name = _build_subject(f"ingressctl {purpose} {now:%Y-%m-%dT%H:%M:%S}")
     builder = _create_builder(name, name, key, now, CA_LIFETIME)
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
     builder = builder.add_extension(_build_key_usage(is_ca=True), critical=True)

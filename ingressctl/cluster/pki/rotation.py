@@ -1,6 +1,6 @@
-"""Maintain the Secret that holds the xDS certificates.
+"""Maintain a Secret that holds a CA and the certificates that it signs.
 
-The leader renews the certificates and every replica reads them. The data is never logged.
+Replicas that may write renew the certificates, and all read them. The data is never logged.
 """
 
 from __future__ import annotations
@@ -41,6 +41,7 @@ class CertificateRotator:
         on_change: CertificateCallback,
         clock: Callable[[], datetime] = lambda: datetime.now(UTC),
         seconds: float = POLL_SECONDS,
+        profile: authority.Profile = authority.XDS,
     ) -> None:
         self._client = client
         self._root = f"/api/v1/namespaces/{namespace}/secrets"
@@ -50,6 +51,7 @@ class CertificateRotator:
         self._on_change = on_change
         self._clock = clock
         self._seconds = seconds
+        self._profile = profile
         self._last: Mapping[str, bytes] = {}
         self._last_error = ""
 
@@ -69,7 +71,7 @@ class CertificateRotator:
         stored = await self._read_secret()
         data = _decode_data(stored or {})
         renewed = (
-            authority.renew_certificates(data, self._hosts, self._clock())
+            authority.renew_certificates(data, self._hosts, self._clock(), self._profile)
             if self._may_write()
             else None
         )
@@ -81,7 +83,7 @@ class CertificateRotator:
                     raise
                 return  # another replica wrote first; the next sync reads its data
             data = renewed
-        if authority.is_complete(data) and data != self._last:
+        if authority.is_complete(data, self._profile) and data != self._last:
             self._last = data
             self._on_change(data, self._hosts[0])
 
@@ -115,7 +117,7 @@ class CertificateRotator:
         if text != self._last_error:
             self._last_error = text
             LOG.error(
-                "cannot sync the certificate Secret; Envoys keep their current certificates",
+                "cannot sync the certificate Secret; the current certificates stay in use",
                 extra={"keys": {"secret": self._name, "error": text}},
             )
 

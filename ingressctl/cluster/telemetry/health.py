@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import socket
+import ssl
 from collections.abc import Callable, Sequence
 
 from aiohttp import web
@@ -13,6 +14,16 @@ from ingressctl.cluster.telemetry.metrics import Metrics
 
 class ListenError(Exception):
     """A port cannot be bound. The message is user-facing."""
+
+
+async def listen(runner: web.AppRunner, port: int, tls: ssl.SSLContext | None = None) -> None:
+    """Serve an application on all addresses. Raises ListenError."""
+    await runner.setup()
+    host = None if socket.has_dualstack_ipv6() else "0.0.0.0"
+    try:
+        await web.TCPSite(runner, host, port, ssl_context=tls).start()
+    except OSError as error:
+        raise ListenError(f"cannot listen on port {port}: {error.strerror}") from None
 
 
 class HealthServer:
@@ -32,22 +43,13 @@ class HealthServer:
         metrics.router.add_get("/metrics", self._handle_metrics)
         for app, port in ((health, health_port), (metrics, metrics_port)):
             if port:
-                await self._listen(app, port)
+                self._runners.append(web.AppRunner(app, access_log=None))
+                await listen(self._runners[-1], port)
 
     async def stop(self) -> None:
         """Stop listening on both ports."""
         for runner in self._runners:
             await runner.cleanup()
-
-    async def _listen(self, app: web.Application, port: int) -> None:
-        runner = web.AppRunner(app, access_log=None)
-        await runner.setup()
-        self._runners.append(runner)
-        host = "::" if socket.has_dualstack_ipv6() else "0.0.0.0"
-        try:
-            await web.TCPSite(runner, None if host == "::" else host, port).start()
-        except OSError as error:
-            raise ListenError(f"cannot listen on port {port}: {error.strerror}") from None
 
     async def _handle_healthz(self, request: web.Request) -> web.Response:
         """Always succeed: any response proves that the event loop is running."""

@@ -6,6 +6,7 @@ changes do not fire. Any other object is validated as a create.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ingressctl.api.admission import Refusal
@@ -63,12 +64,13 @@ def review(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Re
         return ReviewResult(obj)
     return ReviewResult(
         admitted.stored,
-        _to_findings("IC1302", ref, admitted.refusals) or _check_field_types(obj, ref),
-        _to_findings("IC6001", ref, admitted.warnings),
+        to_findings("IC1302", ref, admitted.refusals) or _check_field_types(obj, ref),
+        to_findings("IC6001", ref, admitted.warnings),
     )
 
 
-def _to_findings(code: str, ref: Ref, refusals: tuple[Refusal, ...]) -> tuple[Finding, ...]:
+def to_findings(code: str, ref: Ref, refusals: Iterable[Refusal]) -> tuple[Finding, ...]:
+    """Convert refusals to findings with this code."""
     return tuple(
         Finding.of(
             code,

@@ -6,10 +6,12 @@ from collections.abc import Iterator
 
 from ingressctl.api import admission
 from ingressctl.api.kserve import configmaps, inferencegraphs
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Kind, World
-from ingressctl.sources.kserve.common import configuration
+from ingressctl.core.world import Kind, Reads, World
+from ingressctl.sources.kserve.common import configuration, deployment_modes, public_access
+from ingressctl.sources.kserve.inferenceservice import validation
 
 RUNTIMES: tuple[Kind, ...] = (
     ("serving.kserve.io", "ServingRuntime"),
@@ -34,6 +36,21 @@ def admit(
         return None
 
 
+def find_service_errors(obj: Raw, reads: Reads) -> tuple[admission.Refusal, ...]:
+    """Return the errors for which the reconciler would reject an InferenceService."""
+    try:
+        service = InferenceService(obj)
+        mode = deployment_modes.resolve(service, configuration.load(reads), reads)
+        return () if mode == "ModelMesh" else validation.find_errors(service, mode, reads)
+    except (FieldTypeError, configmaps.ConfigError):
+        return ()  # both are reported separately
+
+
+def find_graph_errors(obj: Raw, reads: Reads) -> tuple[admission.Refusal, ...]:
+    """Return the errors, beyond those of `admit`, for which the reconciler would reject a graph."""
+    return tuple(public_access.find_errors(annotations_of(obj)))
+
+
 def _read_config(world: World, settings: Settings) -> dict[str, str]:
     ref = Ref("", "ConfigMap", settings.config_namespace, configuration.NAME)
     obj = world.get(ref)
@@ -47,8 +64,12 @@ def _list_peers(ref: Ref, world: World) -> Iterator[Raw]:
     """Return the other objects that validation needs.
 
     A graph is checked against other graphs for cycles. Runtimes and InferenceServices are checked
-    against the serving runtimes.
+    against the runtimes of their namespace and of the cluster. Nothing is read until a rule asks.
     """
-    graph = inferencegraphs.KIND
-    kinds_of_peers = (graph,) if (ref.group, ref.kind) == graph else RUNTIMES
-    return (obj for kind in kinds_of_peers for obj in world.list(kind) if ref_of(obj) != ref)
+    namespaced, cluster_scoped = RUNTIMES
+    scopes: tuple[tuple[Kind, str | None], ...] = (
+        ((inferencegraphs.KIND, None),)
+        if ref[:2] == inferencegraphs.KIND
+        else ((namespaced, ref.namespace), (cluster_scoped, None))
+    )
+    return (obj for scope in scopes for obj in world.list(*scope) if ref_of(obj) != ref)

@@ -21,6 +21,8 @@ Link = tuple[str, Ref]
 
 def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
     """Yield an error for each step of `new` that leads back to `new`."""
+    if not any(_may_be_graph(target) for _, target in _iter_targets(new)):
+        return  # spares most graphs the cost of reading all others
     graphs = {ref_of(peer): peer for peer in peers if _is_graph(peer)}
     start = ref_of(new)
     graphs[start] = new
@@ -35,6 +37,11 @@ def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
                 "target a service, or a graph that does not call this one",
                 Switch.GRAPH_REJECT_CYCLES,
             )
+
+
+def _may_be_graph(target: Mapping[str, Any]) -> bool:
+    url = target.get("serviceUrl")
+    return bool(target.get("graphName")) or (isinstance(url, str) and not is_model_url(url))
 
 
 def _is_graph(obj: Raw) -> bool:

@@ -1,0 +1,1 @@
+"""The admission webhook server, which every replica runs."""

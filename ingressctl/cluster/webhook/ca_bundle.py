@@ -1,0 +1,67 @@
+"""Write the CA certificates into the webhook configurations, so that the API server trusts them."""
+
+from __future__ import annotations
+
+import base64
+import logging
+
+from ingressctl.api.refs import Raw
+from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
+from ingressctl.cluster.pki import authority
+from ingressctl.plan import rbac
+
+LOG = logging.getLogger("ingressctl.webhook")
+
+_ROOT = "/apis/admissionregistration.k8s.io/v1"
+_RESOURCES = ("validatingwebhookconfigurations", "mutatingwebhookconfigurations")
+
+
+class CaBundleWriter:
+    """Maintains the caBundle of the webhooks that call this installation's Service."""
+
+    def __init__(self, client: RestClient, configuration: str, namespace: str) -> None:
+        self._client = client
+        self._configuration = configuration
+        self._service = (namespace, rbac.WEBHOOK_SERVICE)
+
+    async def publish(self, authorities: bytes, *, keep_others: bool) -> bool:
+        """Add these PEM certificates to each bundle. Return False if another writer interfered.
+
+        A missing configuration is skipped: there is no mutating one beside KServe, and an
+        administrator may delete both. Raises ApiStatusError or TransportError.
+        """
+        for resource in _RESOURCES:
+            try:
+                await self._update(resource, authorities, keep_others)
+            except ApiStatusError as error:
+                if error.status == api_errors.CONFLICT:
+                    return False
+                if error.status != api_errors.NOT_FOUND:
+                    raise
+        return True
+
+    async def _update(self, resource: str, authorities: bytes, keep_others: bool) -> None:
+        path = f"{_ROOT}/{resource}/{self._configuration}"
+        stored = await self._client.get(path)
+        webhooks = stored.get("webhooks") or []
+        desired = [self._with_bundle(webhook, authorities, keep_others) for webhook in webhooks]
+        if desired == webhooks:
+            return
+        metadata = {"resourceVersion": stored["metadata"]["resourceVersion"]}
+        body = {"metadata": metadata, "webhooks": desired}
+        query = {"fieldManager": "ingressctl-certificates"}
+        await self._client.send("PATCH", path, query, body, MERGE_PATCH)
+        keys = {"resource": resource, "name": self._configuration}
+        LOG.info("caBundle updated", extra={"keys": keys})
+
+    def _with_bundle(self, webhook: Raw, authorities: bytes, keep_others: bool) -> Raw:
+        config = webhook["clientConfig"]
+        service = config.get("service") or {}
+        if (service.get("namespace"), service.get("name")) != self._service:
+            return webhook
+        kept = base64.b64decode(config.get("caBundle") or "") if keep_others else b""
+        blocks = dict.fromkeys((*authority.split_pem(kept), *authority.split_pem(authorities)))
+        bundle = base64.b64encode(b"".join(blocks)).decode()
+        return {**webhook, "clientConfig": {**config, "caBundle": bundle}}

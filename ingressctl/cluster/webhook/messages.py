@@ -1,0 +1,117 @@
+"""Decode AdmissionReview requests and encode their responses (admission.k8s.io/v1)."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Annotated, Any, Literal
+
+import msgspec
+import orjson
+
+from ingressctl.api.refs import Raw
+
+API_VERSION = "admission.k8s.io/v1"
+_GENERATED_SUFFIX = "xxxxx"
+_MAX_GENERATED_PREFIX = 58
+
+
+class MalformedReviewError(Exception):
+    """The request body is not a valid AdmissionReview. The message is user-facing."""
+
+
+class _Request(msgspec.Struct, rename="camel"):
+    uid: Annotated[str, msgspec.Meta(min_length=1)]
+    operation: Literal["CREATE", "UPDATE", "DELETE", "CONNECT"]
+    namespace: str = ""
+    sub_resource: str = ""
+    object: dict[str, Any] | None = None
+    old_object: dict[str, Any] | None = None
+
+
+class _Review(msgspec.Struct, rename="camel"):
+    api_version: Literal["admission.k8s.io/v1"]
+    kind: Literal["AdmissionReview"]
+    request: _Request
+
+
+class _Metadata(msgspec.Struct, rename="camel"):
+    name: str = ""
+    generate_name: str = ""
+    namespace: str = ""
+    labels: dict[str, str] | None = None
+    annotations: dict[str, str] | None = None
+
+
+class _Object(msgspec.Struct, rename="camel"):
+    api_version: str
+    kind: str
+    metadata: _Metadata
+
+
+@dataclass(frozen=True, slots=True)
+class AdmissionRequest:
+    """A request. `obj` is None unless it creates or updates an object, and `old` on a create."""
+
+    uid: str
+    obj: Raw | None = None
+    old: Raw | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class AdmissionResponse:
+    """A response, which allows the request unless it has a `denial`."""
+
+    denial: str = ""
+    patch: Sequence[Raw] = ()
+    warnings: Sequence[str] = ()
+
+
+def decode_request(body: bytes) -> AdmissionRequest:
+    """Decode an AdmissionReview. Raises MalformedReviewError."""
+    try:
+        request = msgspec.json.decode(body, type=_Review).request
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        raise MalformedReviewError(str(error)) from None
+    except RecursionError:
+        raise MalformedReviewError("the JSON is nested too deeply") from None
+    if request.sub_resource or request.operation not in ("CREATE", "UPDATE"):
+        return AdmissionRequest(request.uid)
+    obj = _complete_object(request.object, "object", request.namespace)
+    if request.operation == "CREATE":
+        return AdmissionRequest(request.uid, obj)
+    old = _complete_object(request.old_object, "oldObject", request.namespace)
+    return AdmissionRequest(request.uid, obj, old)
+
+
+def _complete_object(obj: Any, field: str, namespace: str) -> Raw:
+    """Fill in the namespace, and a stand-in for a name that the API server generates later."""
+    try:
+        metadata = msgspec.convert(obj, _Object).metadata
+    except msgspec.ValidationError as error:
+        raise MalformedReviewError(f"request.{field}: {error}") from None
+    added = {"namespace": namespace} if namespace else {}
+    if not metadata.name and metadata.generate_name:
+        added["name"] = metadata.generate_name[:_MAX_GENERATED_PREFIX] + _GENERATED_SUFFIX
+    return {**obj, "metadata": {**obj["metadata"], **added}}
+
+
+def encode_response(uid: str, response: AdmissionResponse) -> bytes:
+    """Encode the AdmissionReview that answers the request `uid`."""
+    body: dict[str, Any] = {"uid": uid, "allowed": not response.denial}
+    if response.denial:
+        body["status"] = {"code": 403, "reason": "Forbidden", "message": response.denial}
+    if response.patch:
+        body["patchType"] = "JSONPatch"
+        body["patch"] = base64.b64encode(orjson.dumps(response.patch)).decode()
+    if response.warnings:
+        # The API server drops a warning that contains a control character.
+        body["warnings"] = [" ".join(text.split()) for text in response.warnings]
+    return orjson.dumps({"apiVersion": API_VERSION, "kind": "AdmissionReview", "response": body})
+
+
+def encode_failure(code: int, message: str) -> bytes:
+    """Encode the Status for a request that cannot be reviewed."""
+    status = {"apiVersion": "v1", "kind": "Status", "status": "Failure"}
+    return orjson.dumps({**status, "code": code, "message": message})

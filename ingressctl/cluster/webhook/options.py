@@ -1,0 +1,20 @@
+"""Options of the admission webhook server."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+
+@dataclass(frozen=True, slots=True)
+class WebhookOptions:
+    """Where the webhooks listen and where their certificate comes from."""
+
+    port: int
+    configuration: str = "ingressctl"
+    """The name of the webhook configurations whose caBundle is maintained."""
+    cert_dir: Path | None = None
+    """A directory with tls.crt and tls.key. If it is set, no certificate is issued."""
+    drain_seconds: float = 5.0
+    poll_seconds: float = 5.0
+    """The interval between checks for a new certificate."""

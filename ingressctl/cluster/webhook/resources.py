@@ -1,0 +1,96 @@
+"""The webhooks that default and validate the sources' kinds and the ConfigMap."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+
+from ingressctl.api.refs import Raw, labels_of, ref_of
+from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.webhook import json_patch
+from ingressctl.cluster.webhook.messages import AdmissionResponse
+from ingressctl.core import findings
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.source.interface import Source
+from ingressctl.core.world import Reads
+from ingressctl.plan import cache_filter
+from ingressctl.plan.admission import decisions, registration
+
+MAX_LISTED_FINDINGS = 10
+
+
+class ResourceWebhooks:
+    """Reviews the objects that this installation manages, and allows all others unchanged."""
+
+    def __init__(
+        self,
+        cache: ClusterCache,
+        providers: Mapping[str, Provider],
+        sources: Sequence[Source],
+        namespaces: Collection[str],
+    ) -> None:
+        self._cache = cache
+        self._providers = providers
+        self._namespaces = namespaces
+        self._config = cache_filter.get_config_map_ref(cache.settings)
+        self._admitted = registration.list_admitted_kinds(sources)
+        self._reconciled = {source.resource.identity for source in sources}
+
+    async def mutate(self, obj: Raw, old: Raw | None) -> AdmissionResponse:
+        """Apply defaults. An invalid object is left as written, for validation to deny."""
+        if self._cache.settings.beside_kserve or not self._is_managed(obj, old):
+            return AdmissionResponse()
+        decision = self._review(obj, old)
+        patch = () if decision.errors else tuple(json_patch.diff(obj, decision.stored))
+        return AdmissionResponse(patch=patch)
+
+    async def validate(self, obj: Raw, old: Raw | None) -> AdmissionResponse:
+        """Deny an object for its new violations, and warn about the other findings."""
+        if ref_of(obj) == self._config and not _is_terminating(old):
+            settings = self._cache.settings
+            return _to_response(decisions.review_config_map(obj, old=old, settings=settings))
+        if not self._is_managed(obj, old):
+            return AdmissionResponse()
+        if self._cache.misconfigured:
+            warning = f"not validated, because {self._config} is invalid; run ingressctl check"
+            return AdmissionResponse(warnings=(warning,))
+        return _to_response(self._review(obj, old))
+
+    def _review(self, obj: Raw, old: Raw | None) -> decisions.Decision:
+        self._cache.store.release_caches()
+        reads = Reads(self._cache.store, self._cache.settings, providers=self._providers)
+        return decisions.review_object(obj, old, reads)
+
+    def _is_managed(self, obj: Raw, old: Raw | None) -> bool:
+        ref = ref_of(obj)
+        if ref[:2] not in self._admitted or _is_terminating(old):
+            return False
+        if ref.namespace and self._namespaces and ref.namespace not in self._namespaces:
+            return False
+        selector = self._cache.settings.selector
+        return ref[:2] not in self._reconciled or selector.selects(labels_of(obj))
+
+
+def _is_terminating(old: Raw | None) -> bool:
+    return old is not None and old["metadata"].get("deletionTimestamp") is not None
+
+
+def _to_response(decision: decisions.Decision) -> AdmissionResponse:
+    existing = [f"existing violation: {line}" for line in _format_findings(decision.existing)]
+    return AdmissionResponse(
+        denial="\n".join(_format_findings(decision.errors)),
+        warnings=(*existing, *_format_findings(decision.warnings)),
+    )
+
+
+def _format_findings(found: Sequence[Finding]) -> list[str]:
+    lines = [_format_finding(finding) for finding in found[:MAX_LISTED_FINDINGS]]
+    if len(found) > MAX_LISTED_FINDINGS:
+        lines.append(f"and {len(found) - MAX_LISTED_FINDINGS} more; ingressctl check lists all")
+    return lines
+
+
+def _format_finding(finding: Finding) -> str:
+    message, remedy = findings.format_message(finding), findings.format_help(finding)
+    field = "" if finding.path in message else f"{finding.path}: "
+    return f"[{finding.code}] {field}{message}" + (f" (help: {remedy})" if remedy else "")

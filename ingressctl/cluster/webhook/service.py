@@ -1,0 +1,141 @@
+"""Assemble the admission service: its cache, certificate and server.
+
+The service has its own client and a small cache without the reconciled services. It shares no
+state with the controller, so it can run on another thread (see `thread`).
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
+from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.webhook import certificate_sources
+from ingressctl.cluster.webhook.metrics import WebhookMetrics
+from ingressctl.cluster.webhook.options import WebhookOptions
+from ingressctl.cluster.webhook.pods import PodWebhook
+from ingressctl.cluster.webhook.resources import ResourceWebhooks
+from ingressctl.cluster.webhook.server import Webhook, WebhookServer
+from ingressctl.cluster.webhook.tls import ServingCertificate
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Source
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AdmissionConfig:
+    """What the admission service reviews and watches."""
+
+    options: WebhookOptions
+    settings: Settings
+    providers: Mapping[str, Provider]
+    sources: Sequence[Source]
+    mutates_pods: bool
+    own_namespace: str
+    namespaces: tuple[str, ...]
+    """The namespaces whose objects are reviewed; empty means all."""
+    watches: Sequence[tuple[Resource, str]]
+    """The resources to cache, each with its namespace."""
+    timing: InformerTiming
+
+
+class AdmissionService:
+    """Serves the webhooks. `unready` may be read from any thread."""
+
+    def __init__(self, config: AdmissionConfig, metrics: WebhookMetrics) -> None:
+        self._config = config
+        self._metrics = metrics
+        self._certificate = ServingCertificate()
+        self._cache = ClusterCache(
+            config.settings,
+            claimants=(),
+            sources=(),
+            enqueue=lambda *_: None,
+            observer=_SilentObserver(),
+        )
+
+    @property
+    def unready(self) -> str:
+        """The reason why requests cannot be reviewed, or ""."""
+        return self._certificate.unready or (
+            "" if self._cache.running else "the webhook's cache has not synced"
+        )
+
+    async def run(self, client: RestClient, stop: asyncio.Event) -> None:
+        """Serve until `stop` is set and the drain period has passed. Raises ListenError."""
+        options = self._config.options
+        server = WebhookServer(self._create_webhooks(client), self._metrics, lambda: self.unready)
+        try:
+            await server.start(options.port, self._certificate.context)
+            async with asyncio.TaskGroup() as group:
+                tasks = (
+                    group.create_task(self._run_cache(client)),
+                    group.create_task(self._refresh_certificate(client)),
+                )
+                await stop.wait()
+                # API servers keep calling until they see that this pod has left the Service.
+                server.drain()
+                await asyncio.sleep(0 if self.unready else options.drain_seconds)
+                for task in tasks:
+                    task.cancel()
+        finally:
+            await server.stop()
+
+    def _create_webhooks(self, client: RestClient) -> dict[str, Webhook]:
+        config = self._config
+        resources = ResourceWebhooks(
+            self._cache, config.providers, config.sources, config.namespaces
+        )
+        webhooks: dict[str, Webhook] = {
+            "/mutate": resources.mutate,
+            "/validate": resources.validate,
+        }
+        if config.mutates_pods:
+            mutators = [source.pod_mutator for source in config.sources if source.pod_mutator]
+            webhooks["/mutate-pods"] = PodWebhook(client, self._cache, mutators).mutate
+        return webhooks
+
+    async def _run_cache(self, client: RestClient) -> None:
+        cache, never = self._cache, asyncio.Event()
+        async with asyncio.TaskGroup() as group:
+            for resource, namespace in self._config.watches:
+                informer = Informer(client, resource, namespace, cache, self._config.timing)
+                cache.register(informer)
+                group.create_task(informer.run(never))
+            while not cache.has_synced:
+                await asyncio.sleep(0.02)
+            await cache.start()
+
+    async def _refresh_certificate(self, client: RestClient) -> None:
+        options = self._config.options
+        source: certificate_sources.CertificateSource
+        if options.cert_dir is not None:
+            source = certificate_sources.FileSource(options.cert_dir)
+        else:
+            namespace = self._config.own_namespace
+            source = certificate_sources.SecretSource(client, namespace, options.configuration)
+        await certificate_sources.keep_current(
+            source, self._certificate, self._metrics, options.poll_seconds
+        )
+
+
+class _SilentObserver:
+    """A `CacheObserver` that reports nothing, because the controller watches the same objects."""
+
+    def kind(self, resource: Resource, namespace: str, state: InformerState, message: str) -> None:
+        """Ignore an informer's state."""
+
+    def unreadable(self, ref: Ref, text: str) -> None:
+        """Ignore an unreadable object."""
+
+    def configuration(self, obj: Raw | None, refused: tuple[Finding, ...], *, kept: bool) -> None:
+        """Ignore a rejected configuration."""
+
+    def handle_change(self, ref: Ref) -> None:
+        """Ignore a change."""

@@ -1,0 +1,135 @@
+"""Decide on a create or an update, with the same rules as `check`.
+
+An update is denied only for the violations that it introduces or touches. The others are warnings,
+so that an object which was stored before a rule applied can still be labelled, repaired in steps
+and deleted.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import orjson
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import findings
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Reads
+from ingressctl.plan import cache_filter
+from ingressctl.plan.simulate import admission_review
+from ingressctl.sources import registry
+
+_INDEX = re.compile(r"\[\d+\]")
+_PATH_STEP = re.compile(r"\[([^\]]*)\]|([^.\[]+)")
+
+_Identity = tuple[str, str, bytes]
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """The defaulted object and its findings. Only `errors` deny the request."""
+
+    stored: Raw
+    errors: tuple[Finding, ...] = ()
+    existing: tuple[Finding, ...] = ()
+    """Violations that the stored object already has and that the update does not touch."""
+    warnings: tuple[Finding, ...] = ()
+
+
+def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
+    """Default and validate an object of a kind that a source admits."""
+    result = _admit(obj, old, reads)
+    violations = result.rejections
+    if old is not None:
+        # An update omits the violations of stricter-than-KServe rules that `old` has too.
+        violations = tuple(
+            dict.fromkeys((*violations, *_admit(result.stored, None, reads).rejections))
+        )
+    violations = violations or _find_spec_errors(result.stored, reads)
+    if old is None or not violations:
+        return Decision(result.stored, violations, warnings=result.warnings)
+    remaining = _count_violations(old, reads)
+    existing = []
+    for finding in violations:
+        identity = _identify(finding, result.stored)
+        if remaining[identity] > 0:
+            remaining[identity] -= 1
+            existing.append(finding)
+    return Decision(result.stored, _exclude(violations, existing), tuple(existing), result.warnings)
+
+
+def _admit(obj: Raw, old: Raw | None, reads: Reads) -> admission_review.ReviewResult:
+    return admission_review.review(obj, old=old, world=reads.world, settings=reads.settings)
+
+
+def _find_spec_errors(obj: Raw, reads: Reads) -> tuple[Finding, ...]:
+    """Return the errors for which the reconciler would refuse to apply the spec."""
+    source = registry.find_source(obj)
+    if source is None or source.find_spec_errors is None:
+        return ()
+    return admission_review.to_findings("IC1302", ref_of(obj), source.find_spec_errors(obj, reads))
+
+
+def _count_violations(obj: Raw, reads: Reads) -> Counter[_Identity]:
+    """Count the violations of a stored object."""
+    result = _admit(obj, obj, reads)
+    found = {
+        *result.rejections,
+        *_admit(obj, None, reads).rejections,
+        *_find_spec_errors(result.stored, reads),
+    }
+    return Counter(_identify(finding, result.stored) for finding in found)
+
+
+def _identify(finding: Finding, obj: Raw) -> _Identity:
+    """Identify a violation by its field's value, so that it may move within a list."""
+    value = orjson.dumps(_get_field(obj, finding.path), option=orjson.OPT_SORT_KEYS)
+    return _INDEX.sub("", finding.path), _INDEX.sub("", findings.format_message(finding)), value
+
+
+def _get_field(obj: Raw, path: str) -> Any:
+    """Return the value at a path such as ``spec.canary[0].name``, or None."""
+    value: Any = obj
+    for subscript, name in _PATH_STEP.findall(path):
+        if isinstance(value, Mapping):
+            value = value.get(subscript or name)
+        elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
+            value = value[int(subscript)]
+        else:
+            return None
+    return value
+
+
+def review_config_map(obj: Raw, *, old: Raw | None, settings: Settings) -> Decision:
+    """Deny an inferenceservice-config that the controller would refuse to load.
+
+    Fixing one error can reveal another, so no error in an unchanged key denies the update.
+    """
+    violations = _find_config_errors(obj, settings)
+    if old is None or not violations:
+        return Decision(obj, violations)
+    known = _find_config_errors(old, settings)
+    existing = tuple(
+        finding
+        for finding in violations
+        if finding in known or (known and _is_key_unchanged(finding, obj, old))
+    )
+    return Decision(obj, _exclude(violations, existing), existing)
+
+
+def _find_config_errors(obj: Raw, settings: Settings) -> tuple[Finding, ...]:
+    return cache_filter.filter_object(obj, None, settings).refused
+
+
+def _is_key_unchanged(finding: Finding, new: Raw, old: Raw) -> bool:
+    key_path = ".".join(finding.path.split(".")[:2])
+    return bool(_get_field(new, key_path) == _get_field(old, key_path))
+
+
+def _exclude(found: Iterable[Finding], excluded: Container[Finding]) -> tuple[Finding, ...]:
+    return tuple(finding for finding in found if finding not in excluded)

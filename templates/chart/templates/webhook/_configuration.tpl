@@ -1,0 +1,68 @@
+{{/* Building blocks of the two webhook configurations. */}}
+
+{{- define "ingressctl.webhook.metadata" -}}
+name: {{ include "ingressctl.outsideName" . }}
+labels:
+  {{- include "ingressctl.labels" (dict "root" . "component" "webhook") | nindent 2 }}
+{{- if include "ingressctl.webhook.certManager" . }}
+annotations:
+  cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ include "ingressctl.webhook.service" . }}
+{{- end }}
+{{- end -}}
+
+{{/*
+The common fields of the webhook `name` served at `path`. An `optional` webhook is skipped while no
+replica responds. `namespaces` overrides the watched namespaces.
+
+There is no caBundle here: the controller or cert-manager writes it, and Helm leaves alone a field
+that the chart never sets.
+*/}}
+{{- define "ingressctl.webhook.entry" -}}
+- name: {{ .name }}.ingressctl.dev
+  admissionReviewVersions: [v1]
+  clientConfig:
+    service:
+      name: {{ include "ingressctl.webhook.service" .root }}
+      namespace: {{ .root.Release.Namespace }}
+      path: {{ .path }}
+      port: 443
+  failurePolicy: {{ if or .optional (eq .root.Values.beside "kserve") }}Ignore{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
+  matchPolicy: Equivalent
+  sideEffects: None
+  timeoutSeconds: {{ int .root.Values.webhook.timeoutSeconds }}
+  {{- if hasPrefix "/mutate" .path }}
+  reinvocationPolicy: IfNeeded
+  {{- end }}
+  {{- with .namespaces | default .root.Values.namespaces }}
+  namespaceSelector:
+    matchExpressions:
+    - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
+  {{- end }}
+{{- end -}}
+
+{{/*
+The webhooks at `path` for the kinds that the sources admit. The chart's own cluster-scoped objects
+get an optional webhook, because Helm creates them before any replica is running.
+*/}}
+{{- define "ingressctl.webhook.resources" -}}
+{{- $registry := include "ingressctl.webhook.registry" . | fromYaml -}}
+{{- $entries := list (dict "name" "namespaced" "rules" $registry.namespaced) -}}
+{{- if or (empty .root.Values.namespaces) .root.Values.clusterScopedReads -}}
+{{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "partOfChart" "NotIn") -}}
+{{- $entries = append $entries (dict "name" "chart" "rules" $registry.cluster "partOfChart" "In" "optional" true) -}}
+{{- end -}}
+{{- range $entries }}
+{{ include "ingressctl.webhook.entry" (merge . $) }}
+  rules:
+    {{- toYaml .rules | nindent 2 }}
+  {{- with .partOfChart }}
+  objectSelector:
+    matchExpressions:
+    - {key: app.kubernetes.io/part-of, operator: {{ . }}, values: [{{ $.root.Chart.Name }}]}
+  {{- end }}
+  # Finalizers must be removable while no replica responds.
+  matchConditions:
+  - name: not-terminating
+    expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
+{{- end }}
+{{- end -}}

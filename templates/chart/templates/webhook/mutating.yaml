@@ -1,0 +1,18 @@
+{{- if and (include "ingressctl.webhook.enabled" .) (ne .Values.beside "kserve") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
+webhooks:
+{{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
+{{- if has "workloads" .Values.write }}
+{{- range $source, $label := (include "ingressctl.webhook.registry" . | fromYaml).podLabels }}
+{{ include "ingressctl.webhook.entry" (dict "root" $ "name" (printf "%s-pods" $source) "path" "/mutate-pods") }}
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}
+  objectSelector:
+    matchExpressions:
+    - {key: {{ $label }}, operator: Exists}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,10 @@
+{{- /* Not in rights.yaml, because the name of the configurations depends on the release. */}}
+{{- if and (include "ingressctl.webhook.enabled" .) (not (include "ingressctl.webhook.certManager" .)) }}
+{{- $name := include "ingressctl.outsideName" . }}
+{{- $rule := dict
+  "apiGroups" (list "admissionregistration.k8s.io")
+  "resources" (list "mutatingwebhookconfigurations" "validatingwebhookconfigurations")
+  "resourceNames" (list $name)
+  "verbs" (list "get" "patch") }}
+{{ include "ingressctl.role" (dict "root" . "name" (printf "%s-webhook-ca-bundle" $name) "namespace" "" "rules" (toYaml (list $rule))) }}
+{{- end }}

@@ -1,0 +1,18 @@
+{{- if include "ingressctl.webhook.enabled" . }}
+{{- if .Values.dryRun }}
+{{- fail "a dry run must not change or reject objects: set webhook.enabled or dryRun to false" }}
+{{- end }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
+webhooks:
+{{- include "ingressctl.webhook.resources" (dict "root" . "path" "/validate") }}
+# Optional, because no replica is ready until this ConfigMap exists.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "configuration" "path" "/validate" "optional" true "namespaces" (list (include "ingressctl.configNamespace" .))) }}
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], resources: [configmaps], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: inferenceservice-config
+    expression: has(object.metadata.name) && object.metadata.name == 'inferenceservice-config'
+{{- end }}

@@ -1,0 +1,128 @@
+"""Which violations deny a request, and which only warn."""
+
+import copy
+import json
+
+import pytest
+
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.admission import decisions
+from tests.apiserver import builders
+
+SKLEARN = {"sklearn": {"storageUri": "s3://models/iris"}}
+
+
+def service(predictor=SKLEARN, annotations=None, **spec):
+    obj = builders.service("iris", annotations=annotations or {})
+    return copy.deepcopy({**obj, "spec": {"predictor": predictor, **spec}})
+
+
+def review(obj, old=None):
+    reads = Reads(World.of([builders.config()]), Settings(), providers=registry.load_providers())
+    return decisions.review_object(obj, old, reads)
+
+
+def list_paths(found):
+    return [finding.path for finding in found]
+
+
+@pytest.mark.parametrize(
+    ("field", "value", "other"),
+    [
+        ("minReplicas", -1, -2),
+        ("canaryTrafficPercent", 10, 20),  # a rule that KServe does not have
+        ("logger", {"mode": "loud"}, {"mode": "louder"}),
+    ],
+)
+def test_an_existing_violation_warns_until_it_is_touched(field, value, other):
+    old = service({**SKLEARN, field: value})
+    assert review(old).errors
+
+    untouched = review(service({**SKLEARN, field: value, "timeout": 5}), old)
+    assert not untouched.errors
+    assert untouched.existing == review(old).errors
+
+    assert review(service({**SKLEARN, field: other}), old).errors
+    repaired = review(service(), old)
+    assert not repaired.errors + repaired.existing
+
+
+def test_a_new_violation_is_denied_next_to_an_existing_one():
+    old = service({**SKLEARN, "minReplicas": -1})
+    decision = review(service({**SKLEARN, "minReplicas": -1, "timeout": -1}), old)
+    assert list_paths(decision.errors) == ["spec.predictor.timeout"]
+    assert list_paths(decision.existing) == ["spec.predictor.minReplicas"]
+
+
+def test_a_violation_that_another_field_causes_is_new():
+    old = service({**SKLEARN, "minReplicas": 3, "maxReplicas": 5})
+    assert review(service({**SKLEARN, "minReplicas": 3, "maxReplicas": 2}), old).errors
+
+
+def test_a_violation_may_move_within_a_list_but_not_multiply():
+    def with_uris(*uris):
+        entries = [{"uri": uri, "mountPath": f"/mnt/models/{n}"} for n, uri in enumerate(uris)]
+        return service({"model": {"modelFormat": {"name": "sklearn"}}, "storageUris": entries})
+
+    old = with_uris("s3://models/a", "")
+    moved = review(with_uris("", "s3://models/a"), old)
+    assert moved.existing
+    assert not moved.errors
+    assert len(review(with_uris("", ""), old).errors) == 1
+
+
+def test_the_rules_of_the_reconciler_apply_too():
+    broken = service(annotations={"ingressctl.dev/rollout": "steps: nonsense"})
+    assert "invalid rollout plan" in dict(review(broken).errors[0].args)["text"]
+    decision = review(broken, broken)
+    assert decision.existing
+    assert not decision.errors
+
+
+@pytest.mark.parametrize("key", ["sklearn", "xgboost"])
+def test_a_framework_key_can_be_applied_over_its_defaulted_model(key):
+    stored = review(service()).stored
+    merged = copy.deepcopy(stored)
+    merged["spec"]["predictor"][key] = {"storageUri": "s3://models/v2"}
+
+    decision = review(merged, stored)
+
+    assert not decision.errors
+    predictor = decision.stored["spec"]["predictor"]
+    assert list(predictor) == ["model"]
+    assert predictor["model"]["modelFormat"] == {"name": key}
+    assert predictor["model"]["storageUri"] == "s3://models/v2"
+
+
+def test_an_edited_model_next_to_a_framework_key_is_denied():
+    stored = review(service()).stored
+    both = service({**SKLEARN, "model": {"modelFormat": {"name": "xgboost"}}})
+    assert review(both, stored).errors
+
+
+def config_map(**data):
+    obj = builders.config()
+    return {**obj, "data": obj["data"] | data}
+
+
+def review_config(obj, old=None):
+    return decisions.review_config_map(obj, old=old, settings=Settings())
+
+
+def test_a_config_map_that_the_controller_would_refuse_is_denied():
+    assert not review_config(config_map()).errors
+    assert list_paths(review_config(config_map(deploy="{"), config_map()).errors) == ["data.deploy"]
+    assert review_config(builders.config(domainTemplate="{{ .Name")).errors
+
+
+def test_a_broken_config_map_can_be_repaired_one_key_at_a_time():
+    bad_mode = json.dumps({"defaultDeploymentMode": "Fast"})
+    old = config_map(ingress="{", deploy=bad_mode)  # the syntax error hides the other
+
+    decision = review_config(config_map(deploy=bad_mode), old)
+
+    assert not decision.errors
+    assert list_paths(decision.existing) == ["data.deploy"]
+    assert review_config(config_map(ingress="{", deploy="["), old).errors

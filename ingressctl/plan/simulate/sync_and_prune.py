@@ -10,10 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.refs import Owner, Raw, Ref, is_alias, ref_of
+from ingressctl.api.refs import Owner, Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.drift import managed_fields
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.outcome import Finding, Keep
 from ingressctl.core.values import Value
 from ingressctl.core.world import Kind, Reads
@@ -129,7 +130,8 @@ def list_hosts(obj: Raw) -> tuple[str, ...]:
     """Return the hosts of a routing object."""
     spec = obj.get("spec") or {}
     rules = (rule.get("host") for rule in spec.get("rules") or () if isinstance(rule, Mapping))
-    found = (*(spec.get("hosts") or ()), *(spec.get("hostnames") or ()), *rules, spec.get("host"))
+    single = spec.get("host") or (spec.get("virtualhost") or {}).get("fqdn")
+    found = (*(spec.get("hosts") or ()), *(spec.get("hostnames") or ()), *rules, single)
     return tuple(str(host) for host in found if host)
 
 
@@ -155,7 +157,7 @@ def compute_update(stored: Raw, desired: Raw, reads: Reads) -> Raw | None:
         return workload_updates.compute_update(stored, desired, reads)
     if kind == "Service":
         return _update_service(stored, desired)
-    if kind == "HTTPRoute" and not reads.differs(Switch.EXACT_ROUTE_UPDATES):
+    if kind == "HTTPRoute" and _is_compared_loosely(stored, reads):
         if equality.is_derivative(desired, stored):
             return None
     elif kind == "Ingress" and not reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
@@ -167,6 +169,19 @@ def compute_update(stored: Raw, desired: Raw, reads: Reads) -> Raw | None:
         return None
     return _merge_metadata(
         stored, desired, keep_foreign=reads.differs(Switch.KEEP_FOREIGN_METADATA)
+    )
+
+
+def _is_compared_loosely(route: Raw, reads: Reads) -> bool:
+    """KServe's comparison misses removed fields, so it applies only to what KServe could write."""
+    if reads.differs(Switch.EXACT_ROUTE_UPDATES):
+        return False
+    spec = route.get("spec") or {}
+    filters = (item for rule in spec.get("rules") or () for item in rule.get("filters") or ())
+    return not (
+        (controller_ref(route) or ())[:2] == KNATIVE_INGRESS
+        or any(parent.get("port") for parent in spec.get("parentRefs") or ())
+        or any(item.get("type") == "CORS" for item in filters)
     )
 
 

@@ -15,6 +15,7 @@ from ingressctl.core.model import (
     Group,
     HeaderMatch,
     Match,
+    Redirect,
     RewriteHost,
     RewritePath,
     Route,
@@ -22,7 +23,7 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
-from ingressctl.providers.gateway_api import service_parents
+from ingressctl.providers.gateway_api import cors, https_redirect, service_parents
 
 API_VERSION = "gateway.networking.k8s.io/v1"
 GROUP = "gateway.networking.k8s.io"
@@ -38,21 +39,27 @@ def get_object_name(route: Route, group: Group) -> str:
 
 def build_http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[str, Any]:
     """Return a group's HTTPRoute. Without `regex_paths`, catch-alls use PathPrefix."""
+    if any(rule.filter(Redirect) for rule in group.rules):
+        regex_paths = False  # on some gateways, a catch-all regex would outrank the ACME prefix
     obj = emitting.frame(API_VERSION, "HTTPRoute", route, name=get_object_name(route, group))
     obj["spec"] = {
         "parentRefs": [
-            _build_parent_ref(entry) for entry in group.entries if entry.kind == "gateway"
+            build_parent_ref(entry) for entry in group.entries if entry.kind == "gateway"
         ],
         "hostnames": [host.name for host in group.hosts if host.name != "*"],
         "rules": [_build_rule(rule, route.ref.namespace, regex_paths) for rule in group.rules],
     }
+    if route.cors and https_redirect.is_public(group):
+        for rule in obj["spec"]["rules"]:
+            rule["filters"] += [cors.build_filter(route.cors)] if rule["backendRefs"] else []
     if group.mesh_port:
         parents = [service_parents.build_parent_ref(group)]
         obj["spec"] = {"parentRefs": parents, "rules": obj["spec"]["rules"]}
     return obj
 
 
-def _build_parent_ref(entry: Entry) -> dict[str, Any]:
+def build_parent_ref(entry: Entry) -> dict[str, Any]:
+    """Return the reference to a Gateway, or to one of its listeners or ports."""
     namespace, _, name = entry.name.rpartition("/")
     parent: dict[str, Any] = {
         "group": GROUP,
@@ -127,9 +134,24 @@ def _build_filters(rule: Rule) -> list[dict[str, Any]]:
             rewrite["hostname"] = item.host
         elif isinstance(item, RewritePath):
             rewrite["path"] = _build_path_modifier(item)
+        else:
+            filters.append(build_redirect_filter(item))
     if rewrite:
         filters.append({"type": "URLRewrite", "urlRewrite": rewrite})
     return filters
+
+
+def build_redirect_filter(redirect: Redirect) -> dict[str, Any]:
+    """Return the filter that responds with a redirect."""
+    fields = {
+        "scheme": redirect.scheme,
+        "hostname": redirect.host,
+        "port": redirect.port,
+        "path": redirect.path and _build_path_modifier(RewritePath("full", redirect.path)),
+        "statusCode": redirect.status,
+    }
+    body = {key: value for key, value in fields.items() if value}
+    return {"type": "RequestRedirect", "requestRedirect": body}
 
 
 def _build_path_modifier(item: RewritePath) -> dict[str, str]:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.model import Group, HeaderMatch, Route, Rule
+from ingressctl.core import derived_rules
+from ingressctl.core.model import Group, Route
 from ingressctl.core.values import replace
 
 MAX_RULES = 16
-_HAS_COOKIE = HeaderMatch("cookie", "present")
 
 
 def iter_groups(route: Route) -> Iterator[Group]:
@@ -21,16 +21,9 @@ def iter_groups(route: Route) -> Iterator[Group]:
 
 
 def _split_group(group: Group) -> Iterator[Group]:
+    """A tie between objects goes to the older one, so tags must outrank cookies explicitly."""
     yield replace(group, rules=tuple(rule for rule in group.rules if not rule.pinned))
-    pinned = [rule for rule in group.rules if rule.pinned]
-    if not all(rule.tag for rule in pinned):
-        pinned = [_outrank_sticky_rules(rule) if rule.tag else rule for rule in pinned]
+    pinned = derived_rules.outrank_sticky_rules(tuple(rule for rule in group.rules if rule.pinned))
     for number, start in enumerate(range(0, len(pinned), MAX_RULES), 1):
         suffix = f"{group.suffix}-variants-{number}".removeprefix("-")
-        yield replace(group, rules=tuple(pinned[start : start + MAX_RULES]), suffix=suffix)
-
-
-def _outrank_sticky_rules(rule: Rule) -> Rule:
-    """Add matches with one more header, because a tie between objects goes to the older one."""
-    extra = (replace(match, headers=(*match.headers, _HAS_COOKIE)) for match in rule.matches)
-    return replace(rule, matches=(*rule.matches, *extra))
+        yield replace(group, rules=pinned[start : start + MAX_RULES], suffix=suffix)

@@ -23,7 +23,16 @@ from ingressctl.core.ports import (
 )
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.gateway_api import backends, emit, overflow, read, route_rules, status
+from ingressctl.providers.gateway_api import (
+    backends,
+    cors,
+    emit,
+    https_redirect,
+    overflow,
+    read,
+    route_rules,
+    status,
+)
 
 HTTP_ROUTE: Kind = ("gateway.networking.k8s.io", "HTTPRoute")
 
@@ -57,6 +66,8 @@ class GatewayAPI:
         if not routes:
             return nothing()
         lowered, losses = lowering.lower(routes, self._limits)
+        findings = [*losses, *_check_reference_grants(lowered, reads)]
+        lowered = tuple(_adapt_to_gateways(route, reads, findings) for route in lowered)
         objects = tuple(
             emit.build_http_route(route, group, regex_paths=route.regex_paths)
             for route in lowered
@@ -65,9 +76,7 @@ class GatewayAPI:
         for obj in objects:
             if violation := next(route_limits.find_http_route_violations(obj), ""):
                 return reject_routes(routes[0].owner, f"{ref_of(obj)}: {violation}")
-        return Emission(
-            routes[0].owner, objects, findings=(*losses, *_check_reference_grants(lowered, reads))
-        )
+        return Emission(routes[0].owner, objects, findings=tuple(dict.fromkeys(findings)))
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
         """Concatenate the emissions, since owners share no objects."""
@@ -79,11 +88,19 @@ class GatewayAPI:
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
         """Return the first problem in the status of the route's HTTPRoutes, or ready."""
-        for group in overflow.iter_groups(route):
+        for group in overflow.iter_groups(https_redirect.apply(route, reads)[0]):
             verdict = status.check_readiness(route, emit.get_object_name(route, group), reads=reads)
             if verdict.ready is not True:
                 return verdict
         return Verdict(True)
+
+
+def _adapt_to_gateways(route: Route, reads: Reads, findings: list[Finding]) -> Route:
+    """Apply the settings that depend on what the Gateways offer, and add their findings."""
+    for adapt in (cors.drop_if_unsupported, https_redirect.apply):
+        route, found = adapt(route, reads)
+        findings += found
+    return route
 
 
 def _check_reference_grants(routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:

@@ -73,6 +73,13 @@ def attach_route(
             yield Finding.of("IC3304", ref, what=f"parent {owner.kind} {owner.name}")
 
 
+def list_own_listeners(entry: str, reads: Reads) -> list[Listener] | None:
+    """Return the listeners in a Gateway's own spec, or None if it is not in the snapshot."""
+    namespace, _, name = entry.partition("/")
+    gateway = reads.get(Ref(*GATEWAY, namespace, name))
+    return None if gateway is None else listeners.merge(gateway, ())
+
+
 def _resolve_parent(parent: Raw, route: Ref) -> Ref:
     group = GROUP if parent.get("group") is None else parent["group"]
     namespace = parent.get("namespace") or route.namespace

@@ -21,7 +21,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.table import Refused, TableMatch, TableRule
 from ingressctl.core.world import Reads
-from ingressctl.providers.gateway_api import backends, implementations
+from ingressctl.providers.gateway_api import backends, cors, implementations
 
 GRPC_ROUTE = ("gateway.networking.k8s.io", "GRPCRoute")
 
@@ -63,6 +63,7 @@ def read(route: Raw, reads: Reads, *, is_mesh: bool, is_istio: bool) -> Iterator
                 mirrors=tuple(backends.read_mirrors(rule, ref, reads=reads)),
                 backend_filters=backend_filters if any(backend_filters) else (),
                 derives_port=True,
+                cors_origins=cors.read_origins(rule),
             )
 
 
@@ -167,7 +168,7 @@ def _iter_unevaluated_features(rule: Raw, splits: Iterable[Split]) -> Iterator[s
     yield from sorted(kinds - implementations.STANDARD_FILTERS)
     for backend in rule.get("backendRefs") or ():
         for kind in (item.get("type") for item in backend.get("filters") or ()):
-            if kind == "RequestMirror" or kind not in implementations.STANDARD_FILTERS:
+            if kind in ("RequestMirror", "CORS") or kind not in implementations.STANDARD_FILTERS:
                 yield f"{kind} of backend {backend.get('name')}"
     for split in splits:
         if isinstance(split.target, External):

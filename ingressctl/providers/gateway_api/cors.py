@@ -1,0 +1,56 @@
+"""Write and read the CORS filter of an HTTPRoute rule."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.core import cors, emitting
+from ingressctl.core.model import Cors, HeaderMatch, Route
+from ingressctl.core.outcome import Finding
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api import https_redirect, implementations
+
+FEATURE = "HTTPRouteCORS"
+DEFAULT_MAX_AGE = 5
+"""The CRD's default, which is also that of browsers."""
+
+
+def drop_if_unsupported(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
+    """Remove the policy if a Gateway lacks the filter, because it would reject the whole route."""
+    if route.cors is None:
+        return route, ()
+    public = filter(https_redirect.is_public, route.groups)
+    findings = tuple(
+        emitting.loss(
+            route,
+            "gateway_api",
+            f"the CORS policy: the GatewayClass of Gateway {name} does not list {FEATURE} in "
+            "status.supportedFeatures",
+            "upgrade the Gateway API implementation, or use its own CORS policy resource",
+        )
+        for name in dict.fromkeys(entry.name for group in public for entry in group.entries)
+        if implementations.lacks_feature(name, FEATURE, reads)
+    )
+    return (replace(route, cors=None) if findings else route), findings
+
+
+def build_filter(policy: Cors) -> dict[str, Any]:
+    """Return the filter for a policy."""
+    fields = {
+        "allowOrigins": list(policy.origins),
+        "allowMethods": list(policy.methods),
+        "allowHeaders": list(policy.headers),
+        "exposeHeaders": list(policy.expose_headers),
+        "allowCredentials": policy.credentials,
+        "maxAge": policy.max_age or DEFAULT_MAX_AGE,
+    }
+    return {"type": "CORS", "cors": {key: value for key, value in fields.items() if value}}
+
+
+def read_origins(rule: Raw) -> tuple[HeaderMatch, ...]:
+    """Return the origins that a rule's filter allows."""
+    policies = (item.get("cors") or {} for item in rule.get("filters") or ())
+    origins = tuple(origin for policy in policies for origin in policy.get("allowOrigins") or ())
+    return cors.match_origins(Cors(origins))

@@ -14,6 +14,7 @@ ALIASES: Mapping[str, str] = {
     "virtualservice": "istio",
     "httproute": "gateway_api",
     "gateway": "gateway_api",
+    "httpproxy": "contour",
     "xds": "envoy",
 }
 """Common alternative names for providers: their controller or the kind they write."""

@@ -54,7 +54,7 @@ def _list_route_specs(owner: Owner, reads: Reads) -> list[Any]:
 
 
 def _iter_weights(value: Any, service: str) -> Iterator[int]:
-    if isinstance(value, Mapping) and is_pinned_rule(value):
+    if isinstance(value, Mapping) and (is_pinned_rule(value) or value.get("mirror") is True):
         return
     own = value.get("weight") if isinstance(value, Mapping) else None
     if isinstance(own, int) and has_service_reference(value, service):

@@ -412,6 +412,10 @@ class RequestRedirect(_Shape):
     path: RewrittenPath | None = None
 
 
+class CorsFilter(_Shape):
+    allowOrigins: list[str] | None = None
+
+
 class RouteFilter(_Shape):
     type: Text = None
     requestHeaderModifier: HeaderModifier | None = None
@@ -419,6 +423,7 @@ class RouteFilter(_Shape):
     requestMirror: RequestMirror | None = None
     urlRewrite: UrlRewrite | None = None
     requestRedirect: RequestRedirect | None = None
+    cors: CorsFilter | None = None
     extensionRef: JsonObject | None = None
 
 
@@ -843,6 +848,94 @@ class EndpointSlice(_Object):
     ports: list[ServicePort] | None = None
 
 
+class ProxyValueCondition(StringMatch):
+    name: Text = None
+    suffix: Text = None
+    contains: Text = None
+    notcontains: Text = None
+    notexact: Text = None
+
+
+class ProxyCondition(StringMatch):
+    header: ProxyValueCondition | None = None
+    queryParameter: ProxyValueCondition | None = None
+
+
+class ProxyService(_Shape):
+    name: Text = None
+    port: Number = None
+    weight: Number = None
+    requestHeadersPolicy: HeaderModifier | None = None
+
+
+class ProxyRedirect(_Shape):
+    scheme: Text = None
+    hostname: Text = None
+    port: Number = None
+    statusCode: Number = None
+    path: Text = None
+    prefix: Text = None
+
+
+class ProxyPathRewrite(_Shape):
+    replacePrefix: list[dict[str, str]] | None = None
+
+
+class ProxyRetries(_Shape):
+    count: Number = None
+
+
+class ProxyDirectResponse(_Shape):
+    statusCode: Number = None
+
+
+class ProxyRoute(_Shape):
+    conditions: list[ProxyCondition] | None = None
+    services: list[ProxyService] | None = None
+    requestHeadersPolicy: HeaderModifier | None = None
+    requestRedirectPolicy: ProxyRedirect | None = None
+    directResponsePolicy: ProxyDirectResponse | None = None
+    pathRewritePolicy: ProxyPathRewrite | None = None
+    retryPolicy: ProxyRetries | None = None
+    timeoutPolicy: dict[str, str] | None = None
+
+
+class ProxyInclude(_Shape):
+    name: Text = None
+    namespace: Text = None
+    conditions: list[ProxyCondition] | None = None
+
+
+class ProxyCors(_Shape):
+    allowOrigin: list[str] | None = None
+
+
+class ProxyHost(_Shape):
+    fqdn: Text = None
+    tls: JsonObject | None = None
+    corsPolicy: ProxyCors | None = None
+
+
+class HTTPProxySpec(_Shape):
+    ingressClassName: Text = None
+    virtualhost: ProxyHost | None = None
+    includes: list[ProxyInclude] | None = None
+    routes: list[ProxyRoute] | None = None
+
+
+class ProxyStatusCondition(Condition):
+    errors: list[JsonObject] | None = None
+
+
+class HTTPProxyStatus(_Shape):
+    conditions: list[ProxyStatusCondition] | None = None
+
+
+class HTTPProxy(_Object):
+    spec: HTTPProxySpec | None = None
+    status: HTTPProxyStatus | None = None
+
+
 SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("", "ConfigMap"): ConfigMap,
     ("", "Service"): Service,
@@ -858,6 +951,7 @@ SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("networking.istio.io", "Gateway"): IstioGateway,
     ("networking.istio.io", "VirtualService"): VirtualService,
     ("networking.k8s.io", "Ingress"): Ingress,
+    ("projectcontour.io", "HTTPProxy"): HTTPProxy,
     ("security.istio.io", "AuthorizationPolicy"): AuthorizationPolicy,
     ("serving.knative.dev", "Revision"): Revision,
     ("serving.knative.dev", "Service"): KService,

@@ -23,6 +23,7 @@ WATCHED_KINDS: frozenset[Kind] = frozenset(
         ("networking.istio.io", "VirtualService"),
         ("gateway.networking.k8s.io", "HTTPRoute"),
         ("networking.k8s.io", "Ingress"),
+        ("projectcontour.io", "HTTPProxy"),
         *(resource.identity for resource in kind_names.DESCENDANT_RESOURCES),
     )
 )

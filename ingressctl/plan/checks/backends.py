@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, is_alias
-from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.plan.checks import missing_services
@@ -44,8 +44,17 @@ def list_backends(context: CheckContext) -> Iterator[RouteBackend]:
                 service = (path.get("backend") or {}).get("service") or {}
                 target = Ref(*SERVICE, ref.namespace, str(service.get("name")))
                 yield RouteBackend(ref, target, int((service.get("port") or {}).get("number") or 0))
+    for ref, obj in context.list_objects(HTTP_PROXY):
+        yield from _list_proxy_services(ref, obj)
     for ref, obj in context.list_objects(VIRTUAL_SERVICE):
         yield from _list_istio_destinations(ref, obj, context)
+
+
+def _list_proxy_services(ref: Ref, obj: Raw) -> Iterator[RouteBackend]:
+    for route in get_spec(obj).get("routes") or ():
+        for service in route.get("services") or ():
+            target = Ref(*SERVICE, ref.namespace, str(service.get("name")))
+            yield RouteBackend(ref, target, int(service.get("port") or 0))
 
 
 def _list_istio_destinations(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[RouteBackend]:

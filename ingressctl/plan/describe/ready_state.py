@@ -15,6 +15,7 @@ from ingressctl.core import route_status
 from ingressctl.core.world import Kind
 from ingressctl.plan.kind_names import INTERNAL, KNATIVE
 from ingressctl.plan.manifests import overlay
+from ingressctl.providers.contour import status as contour_status
 from ingressctl.sources import registry
 
 SUMMARY_CONDITIONS = ("Ready", "Succeeded")
@@ -211,6 +212,14 @@ def _read_http_route(obj: Raw) -> ReadyState:
     return READY
 
 
+def _read_http_proxy(obj: Raw) -> ReadyState:
+    verdict = contour_status.check_readiness(obj)
+    if verdict.ready:
+        return READY
+    is_rejected = verdict.ready is False and contour_status.is_reported(obj)
+    return ReadyState("False" if is_rejected else "Unknown", verdict.reason, verdict.message)
+
+
 def _read_gateway(obj: Raw) -> ReadyState:
     for kind in ("Accepted", "Programmed"):
         found = get_condition(obj, kind)
@@ -226,6 +235,7 @@ _READERS: Mapping[Kind, Callable[[Raw], ReadyState]] = {
     ("gateway.networking.k8s.io", "HTTPRoute"): _read_http_route,
     ("gateway.networking.k8s.io", "GRPCRoute"): _read_http_route,
     ("gateway.networking.k8s.io", "Gateway"): _read_gateway,
+    ("projectcontour.io", "HTTPProxy"): _read_http_proxy,
     **dict.fromkeys(registry.BY_KIND, _read_required_summary),
     (KNATIVE, "Configuration"): _read_required_summary,
     (KNATIVE, "Revision"): _read_required_summary,

@@ -16,6 +16,10 @@ DEFAULT_PORTS = {"http": 80, "https": 443}
 """The default port of each URL scheme."""
 
 
+_CLASS_PROVIDERS = ("ingress", "contour")
+"""The providers whose gateways are ingress classes."""
+
+
 class UnknownEntry(ValueError):
     """The gateway that the user named does not exist. The message is user-facing."""
 
@@ -108,7 +112,7 @@ def _find_named(via: str, tables: tuple[Table, ...]) -> list[TableGateway]:
     candidates = [
         table
         for table in tables
-        if not gateway_type or (table.provider == "ingress") == (gateway_type == "ingress")
+        if not gateway_type or (table.provider in _CLASS_PROVIDERS) == (gateway_type == "ingress")
     ]
     known = [table for table in candidates if name in table.entries]
     return [(table, name) for table in known or candidates[:1]]

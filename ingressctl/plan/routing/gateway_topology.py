@@ -11,11 +11,13 @@ from dataclasses import dataclass
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
+from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.model import External, Service, Target
 from ingressctl.core.naming import internal_host
 from ingressctl.core.world import Reads
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.routing import cluster_dns
+from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.istio.gateways import qualify_name
 from ingressctl.sources.knative import gateways, traffic
 from ingressctl.sources.kserve.common import configuration as config
@@ -63,9 +65,10 @@ class GatewayTopology:
 
 def discover(reads: Reads) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
-    knative = gateways.find(reads)
+    knative, contour = gateways.find(reads), _find_contour_classes(reads)
+    local = (*knative.local, *contour.local)
     by_host = _match_by_selector(reads)
-    private = {MESH, *(name for name, _ in knative.local)}
+    private = {MESH, *(name for name, _ in local)}
     by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
     try:
         ingress = config.load_ingress(reads)
@@ -76,6 +79,7 @@ def discover(reads: Reads) -> GatewayTopology:
         for service in (ingress.localGatewayService, ingress.knativeLocalGatewayService):
             if service:
                 by_host[service] = _normalize(ingress.localGateway)
+    by_host |= {service: name for name, service in (*contour.public, *contour.local)}
     configured = {
         *private,
         *(name for name, _ in knative.public),
@@ -83,6 +87,22 @@ def discover(reads: Reads) -> GatewayTopology:
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
     return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads, knative.local)
+
+
+def _find_contour_classes(reads: Reads) -> gateways.KnativeGateways:
+    """Return the classes in config-contour. A class that serves both visibilities is public."""
+    try:
+        found = contour_config.load(reads) if reads.holds(HTTP_PROXY) else None
+    except configmaps.ConfigError:
+        found = None
+    if found is None:
+        return gateways.KnativeGateways((), ())
+    domain = reads.settings.cluster_domain
+    public, local = (
+        (item.ingress_class, internal_host(item.service.name, item.service.namespace, domain))
+        for item in (found.public, found.local)
+    )
+    return gateways.KnativeGateways((public,), () if local[0] == public[0] else (local,))
 
 
 def _normalize(gateway: str) -> str:

@@ -75,10 +75,16 @@ def _list_ingress_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
         yield ANY_HOST
 
 
+def _list_http_proxy_hosts(spec: Mapping[str, Any]) -> Iterator[str]:
+    """Any root may include an HTTPProxy that has no host."""
+    yield (spec.get("virtualhost") or {}).get("fqdn") or ANY_HOST
+
+
 _HOSTS: Mapping[Kind, Callable[[Mapping[str, Any]], Iterator[str]]] = {
     ("networking.istio.io", "VirtualService"): _list_virtual_service_hosts,
     ("gateway.networking.k8s.io", "HTTPRoute"): _list_http_route_hosts,
     ("gateway.networking.k8s.io", "GRPCRoute"): _list_http_route_hosts,
     ("networking.k8s.io", "Ingress"): _list_ingress_hosts,
+    ("projectcontour.io", "HTTPProxy"): _list_http_proxy_hosts,
     ("", "Service"): lambda _: iter(()),
 }

@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from itertools import combinations
 
 from ingressctl.api.refs import controller_of
-from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.world import World
 
 _KINDS = (
     VIRTUAL_SERVICE,
     HTTP_ROUTE,
+    HTTP_PROXY,
     INGRESS,
     SERVICE,
     (HTTP_ROUTE[0], "GRPCRoute"),

@@ -1,0 +1,31 @@
+"""Parse values in the ConfigMaps of Knative's adapters. Errors name the ConfigMap and the field."""
+
+from __future__ import annotations
+
+from typing import TypeVar
+
+import msgspec
+import yaml
+
+from ingressctl.api import dns
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Kind, Ref
+
+T = TypeVar("T")
+
+
+def parse_yaml(text: str, shape: type[T], field: str) -> T:
+    """Return a YAML value as `shape`. `field` is ``CONFIGMAP: KEY``. Raises ConfigError."""
+    try:
+        return msgspec.convert(yaml.load(text, yaml.CSafeLoader), shape)
+    except (yaml.YAMLError, ValueError, RecursionError) as error:
+        problem, _, path = " ".join(str(error).split()).partition(" - at `$")
+        raise ConfigError(f"{field}{path.rstrip('`')}: {problem.replace('`', '')}") from None
+
+
+def parse_reference(text: str, kind: Kind, field: str) -> Ref:
+    """Return the object that ``namespace/name`` refers to. Raises ConfigError."""
+    namespace, _, name = text.partition("/")
+    if dns.label_fault(namespace) or dns.subdomain_fault(name):
+        raise ConfigError(f"{field}: {text[:100]!r} must name a {kind[1]} as <namespace>/<name>")
+    return Ref(*kind, namespace, name)

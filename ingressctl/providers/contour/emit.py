@@ -1,0 +1,127 @@
+"""Translate routes into root HTTPProxies, one per host."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from typing import Any
+
+from ingressctl.api import dns
+from ingressctl.api.refs import Ref
+from ingressctl.core import cors, derived_rules, emitting, service_protocols
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import (
+    Cors,
+    Group,
+    Host,
+    Pairs,
+    RewriteHost,
+    Route,
+    Rule,
+    Service,
+    SetHeaders,
+    Split,
+)
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.contour import conditions, config, http_proxy, lowering
+from ingressctl.providers.contour.http_proxy import NO_TIMEOUT, build_headers_policy, omit_empty
+
+
+def get_object_name(route: Route, host: Host) -> str:
+    """Return a name that stays with its host.
+
+    Contour rejects both of two HTTPProxies with the same host, so moving a host from one object to
+    another would interrupt its traffic.
+    """
+    digest = hashlib.blake2b(f"{host.reach} {host.name}".encode(), digest_size=4).hexdigest()
+    return dns.cut(f"{route.ref.name}-{digest}", dns.SUBDOMAIN_LIMIT)
+
+
+def build_proxies(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
+    """Yield the HTTPProxies of a lowered route. Raises ConfigError."""
+    kept = (pair for pair in route.annotations if pair[0] not in http_proxy.CLASS_ANNOTATIONS)
+    route = replace(route, annotations=tuple(kept))
+    for group in route.groups:
+        for host in group.hosts:
+            name = get_object_name(route, host)
+            proxy = emitting.frame(http_proxy.API_VERSION, "HTTPProxy", route, name=name)
+            yield {**proxy, "spec": _build_spec(route, group, host, reads)}
+
+
+def _build_spec(route: Route, group: Group, host: Host, reads: Reads) -> dict[str, Any]:
+    is_public = host.reach == "public"
+    secret = lowering.find_secret(route, host.name)
+    is_redirected = bool(secret) and is_public and route.https_redirect
+    exempt = derived_rules.iter_acme_rules(group.rules) if is_redirected else ()
+    routes = [entry for rule in exempt for entry in _build_routes(rule, reads, is_insecure=True)]
+    for rule in derived_rules.outrank_sticky_rules(group.rules):
+        routes += _build_routes(rule, reads, is_insecure=bool(secret) and not is_redirected)
+    virtual_host = omit_empty(
+        fqdn=host.name,
+        tls=omit_empty(secretName=secret),
+        corsPolicy=is_public and route.cors and _build_cors_policy(route.cors),
+    )
+    ingress_class = _select_class(group, host, reads)
+    return {"ingressClassName": ingress_class, "virtualhost": virtual_host, "routes": routes}
+
+
+def _select_class(group: Group, host: Host, reads: Reads) -> str:
+    """Routes of Knative mode name gateways, for which Knative's two Contours stand in."""
+    if host.reach == "public" and all(entry.kind == "class" for entry in group.entries):
+        return next((entry.name for entry in group.entries if entry.name), http_proxy.DEFAULT_CLASS)
+    return config.load(reads).select(is_local=host.reach == "local").ingress_class
+
+
+def _build_cors_policy(policy: Cors) -> dict[str, Any]:
+    return omit_empty(
+        allowOrigin=[origin.value for origin in cors.match_origins(policy)],
+        allowMethods=list(policy.methods or ("GET",)),  # the CRD requires one
+        allowHeaders=list(policy.headers),
+        exposeHeaders=list(policy.expose_headers),
+        allowCredentials=policy.credentials,
+        maxAge=policy.max_age and f"{policy.max_age}s",
+    )
+
+
+def _build_routes(rule: Rule, reads: Reads, *, is_insecure: bool) -> Iterator[dict[str, Any]]:
+    """Yield a route for each match. Without a timeout, Envoy would end requests after 15s."""
+    services = [_build_service(split, reads) for split in rule.splits]
+    if mirrors := lowering.list_mirrors(rule):
+        services.append({**_build_service(mirrors[0], reads), "mirror": True})
+    timeout = NO_TIMEOUT if rule.timeout in ("", "0s") else rule.timeout
+    for match in rule.matches:
+        for alternative in conditions.build(match):
+            yield omit_empty(
+                conditions=alternative,
+                services=services,
+                requestHeadersPolicy=_build_request_policy(rule),
+                timeoutPolicy={"response": timeout, "idle": NO_TIMEOUT},
+                enableWebsockets=True,
+                permitInsecure=is_insecure,
+            )
+
+
+def _build_request_policy(rule: Rule) -> dict[str, Any]:
+    changes = rule.filter(SetHeaders) or SetHeaders(())
+    rewrite = rule.filter(RewriteHost)
+    host: Pairs = (("Host", rewrite.host),) if rewrite else ()
+    policy = build_headers_policy((*changes.headers, *host))
+    return {**policy, **omit_empty(remove=list(changes.remove))}
+
+
+def _build_service(split: Split, reads: Reads) -> dict[str, Any]:
+    assert isinstance(split.target, Service)  # lowering drops other targets
+    service = reads.get(Ref(*SERVICE, split.target.namespace, split.target.name))
+    ports = (
+        port for port in service_protocols.list_ports(service) if port.get("port") == split.port
+    )
+    cookie: Pairs = (("Set-Cookie", split.cookie),) if split.cookie else ()
+    body = omit_empty(
+        name=split.target.name,
+        port=split.port,
+        protocol=any(map(service_protocols.is_h2, ports)) and "h2c",
+        requestHeadersPolicy=build_headers_policy(split.headers),
+        responseHeadersPolicy=build_headers_policy((*split.response_headers, *cookie)),
+    )
+    return body if split.weight is None else {**body, "weight": split.weight}

@@ -1,0 +1,36 @@
+"""Constants and field helpers for Contour's HTTPProxy."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, annotations_of
+
+API_VERSION = "projectcontour.io/v1"
+
+CLASS_ANNOTATION = "projectcontour.io/ingress.class"
+CLASS_ANNOTATIONS = (CLASS_ANNOTATION, INGRESS_CLASS_ANNOTATION)
+"""The annotations that override spec.ingressClassName, in order of precedence."""
+DEFAULT_CLASS = "contour"
+
+NO_TIMEOUT = "infinity"
+
+
+def get_class(proxy: Raw) -> str:
+    """Return the ingress class. Contour treats no class and its default class alike."""
+    names = (
+        *map(annotations_of(proxy).get, CLASS_ANNOTATIONS),
+        (proxy.get("spec") or {}).get("ingressClassName"),
+    )
+    return str(next(filter(None, names), DEFAULT_CLASS))
+
+
+def omit_empty(**fields: object) -> dict[str, Any]:
+    """Return the fields that are set."""
+    return {name: value for name, value in fields.items() if value}
+
+
+def build_headers_policy(headers: Iterable[tuple[str, str]]) -> dict[str, Any]:
+    """Return a policy that sets the headers. It is empty if there are none."""
+    return omit_empty(set=[{"name": name, "value": value} for name, value in sorted(headers)])

@@ -1,0 +1,116 @@
+"""The `contour` provider."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import alias_service, emitting
+from ingressctl.core.control_annotations import is_external
+from ingressctl.core.kinds import HTTP_PROXY, SERVICE
+from ingressctl.core.lowering import Limits, lower
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import (
+    EVERYTHING,
+    EXTENDED,
+    Capability,
+    Emission,
+    Traits,
+    Verdict,
+    nothing,
+    reject_routes,
+    side_by_side,
+)
+from ingressctl.core.table import Table
+from ingressctl.core.world import Kind, Reads
+from ingressctl.providers.contour import emit, lowering, read, status
+
+
+class Contour:
+    """A provider that writes one root HTTPProxy per host.
+
+    It offers no path rewrites, because those serve a host that all namespaces share, and Contour
+    allows only one root per host.
+    """
+
+    name = lowering.PROVIDER
+    kinds: tuple[Kind, ...] = (HTTP_PROXY, SERVICE)
+    traits = Traits(
+        unset_timeout="not set; Contour's default of 15s applies",
+        check_routes=True,
+        check_requires=HTTP_PROXY,
+        route_certificates=True,
+    )
+    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
+        "path-rewrite",
+        "regex-rewrite",
+        "external-target",
+        "mesh",
+    }
+
+    _limits = Limits(name, capabilities)
+
+    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+        """Return each route's HTTPProxies and, if it has an alias, its Service."""
+        if not routes:
+            return nothing()
+        owner = routes[0].owner
+        lowered, findings = self._lower(routes, reads)
+        if host := _find_repeated_host(lowered):
+            message = (
+                f"several components have the host {host}; Contour allows one HTTPProxy per host"
+            )
+            return reject_routes(owner, message)
+        try:
+            proxies = [proxy for route in lowered for proxy in emit.build_proxies(route, reads)]
+        except ConfigError as error:
+            return Emission(owner, failure=str(error), failure_reason="InvalidConfiguration")
+        aliases = (alias_service.build(route) for route in routes if route.alias)
+        losses = (*findings, *self._report_losses(lowered, reads))
+        return Emission(owner, (*proxies, *aliases), findings=tuple(dict.fromkeys(losses)))
+
+    def merge(self, emissions: Iterable[Emission]) -> Emission:
+        """Concatenate the emissions, since owners share no objects."""
+        return side_by_side(emissions)
+
+    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+        """Build a route table from HTTPProxies."""
+        return read.build_table(objects, reads=reads)
+
+    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+        """Return the first problem in the status of the route's HTTPProxies, or ready."""
+        for host in self._lower((route,), reads)[0][0].hosts():
+            proxy = reads.get(
+                Ref(*HTTP_PROXY, route.ref.namespace, emit.get_object_name(route, host))
+            )
+            if reads.assumes_ready(route.owner.ref) and not (proxy and status.is_reported(proxy)):
+                continue
+            verdict = status.MISSING if proxy is None else status.check_readiness(proxy)
+            if not verdict.ready:
+                return verdict
+        return Verdict(True)
+
+    def _lower(
+        self, routes: tuple[Route, ...], reads: Reads
+    ) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+        domain = reads.settings.cluster_domain
+        local = tuple(lowering.use_placeholder_services(route, domain) for route in routes)
+        return lower(local, self._limits)
+
+    def _report_losses(self, routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:
+        for route in routes:
+            yield from lowering.report_losses(route)
+        if is_external(reads.get(routes[0].owner.ref) or {}):
+            remedy = "set the weights in spec.canary, or use the istio or gateway_api provider"
+            yield emitting.loss(routes[0], self.name, "externally managed weights", remedy)
+
+
+def _find_repeated_host(routes: tuple[Route, ...]) -> str:
+    seen: set[tuple[str, str]] = set()
+    for host in (host for route in routes for host in route.hosts()):
+        if (host.name, host.reach) in seen:
+            return host.name
+        seen.add((host.name, host.reach))
+    return ""

@@ -168,6 +168,20 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "add the cluster's ClusterStorageContainers to the input, or correct the URI",
     ),
     FindingDefinition(
+        "IC1401",
+        "warning",
+        "object needs KServe",
+        "{what} is served only by {controller}, which ingressctl does not replace",
+        "keep that controller running, or migrate the object before you remove it",
+    ),
+    FindingDefinition(
+        "IC1402",
+        "warning",
+        "workload setting has no effect",
+        "{text}",
+        "{remedy}",
+    ),
+    FindingDefinition(
         "IC1304",
         "error",
         "reconcile failed",

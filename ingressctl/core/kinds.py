@@ -17,6 +17,8 @@ INGRESS_CLASS: Kind = ("networking.k8s.io", "IngressClass")
 KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
 KNATIVE_INGRESS: Kind = ("networking.internal.knative.dev", "Ingress")
 SERVICE: Kind = ("", "Service")
+POD: Kind = ("", "Pod")
+COLLECTOR: Kind = ("opentelemetry.io", "OpenTelemetryCollector")
 SECRET: Kind = ("", "Secret")
 CONFIG_MAP: Kind = ("", "ConfigMap")
 

@@ -60,6 +60,7 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("projectcontour.io", "HTTPProxy", "httpproxies", ("v1",)),
     Resource("autoscaling", "HorizontalPodAutoscaler", "horizontalpodautoscalers", ("v2",)),
     Resource("keda.sh", "ScaledObject", "scaledobjects", ("v1alpha1",)),
+    Resource("opentelemetry.io", "OpenTelemetryCollector", "opentelemetrycollectors", ("v1beta1",)),
     Resource("route.openshift.io", "Route", "routes", ("v1",)),
     Resource("traefik.io", "IngressRoute", "ingressroutes", ("v1alpha1",)),
     Resource("traefik.io", "Middleware", "middlewares", ("v1alpha1",)),

@@ -26,6 +26,11 @@ RESOURCES = tuple(
     dict.fromkeys(item for source in SOURCES for item in (source.resource, *source.related))
 )
 ADMISSION = {kind: admit for source in SOURCES for kind, admit in source.admission.items()}
+POD_MUTATORS = tuple(source.pod_mutator for source in SOURCES if source.pod_mutator)
+CACHE_TRANSFORMS = {
+    kind: transform for source in SOURCES for kind, transform in source.cache_transforms.items()
+}
+UNSUPPORTED = tuple(item for source in SOURCES for item in source.unsupported)
 CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks))
 
 

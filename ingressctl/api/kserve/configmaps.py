@@ -65,14 +65,16 @@ class ConfigError(ValueError):
     """The configuration is invalid. The message matches KServe's where one exists."""
 
 
-class _Config(BaseModel):
+class ConfigModel(BaseModel):
+    """The base of the models for the ConfigMap's keys."""
+
     model_config = ConfigDict(frozen=True, extra="ignore", populate_by_name=True, defer_build=True)
 
     null: ClassVar[Any] = None
     """The value that JSON null stands for. None treats the key as absent."""
 
 
-class IngressConfig(_Config):
+class IngressConfig(ConfigModel):
     """The `ingress` key. The last group of fields are ingressctl extensions.
 
     `ingressGateways`: public Istio gateways; replaces `ingressGateway`.
@@ -123,24 +125,24 @@ class IngressConfig(_Config):
         return self.ingressGateways or ((self.ingressGateway,) if self.ingressGateway else ())
 
 
-class _TenantsConfig(_Config):
+class _TenantsConfig(ConfigModel):
     tenants: tuple[TenantPolicy, ...] = ()
 
 
-class DeployConfig(_Config):
+class DeployConfig(ConfigModel):
     """The `deploy` key."""
 
     defaultDeploymentMode: StrictStr = ""
     deploymentRolloutStrategy: dict[str, Any] = Field(default_factory=dict)
 
 
-class ServiceConfig(_Config):
+class ServiceConfig(ConfigModel):
     """The `service` key."""
 
     serviceClusterIPNone: StrictBool = False
 
 
-class ResourceConfig(_Config):
+class ResourceConfig(ConfigModel):
     """Default requests and limits for custom containers. An empty string means unset."""
 
     cpuLimit: StrictStr = ""
@@ -149,7 +151,7 @@ class ResourceConfig(_Config):
     memoryRequest: StrictStr = ""
 
 
-class InferenceServiceConfig(_Config):
+class InferenceServiceConfig(ConfigModel):
     """The `inferenceService` key."""
 
     serviceAnnotationDisallowedList: Strings = ()
@@ -157,39 +159,42 @@ class InferenceServiceConfig(_Config):
     resource: ResourceConfig = ResourceConfig()
 
 
-class AutoscalerConfig(_Config):
+class AutoscalerConfig(ConfigModel):
     """The `autoscaler` key. The ConfigMap gives the seconds as strings."""
 
     scaleUpStabilizationWindowSeconds: int | None = None
     scaleDownStabilizationWindowSeconds: int | None = None
 
 
-class CollectorConfig(_Config):
+class CollectorConfig(ConfigModel):
     """The `opentelemetryCollector` key."""
 
+    scrapeInterval: StrictStr = "5s"
+    metricReceiverEndpoint: StrictStr = "keda-otel-scaler.keda.svc:4317"
     metricScalerEndpoint: StrictStr = ""
+    resource: ResourceConfig = ResourceConfig()
 
 
-class ArtConfig(_Config):
+class ArtConfig(ConfigModel):
     """The image and default tag for ART explainers."""
 
     image: StrictStr = "kserve/art-explainer"
     defaultImageVersion: StrictStr = "latest"
 
 
-class ExplainersConfig(_Config):
+class ExplainersConfig(ConfigModel):
     """The `explainers` key."""
 
     art: ArtConfig = ArtConfig()
 
 
-class SecurityConfig(_Config):
+class SecurityConfig(ConfigModel):
     """The `security` key."""
 
     autoMountServiceAccountToken: StrictBool | None = None
 
 
-class RouterHeaders(_Config):
+class RouterHeaders(ConfigModel):
     """Client headers that the router forwards to steps.
 
     KServe decodes this into a map of lists, so null is an empty list and not an absent key.
@@ -200,7 +205,7 @@ class RouterHeaders(_Config):
     propagate: Strings | None = None
 
 
-class RouterConfig(_Config):
+class RouterConfig(ConfigModel):
     """The `router` key, which configures InferenceGraph pods.
 
     Two fields are ingressctl extensions. `graphSource: ConfigMap` mounts the graph, so that
@@ -273,9 +278,13 @@ def _fold_inner(annotation: Any, value: Any) -> Any:
 
 
 def _load(model: type[C], text: str, *, key: str) -> C:
-    values = fold_keys(model, decode(text, key=key))
+    return validate(model, decode(text, key=key), key=key)
+
+
+def validate(model: type[C], values: Mapping[str, Any], *, key: str) -> C:
+    """Convert a key's decoded JSON to its model. Raises ConfigError."""
     try:
-        return model.model_validate(values)
+        return model.model_validate(fold_keys(model, values))
     except ValidationError as error:
         raise ConfigError(list_type_errors(error, key=key)[0][1]) from None
 

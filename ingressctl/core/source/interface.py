@@ -52,6 +52,10 @@ class Source:
     """Other resources that the reconciler reads. They are loaded, watched and granted in RBAC."""
     watch_labels: Mapping[Kind, str] = field(default_factory=dict)
     """Kinds to watch only with the given label in workload namespaces."""
+    cache_transforms: Mapping[Kind, Callable[[Raw], Raw | None]] = field(default_factory=dict)
+    """Functions that reduce a watched object to what is read, or to None if nothing is."""
+    unsupported: tuple[Resource, ...] = ()
+    """Resources that only the replaced controller serves. They are listed for the checks."""
     is_second_hop: bool = False
     """Whether the kind is reconciled only when ingressctl's own proxies serve the routes."""
     refers_to_sources: bool = False

@@ -32,5 +32,10 @@ def select(settings: Settings, objects: Iterable[Raw], *, flag: str) -> Settings
     return replace(settings, config_namespace=namespaces.pop())
 
 
+def has_config(documents: Iterable[Document]) -> bool:
+    """Return whether the ConfigMap is among the documents."""
+    return any(_is_config(item.obj) for item in documents)
+
+
 def _is_config(obj: Raw) -> bool:
     return obj.get("kind") == "ConfigMap" and ref_of(obj).name == CONFIG_MAP

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Fault, Finding, Outcome
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
@@ -61,6 +62,8 @@ class CheckContext:
     steps: Mapping[Ref, ResultView]
     owners: Mapping[Ref, Ref]
     """Maps each desired object to the source object it is generated from."""
+    installation: Installation | None = None
+    """Set only when `check` reads a cluster."""
     tables: dict[str, Table] = field(default_factory=dict, init=False)
     """The route tables parsed so far, by provider."""
 

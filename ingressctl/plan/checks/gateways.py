@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
@@ -102,8 +102,15 @@ def _check_ingress_classes(context: CheckContext) -> Iterator[Finding]:
 
 
 def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
-    """Report referenced Gateways that lack a class or are not accepted or programmed."""
-    for gateway in dict.fromkeys(name for _, name in _list_gateway_api_parents(context)):
+    """Report used Gateways that lack a class or are not accepted or programmed."""
+    referenced = (name for _, name in _list_gateway_api_parents(context))
+    installed = map(
+        ref_of, context.world.list(GATEWAY, None, {"app.kubernetes.io/name": "ingressctl"})
+    )
+    knows_classes = GATEWAY_CLASS in context.settings.listed or context.world.holds(GATEWAY_CLASS)
+    for gateway in dict.fromkeys(
+        (*referenced, *(f"{ref.namespace}/{ref.name}" for ref in installed))
+    ):
         namespace, _, name = gateway.rpartition("/")
         ref = Ref(*GATEWAY, namespace, name)
         obj = context.world.get(ref)
@@ -111,7 +118,7 @@ def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
             continue
         class_name = str(get_spec(obj).get("gatewayClassName") or "")
         missing = context.world.get(Ref(*GATEWAY_CLASS, "", class_name)) is None
-        if context.world.list(GATEWAY_CLASS) and missing:
+        if knows_classes and missing:
             yield Finding.of("IC5004", ref, gateway=gateway, name=class_name)
         for condition in (obj.get("status") or {}).get("conditions") or ():
             if condition.get("type") in ("Accepted", "Programmed") and (

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.refs import Ref
+from ingressctl.core.installation import Installation
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext, ResultView, SimulationView
 from ingressctl.core.world import Reads, World
@@ -26,8 +27,9 @@ class KServeContext(CheckContext):
         steps: Mapping[Ref, ResultView],
         ingress: configmaps.IngressConfig,
         owners: Mapping[Ref, Ref],
+        installation: Installation | None = None,
     ) -> None:
-        super().__init__(simulation, base, settings, reads, steps, owners)
+        super().__init__(simulation, base, settings, reads, steps, owners, installation)
         self.services = services
         self.ingress = ingress
 
@@ -54,6 +56,7 @@ def extend_context(context: CheckContext) -> KServeContext:
         context.steps,
         _load_ingress_config(context.reads),
         context.owners,
+        context.installation,
     )
 
 

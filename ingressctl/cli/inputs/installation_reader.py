@@ -1,0 +1,105 @@
+"""Read from a cluster how ingressctl is installed in it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.cli import options
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.installation import Access, Installation, InstalledController
+from ingressctl.core.kinds import CONFIG_MAP, Resource
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import kinds
+from ingressctl.plan.installation import access, controllers
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from ingressctl.cluster.client.lister import ListResult
+    from ingressctl.core.ports import Provider
+
+WEBHOOK_CONFIGURATIONS = tuple(
+    Resource("admissionregistration.k8s.io", kind, f"{kind.lower()}s", ("v1",), namespaced=False)
+    for kind in ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+)
+
+
+def use_controller_config(
+    baseline: BaseSnapshot, settings: Settings, base: options.BaselineFlags, printer: Printer
+) -> tuple[BaseSnapshot, Settings]:
+    """Switch to the ConfigMaps that the installed controller reads. Raises CommandError."""
+    namespaces = {item.config_namespace for item in controllers.find(baseline.world)}
+    if len(namespaces) != 1 or settings.config_namespace in namespaces:
+        return baseline, settings
+    (namespace,) = namespaces
+    printer.info(f"notice: using the installed controller's configuration in namespace {namespace}")
+    result = _list((kinds.BY_IDENTITY[CONFIG_MAP],), base, namespace)
+    cluster_reader.report_forbidden(result.refused, printer)
+    unused = map(ref_of, baseline.world.list(CONFIG_MAP, settings.config_namespace))
+    forbidden = baseline.forbidden | {item.resource.identity for item in result.refused}
+    world = baseline.world.overlay(result.objects, without=unused)
+    return (
+        replace(baseline, world=world, forbidden=forbidden),
+        replace(settings, config_namespace=namespace),
+    )
+
+
+def read(
+    world: World,
+    base: options.BaselineFlags,
+    *,
+    settings: Settings,
+    providers: Iterable[Provider],
+    forbidden: frozenset[Kind],
+) -> Installation:
+    """Inspect the installation, recording what the user may not find out. Raises CommandError."""
+    from ingressctl.cluster.client.connection import ClusterAccessError
+
+    found = controllers.find(world)
+    unchecked: dict[str, str] = {}
+    if not found and controllers.DEPLOYMENT not in settings.listed:
+        unchecked["the controller"] = "no permission to list deployments in all namespaces"
+    denied: dict[Ref, tuple[Access, ...]] = {}
+    try:
+        denied = {item.ref: _find_denied(item, base, providers) for item in found}
+    except ClusterAccessError as error:
+        unchecked["the controller's permissions"] = str(error)
+    webhooks = None
+    if found or "workloads" in settings.write:
+        webhooks = _list_webhook_configurations(base)
+        if webhooks is None:
+            unchecked["the admission webhooks"] = "no permission to list webhook configurations"
+    return Installation(found, denied, webhooks, CONFIG_MAP not in forbidden, unchecked)
+
+
+def _find_denied(
+    controller: InstalledController, base: options.BaselineFlags, providers: Iterable[Provider]
+) -> tuple[Access, ...]:
+    from ingressctl.cluster.client import access_review
+
+    installed = (item for item in providers if item.name in controller.providers)
+    return access_review.find_denied(
+        access.list_required(controller, installed),
+        cluster_reader.to_kubeconfig_selection(base),
+        namespace=controller.ref.namespace,
+        account=controller.service_account,
+        seconds=cluster_reader.parse_duration(base.request_timeout),
+    )
+
+
+def _list_webhook_configurations(base: options.BaselineFlags) -> tuple[Raw, ...] | None:
+    result = _list(WEBHOOK_CONFIGURATIONS, base)
+    return None if result.refused else result.objects
+
+
+def _list(
+    resources: Iterable[Resource], base: options.BaselineFlags, *namespaces: str
+) -> ListResult:
+    from ingressctl.cluster.client.lister import ListRequest
+
+    return cluster_reader.list_objects((ListRequest(item, namespaces) for item in resources), base)

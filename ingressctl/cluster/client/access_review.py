@@ -1,0 +1,70 @@
+"""Ask the API server what a ServiceAccount may do. Nothing is stored in the cluster."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import Any
+
+from ingressctl.cluster.client.api_errors import FORBIDDEN, ApiStatusError
+from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions
+from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.core.installation import Access
+
+PATH = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
+BATCH_SIZE = 16
+
+
+def find_denied(
+    required: Sequence[Access],
+    kube_options: KubeOptions,
+    *,
+    namespace: str,
+    account: str,
+    seconds: float | None,
+) -> tuple[Access, ...]:
+    """Return the requests that the account may not make. Raises ClusterAccessError."""
+    subject = {
+        "user": f"system:serviceaccount:{namespace}:{account}",
+        "groups": [
+            "system:authenticated",
+            "system:serviceaccounts",
+            f"system:serviceaccounts:{namespace}",
+        ],
+    }
+    try:
+        return asyncio.run(_review_all(required, subject, kube_options, seconds))
+    except ApiStatusError as error:
+        if error.status == FORBIDDEN:
+            raise ClusterAccessError("no permission to create subjectaccessreviews") from None
+        raise ClusterAccessError(f"the cluster returned {error.status}: {error.message}") from None
+    except TransportError as error:
+        raise ClusterAccessError(str(error)) from None
+
+
+async def _review_all(
+    required: Sequence[Access],
+    subject: dict[str, Any],
+    kube_options: KubeOptions,
+    seconds: float | None,
+) -> tuple[Access, ...]:
+    denied: list[Access] = []
+    async with RestClient(kube_options, seconds=seconds or 0) as client:
+        for start in range(0, len(required), BATCH_SIZE):
+            batch = required[start : start + BATCH_SIZE]
+            reviews = (_is_allowed(client, subject, access) for access in batch)
+            allowed = await asyncio.gather(*reviews)
+            denied += (access for access, ok in zip(batch, allowed, strict=True) if not ok)
+    return tuple(denied)
+
+
+async def _is_allowed(client: RestClient, subject: dict[str, Any], access: Access) -> bool:
+    resource, _, subresource = access.resource.partition("/")
+    attributes = {**access._asdict(), "resource": resource, "subresource": subresource}
+    review = {
+        "apiVersion": "authorization.k8s.io/v1",
+        "kind": "SubjectAccessReview",
+        "spec": {**subject, "resourceAttributes": attributes},
+    }
+    response = await client.send("POST", PATH, body=review)
+    return bool((response.get("status") or {}).get("allowed"))

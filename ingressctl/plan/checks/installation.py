@@ -1,0 +1,132 @@
+"""Check that a cluster has the CRDs, controller, permissions and webhooks that routing needs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.installation import (
+    Access,
+    Installation,
+    InstalledController,
+    list_selected_labels,
+)
+from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.core.world import Kind
+from ingressctl.plan import kind_names, kinds, rbac
+from ingressctl.plan.installation import controllers
+from ingressctl.plan.installation.controllers import DEPLOYMENT
+from ingressctl.sources import registry
+
+CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")
+OWN_CRDS = "run kubectl apply --server-side -f crds/ in a checkout of ingressctl"
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report a missing or broken installation. Does nothing without a cluster."""
+    installation = context.installation
+    if installation is None:
+        return
+    yield from _check_crds(installation, context)
+    yield from _check_webhook_services(installation, context)
+    for controller in installation.controllers:
+        yield from _check_available(controller.ref, context)
+        yield from _check_permissions(controller, installation.denied.get(controller.ref, ()))
+        yield from _check_envoy_gateway(controller, context)
+    for aspect, reason in installation.unchecked.items():
+        yield Finding.of("IC5705", aspect=aspect, reason=reason)
+
+
+def _check_crds(installation: Installation, context: CheckContext) -> Iterator[Finding]:
+    for kind in context.settings.absent.intersection(_list_needed_kinds(installation, context)):
+        name = kind_names.format_plural(kinds.BY_IDENTITY[kind])
+        remedy = (
+            OWN_CRDS if kind[0] == kinds.KSERVE else f"install the project that defines {kind[0]}"
+        )
+        yield Finding.of("IC5701", Ref(*CRD, "", name), kind=kind[1], remedy=remedy)
+
+
+def _list_needed_kinds(installation: Installation, context: CheckContext) -> Iterator[Kind]:
+    """Yield the kinds of the generated objects, and those that the controllers require."""
+    yield from (ref[:2] for ref in context.owners)
+    if not installation.controllers and not context.steps:
+        yield kinds.INFERENCE_SERVICE
+    for controller in installation.controllers:
+        if provider := context.reads.providers.get(controller.provider):
+            yield from provider.kinds
+        if "kingress" in controller.features:
+            yield KNATIVE_INGRESS
+        for source in registry.PRIMARY:
+            resource = source.resource
+            if resource.group == kinds.KSERVE and controller.is_enabled(resource.kind.lower()):
+                yield from (item.identity for item in (resource, *source.related))
+
+
+def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:
+    status = (context.base.get(ref) or {}).get("status") or {}
+    if not status.get("availableReplicas"):
+        yield Finding.of("IC5702", ref, name=ref.name, namespace=ref.namespace)
+
+
+def _check_permissions(
+    controller: InstalledController, denied: tuple[Access, ...]
+) -> Iterator[Finding]:
+    verbs: dict[Access, list[str]] = {}
+    for access in denied:
+        verbs.setdefault(access._replace(verb=""), []).append(access.verb)
+    for target, missing in verbs.items():
+        yield Finding.of(
+            "IC5703",
+            controller.ref,
+            account=controller.service_account,
+            verbs=", ".join(missing),
+            target=_format_target(target),
+        )
+
+
+def _format_target(access: Access) -> str:
+    resource, slash, subresource = access.resource.partition("/")
+    text = ".".join(filter(None, (resource, access.group))) + slash + subresource
+    where = f"in namespace {access.namespace}" if access.namespace else "cluster-wide"
+    return " ".join(filter(None, (text, access.name, where)))
+
+
+def _check_envoy_gateway(
+    controller: InstalledController, context: CheckContext
+) -> Iterator[Finding]:
+    if rbac.XDS not in controller.features:
+        return
+    namespace, labels = controller.ref.namespace, controllers.build_labels("gateway")
+    deployments = context.base.list(DEPLOYMENT, namespace, labels)
+    if not deployments:
+        yield Finding.of("IC5707", controller.ref)
+    for obj in deployments:
+        yield from _check_available(ref_of(obj), context)
+    for obj in context.base.list(SERVICE, namespace, labels):
+        balancer = (obj.get("status") or {}).get("loadBalancer") or {}
+        if get_spec(obj).get("type") == "LoadBalancer" and not balancer.get("ingress"):
+            yield Finding.of("IC5708", ref_of(obj), name=ref_of(obj).name, namespace=namespace)
+
+
+def _check_webhook_services(installation: Installation, context: CheckContext) -> Iterator[Finding]:
+    """Report webhooks for model serving that block writes because their Service was deleted."""
+    if SERVICE not in context.settings.listed:
+        return
+    for obj in installation.webhook_configurations or ():
+        for webhook in filter(_can_block_models, obj.get("webhooks") or ()):
+            service = (webhook.get("clientConfig") or {}).get("service")
+            if service and not context.base.get(
+                Ref(*SERVICE, service["namespace"], service["name"])
+            ):
+                name = f"{service['namespace']}/{service['name']}"
+                yield Finding.of("IC5709", ref_of(obj), service=name)
+
+
+def _can_block_models(webhook: Raw) -> bool:
+    groups = (group for rule in webhook.get("rules") or () for group in rule.get("apiGroups") or ())
+    labels = list_selected_labels(webhook)
+    return webhook.get("failurePolicy") != "Ignore" and (
+        kinds.KSERVE in groups or any(label.startswith(f"{kinds.KSERVE}/") for label in labels)
+    )

@@ -1,0 +1,47 @@
+"""List the requests that an installed controller must be allowed to make."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.core.installation import Access, InstalledController
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.permissions import PolicyRule
+from ingressctl.plan import rbac
+
+
+def list_required(
+    controller: InstalledController, providers: Iterable[rbac.ProviderInfo]
+) -> tuple[Access, ...]:
+    """Return what the chart's roles would grant to a controller with these flags."""
+    roles = rbac.filter_roles(rbac.list_roles(providers), controller.features)
+    required = (
+        access
+        for role in roles
+        for rule in role.rules
+        if controller.has_guard or rbac.BASELINE not in rule.names
+        for access in _expand(rule, _list_namespaces(rule, role.scope, controller))
+    )
+    return tuple(dict.fromkeys(required))
+
+
+def _expand(rule: PolicyRule, namespaces: Iterable[str]) -> Iterator[Access]:
+    for namespace in namespaces:
+        for name in rule.names or ("",):
+            yield from (
+                Access(verb, rule.group, rule.resource, namespace, name) for verb in rule.verbs
+            )
+
+
+def _list_namespaces(
+    rule: PolicyRule, scope: rbac.RoleScope, controller: InstalledController
+) -> tuple[str, ...]:
+    if not rule.namespaced:
+        return ("",) if controller.reads_cluster_scoped else ()
+    return {
+        "everywhere": controller.namespaces or ("",),
+        "config": (controller.config_namespace,),
+        "knative": (Settings().knative_namespace,),
+        "own": (controller.ref.namespace,),
+        "tls": controller.tls_namespaces,
+    }[scope]

@@ -1,0 +1,110 @@
+"""Find the chart's controller Deployments and read their flags."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Sequence
+from dataclasses import replace
+from typing import get_args
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.installation import InstalledController
+from ingressctl.core.settings import Part, Settings
+from ingressctl.core.source.permissions import Feature
+from ingressctl.core.world import Kind, World
+from ingressctl.plan import rbac
+
+DEPLOYMENT: Kind = ("apps", "Deployment")
+
+
+def build_labels(component: str) -> dict[str, str]:
+    """Return the labels that the chart puts on the objects of a component."""
+    return {"app.kubernetes.io/name": "ingressctl", "app.kubernetes.io/component": component}
+
+
+class _Flags:
+    """Command-line flags of any version of `run`, so unknown ones are not an error."""
+
+    def __init__(self, args: Iterable[str]) -> None:
+        self._values: dict[str, list[str]] = {}
+        name = ""
+        for arg in args:
+            if arg.startswith("--"):
+                name, _, arg = arg[2:].partition("=")  # noqa: PLW2901
+                self._values.setdefault(name, [])
+            if name and arg:
+                self._values[name].append(arg)
+                name = ""
+
+    def has(self, name: str) -> bool:
+        return name in self._values
+
+    def get(self, name: str, default: str = "") -> str:
+        return (self._values.get(name) or [default])[-1]
+
+    def split(self, name: str, default: str = "") -> tuple[str, ...]:
+        """Return the items of a repeated or comma-separated flag."""
+        text = ",".join(self._values.get(name) or [default])
+        return tuple(filter(None, map(str.strip, text.split(","))))
+
+
+def find(world: World) -> tuple[InstalledController, ...]:
+    """Return the controllers that the chart installed."""
+    deployments = world.list(DEPLOYMENT, None, build_labels("controller"))
+    return tuple(parse(obj) for obj in deployments)
+
+
+def adopt_settings(
+    settings: Settings, found: Sequence[InstalledController], providers: Container[str]
+) -> Settings:
+    """Return settings that simulate the only controller, except where the user set a flag."""
+    if len(found) != 1:
+        return settings
+    (controller,) = found
+    if not settings.provider and controller.provider in providers:
+        settings = replace(settings, provider=controller.provider)
+    if settings.beside_kserve or "workloads" in settings.write:
+        return settings
+    if "workloads" in controller.features:
+        return replace(settings, write=settings.write | {"workloads"})
+    return replace(settings, beside_kserve=controller.beside_kserve)
+
+
+def parse(deployment: Raw) -> InstalledController:
+    """Read a controller's settings from its Deployment."""
+    ref = ref_of(deployment)
+    pod = ((deployment.get("spec") or {}).get("template") or {}).get("spec") or {}
+    args = (item.get("args") or () for item in pod.get("containers") or ())
+    flags = _Flags(next((item for item in args if "run" in item), ()))
+    providers = flags.split("providers", flags.get("provider"))
+    return InstalledController(
+        ref,
+        service_account=pod.get("serviceAccountName") or "default",
+        features=frozenset(_list_features(flags, providers)),
+        providers=providers,
+        provider=flags.get("provider"),
+        config_namespace=flags.get("config-namespace", ref.namespace),
+        namespaces=flags.split("namespace"),
+        tls_namespaces=flags.split("gateway-tls-namespace"),
+        reads_cluster_scoped=not (flags.has("namespace") and flags.has("no-cluster-scoped")),
+        beside_kserve=bool(flags.get("beside")),
+        controllers=tuple(map(str.lower, flags.split("controllers"))),
+        has_guard=flags.has("mass-change-guard"),
+    )
+
+
+def _list_features(flags: _Flags, providers: Iterable[str]) -> Iterator[Feature]:
+    write = frozenset(part for part in get_args(Part) if part in flags.split("write", "routes"))
+    yield from rbac.select_features(
+        providers=providers,
+        write=write,
+        knative=not flags.has("no-knative"),
+        dry_run=flags.has("dry-run"),
+        leader=not flags.has("no-leader-elect"),
+        pods=flags.get("webhook-port", "0") != "0" and "workloads" in write,
+    )
+    if flags.has("webhook-configuration"):
+        yield rbac.ISSUES_WEBHOOK_CERTIFICATES
+    if flags.has("gateway-tls-namespace"):
+        yield rbac.GATEWAY_TLS
+    for name in flags.split("knative-ingress-class"):
+        yield from ("kingress", f"kingress:{name.partition('.')[0]}")

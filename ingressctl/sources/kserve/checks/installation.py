@@ -1,0 +1,124 @@
+"""Check that a cluster has the configuration, gateway, runtimes and webhook that services need."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import ports
+from ingressctl.core.installation import Installation, InstalledController, list_selected_labels
+from ingressctl.core.kinds import CONFIG_MAP, INGRESS_CLASS
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.source.permissions import WORKLOADS, WRITES
+from ingressctl.core.world import Kind, Reads
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
+
+DEPLOYMENT: Kind = ("apps", "Deployment")
+CLUSTER_RUNTIME: Kind = ("serving.kserve.io", "ClusterServingRuntime")
+KSERVE_MANAGER = {"control-plane": "kserve-controller-manager"}
+POD_LABEL = "serving.kserve.io/inferenceservice"
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Report what keeps services from working in this cluster. Does nothing without a cluster."""
+    installation = context.installation
+    if installation is None:
+        return
+    controllers = [item for item in installation.controllers if item.is_enabled("inferenceservice")]
+    for controller in controllers:
+        yield from _check_kserve(controller, context)
+        if controller.config_namespace == context.settings.config_namespace:
+            yield from _check_configuration(controller, context)
+    if controllers or WORKLOADS in context.settings.write:
+        for service in context.services:
+            yield from _check_runtime(service, context)
+            yield from _check_pod_webhook(service, installation, context)
+
+
+def _check_kserve(controller: InstalledController, context: KServeContext) -> Iterator[Finding]:
+    """Report workloads that no controller manages, or that two do."""
+    managers = context.base.list(DEPLOYMENT, None, KSERVE_MANAGER)
+    running = [ref_of(obj) for obj in managers if get_spec(obj).get("replicas") != 0]
+    if running and {WORKLOADS, WRITES} <= controller.features:
+        yield Finding.of("IC5711", controller.ref, *running)
+    elif not running and controller.beside_kserve and DEPLOYMENT in context.settings.listed:
+        yield Finding.of("IC5710", controller.ref)
+
+
+def _check_configuration(
+    controller: InstalledController, context: KServeContext
+) -> Iterator[Finding]:
+    ref = Ref(*CONFIG_MAP, controller.config_namespace, configuration.NAME)
+    if context.world.get(ref) is None:
+        if context.installation and context.installation.has_read_config:
+            yield Finding.of("IC5704", ref)
+        return
+    provider = _select_default_provider(controller, context)
+    if provider and controller.providers and provider not in controller.providers:
+        yield Finding.of("IC5712", controller.ref, ref, provider=provider)
+    for gateway in _list_gateways(provider, context):
+        if gateway[:2] in context.settings.listed and not context.world.get(gateway):
+            yield Finding.of("IC5706", gateway, ref, provider=provider)
+
+
+def _select_default_provider(controller: InstalledController, context: KServeContext) -> str:
+    """Return the provider for the default deployment mode, or "" if the ConfigMap is invalid."""
+    settings = replace(context.settings, provider=controller.provider)
+    reads = Reads(context.world, settings, providers=context.reads.providers)
+    try:
+        mode, ingress = configuration.load(reads).default_mode, configuration.load_ingress(reads)
+    except configmaps.ConfigError:
+        return ""
+    return deployment_modes.select_provider(mode or "Knative", ingress, reads)
+
+
+def _list_gateways(provider: str, context: KServeContext) -> Iterator[Ref]:
+    """Yield the configured Gateways or IngressClass of a provider."""
+    kinds = ports.get_traits(context.reads.providers.get(provider)).gateway_kinds
+    for entry in gateways.select_gateways(context.ingress, provider):
+        namespace, _, name = entry.name.rpartition("/")
+        if name and entry.kind == "class":
+            yield Ref(*INGRESS_CLASS, "", name)
+        elif namespace and kinds:
+            yield Ref(*kinds[0], namespace, name)
+
+
+def _check_runtime(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report a service for which the simulation assumed a runtime that the cluster lacks."""
+    result = context.steps.get(service.ref)
+    if result and CLUSTER_RUNTIME in context.settings.listed:
+        for finding in result.outcome.findings:
+            if finding.code == "IC1203":
+                yield Finding.of("IC5713", service.ref, runtime=dict(finding.args)["runtime"])
+
+
+def _check_pod_webhook(
+    service: InferenceService, installation: Installation, context: KServeContext
+) -> Iterator[Finding]:
+    configurations = installation.webhook_configurations
+    if configurations is None or any(map(_mutates_pods, configurations)):
+        return
+    spec = get_spec(service.raw)
+    components = (spec.get(name) or {} for name, _ in service.components)
+    if missing := dict.fromkeys(part for item in components for part in _list_injected(item)):
+        yield Finding.of("IC5714", service.ref, missing=" and ".join(missing))
+
+
+def _list_injected(component: Raw) -> Iterator[str]:
+    """Yield the parts of a component's pods that only the pod webhook adds."""
+    model = models.find_model_spec(component)[1] or {}
+    uri = model.get("storageUri") or models.get_env_var(component, "STORAGE_URI")
+    if uri or model.get("storage"):
+        yield "model"
+    yield from (name for name in ("logger", "batcher") if component.get(name) is not None)
+
+
+def _mutates_pods(obj: Raw) -> bool:
+    return obj["kind"] == "MutatingWebhookConfiguration" and any(
+        POD_LABEL in list_selected_labels(webhook) for webhook in obj.get("webhooks") or ()
+    )

@@ -82,6 +82,7 @@ $(STAMP): pyproject.toml requirements.lock
 
 chart: $(STAMP)
 	$(BIN)/python -m tests.unit.chart.files
+	$(BIN)/python -m tests.webhook.chart_registry
 
 lock: $(STAMP)
 	$(BIN)/python -m piptools compile -q --all-extras --generate-hashes --strip-extras --allow-unsafe \

@@ -190,7 +190,7 @@ SERVING_CERTIFICATES = (
 def build_provider_role(provider: ProviderInfo) -> Role:
     """Return the role for the kinds that a provider reads and writes.
 
-    Raises KeyError if a kind is not in `kinds.RESOURCES`.
+    Raises KeyError if a kind is not in `kinds.BY_IDENTITY`.
     """
     written = [
         rule
@@ -257,7 +257,7 @@ def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
 ) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
-    by_plural = {(item.group, item.plural): item for item in kinds.RESOURCES}
+    by_plural = {(item.group, item.plural): item for item in kinds.BY_IDENTITY.values()}
     found = (
         (by_plural[rule.group, rule.resource], role.scope)
         for role in filter_roles(all_roles, features)

@@ -67,6 +67,7 @@ SCOPES: Mapping[rbac.RoleScope, str] = {
     "config": "namespace of KServe's configuration",
     "knative": "`knative-serving`",
     "own": "the controller's namespace",
+    "tls": "namespaces of the gateway's certificates",
 }
 
 

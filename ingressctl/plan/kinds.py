@@ -5,7 +5,7 @@ Objects of other kinds stay in the snapshot but are ignored, and loading them pr
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
 
 from ingressctl.api.formats import spelling
@@ -66,7 +66,14 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("traefik.io", "Middleware", "middlewares", ("v1alpha1",)),
 )
 
-BY_IDENTITY: Mapping[Kind, Resource] = {resource.identity: resource for resource in RESOURCES}
+_registered = {resource.identity: resource for resource in RESOURCES}
+BY_IDENTITY: Mapping[Kind, Resource] = _registered
+
+
+def register(resources: Iterable[Resource]) -> None:
+    """Add the kinds of custom providers at startup. A known kind keeps its definition."""
+    for resource in resources:
+        _registered.setdefault(resource.identity, resource)
 
 
 def is_namespaced(kind: Kind) -> bool:

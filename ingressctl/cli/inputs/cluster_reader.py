@@ -197,7 +197,7 @@ def _build_queries(settings: Settings) -> Iterator[ListRequest]:
     from ingressctl.cluster.client.lister import ListRequest
 
     manages_workloads = "workloads" in settings.write
-    for resource in kinds.RESOURCES:
+    for resource in kinds.BY_IDENTITY.values():
         if resource.kind in SKIPPED_KINDS and not (resource.kind == HPA and manages_workloads):
             continue
         if resource.identity == ("", "ConfigMap"):

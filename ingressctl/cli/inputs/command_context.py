@@ -19,6 +19,7 @@ from ingressctl.cli.inputs import (
     cluster_reader,
     config_location,
     git_base,
+    installation_reader,
     manifest_files,
     tls_secrets,
 )
@@ -97,6 +98,11 @@ def build(
     )
     if baseline.is_empty and not (input_flags.filename or input_flags.kustomize):
         raise _build_no_input_error(base)
+    on_cluster = not (baseline.is_directory or baseline.is_empty)
+    if on_cluster and not pinned and not config_location.has_config(sources.documents):
+        baseline, settings = installation_reader.use_controller_config(
+            baseline, settings, base, printer
+        )
     base_settings = config_location.select(
         replace(settings, absent=baseline.absent, listed=baseline.listed),
         baseline.world.list(CONFIG_MAPS),
@@ -111,7 +117,6 @@ def build(
     )
     namespace = input_flags.namespace or baseline.namespace or "default"
     is_explicit = bool(input_flags.namespace)
-    on_cluster = not (baseline.is_directory or baseline.is_empty)
     if on_cluster:
         inputs, _ = overlay.default_namespaces(
             documents, namespace=namespace, is_explicit=is_explicit

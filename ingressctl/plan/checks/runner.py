@@ -9,6 +9,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import Check, CheckContext
@@ -21,6 +22,7 @@ from ingressctl.plan.checks import (
     finding_report,
     gateways,
     inputs,
+    installation,
     listeners,
     shadowing,
 )
@@ -31,6 +33,7 @@ from ingressctl.sources import registry as source_registry
 
 CHECKS: tuple[Check, ...] = (
     inputs.check,
+    installation.check,
     gateways.check,
     listeners.check,
     certificates.check,
@@ -43,12 +46,16 @@ CHECKS: tuple[Check, ...] = (
 
 
 def collect_findings(
-    simulation: Simulation, *, base: World, settings: Settings
+    simulation: Simulation,
+    *,
+    base: World,
+    settings: Settings,
+    installed: Installation | None = None,
 ) -> tuple[Finding, ...]:
     """Return all findings for a simulation, deduplicated and sorted by code and object."""
     findings = [finding for result in simulation.steps for finding in result.findings]
     findings += _run_admission(base, settings)
-    findings += _run_checks(simulation, base, settings)
+    findings += _run_checks(simulation, base, settings, installed)
     findings += _report_remaining_errors(simulation, findings)
     return tuple(sorted(dict.fromkeys(findings), key=get_sort_key))
 
@@ -77,8 +84,11 @@ def check_deletions(
         yield from gateways.check_deleted(deleted, context)
 
 
-def _run_checks(simulation: Simulation, base: World, settings: Settings) -> Iterator[Finding]:
+def _run_checks(
+    simulation: Simulation, base: World, settings: Settings, installed: Installation | None = None
+) -> Iterator[Finding]:
     context = build_context(simulation, base=base, settings=settings)
+    context.installation = installed
     return (finding for check in CHECKS for finding in check(context))
 
 

@@ -16,6 +16,7 @@ from ingressctl.sources.kserve.checks import (
     graphs,
     https,
     in_cluster_split,
+    installation,
     names,
     renames,
     tenants,
@@ -26,6 +27,7 @@ from ingressctl.sources.kserve.checks.context import extend_context
 
 _CHECKS = (
     configuration.check,
+    installation.check,
     names.check,
     visibility.check,
     canaries.check,

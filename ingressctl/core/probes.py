@@ -6,8 +6,9 @@ Reconcilers list the requests and read the results. The controller sends them in
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Literal
+from typing import Literal, Protocol
 
+from ingressctl.api.refs import Raw
 from ingressctl.core.values import Value
 
 Scheme = Literal["http", "https"]
@@ -31,6 +32,15 @@ class ProbeRequest(Value, frozen=True):
     accepts_redirect: bool = False
     proxy_protocol: bool = False
 
+    @property
+    def endpoint(self) -> str:
+        """The pod's address and port."""
+        return (
+            f"[{self.address}]:{self.port}"
+            if ":" in self.address
+            else f"{self.address}:{self.port}"
+        )
+
 
 class ProbeResult(Value, frozen=True):
     """The latest result of a request. `answer` describes a failure, as in "answered 503"."""
@@ -40,4 +50,12 @@ class ProbeResult(Value, frozen=True):
 
 
 ProbeResults = Mapping[ProbeRequest, ProbeResult | None]
-"""The requests in progress for one owner. The result is None until the first attempt ends."""
+"""The requests in progress for one owner. The result is None until there is one to report."""
+
+
+class ProbeLog(Protocol):
+    """The results of a running prober."""
+
+    def get_results(self, owner: Raw) -> ProbeResults:
+        """Return the requests that the owner last asked for, with their results."""
+        ...

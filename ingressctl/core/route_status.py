@@ -49,9 +49,14 @@ _TYPES = {
 }
 
 
+def is_kserve_kind(obj: Raw) -> bool:
+    """Whether KServe also writes the status of this kind of object."""
+    return obj.get("kind") in _TYPES
+
+
 def is_published(obj: Raw) -> bool:
     """Whether the object carries route status annotations."""
-    return STATUS_ANNOTATION in _annotations(obj.get("status")) and obj.get("kind") in _TYPES
+    return STATUS_ANNOTATION in _annotations(obj.get("status")) and is_kserve_kind(obj)
 
 
 def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
@@ -60,7 +65,7 @@ def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
     With `beside_kserve`, KServe's route condition is dropped even if nothing is published yet,
     because KServe sets it to True without looking at any route.
     """
-    if not (beside_kserve or is_published(obj)) or obj.get("kind") not in _TYPES:
+    if not (beside_kserve or is_published(obj)) or not is_kserve_kind(obj):
         return obj
     types, published = _TYPES[obj["kind"]], _parse(obj)
     status = _with_annotations(statuses.sanitize(obj).get("status") or {}, {})

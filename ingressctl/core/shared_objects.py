@@ -51,3 +51,11 @@ class Finalizers(Value, frozen=True):
 
     add: tuple[str, ...] = ()
     remove: tuple[str, ...] = ()
+
+    def select_changes(self, obj: Raw, *, can_remove: bool) -> Finalizers:
+        """Return the additions and removals that the object still needs."""
+        current = obj["metadata"].get("finalizers") or ()
+        return Finalizers(
+            tuple(name for name in self.add if name not in current),
+            tuple(name for name in self.remove if can_remove and name in current),
+        )

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of World
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.core.probes import ProbeLog
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 
@@ -57,7 +58,7 @@ class World:
     lookups they depend on (see `Reads.derived`).
     """
 
-    __slots__ = ("_claims", "_index", "_objects", "derivations", "get", "memo")
+    __slots__ = ("_claims", "_index", "_objects", "derivations", "get", "memo", "probes")
 
     def __init__(self, objects: Mapping[Ref, Raw], index: ObjectIndex | None = None) -> None:
         self._objects = objects
@@ -66,6 +67,8 @@ class World:
         """Return the object, or None."""
         self.memo: dict[Any, Any] = {}
         self.derivations: Derivations = {}
+        self.probes: ProbeLog | None = None
+        """The controller's probe results, or None in a snapshot that is only simulated."""
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
 
     @classmethod

@@ -139,6 +139,20 @@ def get_adapter(provider: object) -> Adapter | None:
     return adapter
 
 
+def list_adapters(providers: Mapping[str, object]) -> dict[str, Adapter]:
+    """Return the adapters by the name of their provider."""
+    return {name: adapter for name, one in providers.items() if (adapter := get_adapter(one))}
+
+
+def find_provider(ingress_class: str, reads: Reads) -> str:
+    """Return the name of the provider that serves an ingress class, or "" if none does."""
+    enabled = reads.settings.ingress_classes
+    if enabled is not None and ingress_class not in enabled:
+        return ""
+    installed = list_adapters(reads.providers).items()
+    return next((name for name, one in installed if one.ingress_class == ingress_class), "")
+
+
 def read_config(name: str, reads: Reads) -> Mapping[str, str]:
     """Return the data of a ConfigMap in Knative's namespace, which is empty if it is missing.
 

@@ -15,6 +15,8 @@ WRITES: Feature = "writes"
 ROUTES: Feature = "routes"
 WORKLOADS: Feature = "workloads"
 KNATIVE: Feature = "knative"
+KINGRESS: Feature = "kingress"
+"""Enabled if any Knative ingress class is served. Each class adds ``kingress:CLASS``."""
 
 
 @dataclass(frozen=True, slots=True)

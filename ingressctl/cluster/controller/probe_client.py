@@ -1,0 +1,99 @@
+"""Send one Knative probe to one gateway pod and judge the response.
+
+The gateway replaces the hash header with the version of the route that it serves, and the backend's
+queue-proxy or the activator echoes it. The request is written by hand because HTTP clients cannot
+put a PROXY protocol header in front of the TLS handshake.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import ssl
+from functools import cache
+from http import HTTPStatus
+from urllib.parse import quote
+
+from ingressctl.api.knative.ingresses import HASH_HEADER, HASH_OVERRIDE
+from ingressctl.core.probes import ProbeRequest, ProbeResult
+
+TIMEOUT_SECONDS = 2.0
+
+_HEADERS = (
+    ("User-Agent", "Knative-Ingress-Probe"),
+    ("K-Network-Probe", "probe"),
+    (HASH_HEADER, HASH_OVERRIDE),
+    ("Connection", "close"),
+)
+_PROXY_LOCAL = b"\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00"
+"""The PROXY protocol v2 header of a connection that is not relayed for a client."""
+
+_STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
+_HASH = re.compile(rb"\r\n%s:[ \t]*(\S*)" % HASH_HEADER.encode(), re.IGNORECASE)
+_HTTPS_REDIRECT = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
+_PASSED = ProbeResult(True)
+
+
+async def send(request: ProbeRequest) -> ProbeResult:
+    """Send the request on a new connection. Failures are results, never exceptions."""
+    try:
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            return judge(request, await _fetch_headers(request))
+    except TimeoutError:
+        return ProbeResult(False, f"did not answer within {TIMEOUT_SECONDS:g} s")
+    except ssl.SSLError:
+        return ProbeResult(False, "failed the TLS handshake")
+    except OSError as error:
+        cause = os.strerror(error.errno) if (error.errno or 0) > 0 and error.errno else "no answer"
+        return ProbeResult(False, f"could not be reached ({cause.lower()})")
+    except (asyncio.IncompleteReadError, asyncio.LimitOverrunError, ValueError):
+        return ProbeResult(False, "sent no valid HTTP response")
+
+
+def judge(request: ProbeRequest, headers: bytes) -> ProbeResult:
+    """Judge a response's status line and headers. Raises ValueError if it is not HTTP.
+
+    A 200 without the hash passes: it comes from a backend that is not a Knative revision, such as
+    the target of a DomainMapping, which can never report a version.
+    """
+    line = _STATUS.match(headers)
+    if line is None:
+        raise ValueError("not an HTTP response")
+    status, echoed = int(line[1]), _HASH.search(headers)
+    if status != HTTPStatus.OK:
+        is_redirect = line[1].startswith(b"3") and _HTTPS_REDIRECT.search(headers)
+        is_expected = request.accepts_redirect and is_redirect
+        return _PASSED if is_expected else ProbeResult(False, f"answered {status}")
+    if echoed is None or echoed[1] == request.version.encode():
+        return _PASSED
+    return ProbeResult(False, "answered 200 from an earlier generation")
+
+
+async def _fetch_headers(request: ProbeRequest) -> bytes:
+    reader, writer = await asyncio.open_connection(request.address, request.port)
+    try:
+        if request.proxy_protocol:
+            writer.write(_PROXY_LOCAL)
+        if request.scheme == "https":
+            await writer.start_tls(_get_tls_context(), server_hostname=request.host)
+        writer.write(_encode(request))
+        return await reader.readuntil(b"\r\n\r\n")
+    finally:
+        writer.transport.abort()
+
+
+def _encode(request: ProbeRequest) -> bytes:
+    headers = {**dict(request.headers), "Host": request.host, **dict(_HEADERS)}
+    lines = (f"{name}: {value}\r\n" for name, value in headers.items())
+    path = quote(request.path, safe="/%:@!$&'()*+,;=")
+    return f"GET {path} HTTP/1.1\r\n{''.join(lines)}\r\n".encode()
+
+
+@cache
+def _get_tls_context() -> ssl.SSLContext:
+    """The certificate is not verified: a probe carries no secret, and its issuer is unknown."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    return context

@@ -1,0 +1,1 @@
+"""The source for Knative's Ingress (KIngress), which replaces its networking adapters."""

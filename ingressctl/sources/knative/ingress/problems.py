@@ -1,0 +1,85 @@
+"""The reasons why a KIngress is not served as written."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats import certificates
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import SECRET, SERVICE
+from ingressctl.core.kingress import routes
+from ingressctl.core.outcome import Finding
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+
+INVALID_SPEC = "InvalidSpec"
+DOMAIN_CONFLICT = "DomainConflict"
+
+
+class Problem(Value, frozen=True):
+    """The reason and message for a condition, and the finding that `check` reports."""
+
+    reason: str
+    message: str
+    finding: Finding
+
+
+def report_invalid(owner: Ref, path: str, text: str) -> Problem:
+    """Return the problem for an invalid field."""
+    return Problem(
+        INVALID_SPEC, f"{path}: {text}", Finding.of("IC2501", owner, path=path, text=text)
+    )
+
+
+def report_failure(owner: Ref, reason: str, message: str) -> Problem:
+    """Return the problem for a KIngress that its provider cannot translate."""
+    return Problem(reason, message, Finding.of("IC2502", owner, text=message))
+
+
+def find_unresolved_ports(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+    """Yield the named ports that have no number, without which no route can be written."""
+    for split in ingress.iter_splits():
+        if not routes.resolve_port(split, reads):
+            service = routes.get_service_ref(split)
+            if reads.exists(service):
+                text = f"{service} has no port named {split.service_port}"
+                yield report_failure(ingress.owner.ref, "ServicePortNotFound", text)
+            else:
+                yield _report_missing_service(ingress.owner.ref, service)
+
+
+def find_missing_services(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+    """Yield the backends that do not exist. Input without any Service says nothing about them."""
+    for service in dict.fromkeys(map(routes.get_service_ref, ingress.iter_splits())):
+        if not reads.exists(service) and (
+            _is_listed(service, reads) or reads.holds(SERVICE, service.namespace)
+        ):
+            yield _report_missing_service(ingress.owner.ref, service)
+
+
+def find_invalid_secrets(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+    """Yield the TLS Secrets that do not exist or have no usable certificate."""
+    for ref in dict.fromkeys(entry.secret for entry in ingress.tls):
+        secret = reads.get(ref)
+        if secret is not None:
+            try:
+                certificates.parse_secret(secret)
+            except certificates.CertificateError as error:
+                yield _report_secret(ingress.owner.ref, "SecretInvalid", f"{ref}: {error}")
+        elif _is_listed(ref, reads) or reads.holds(SECRET, ref.namespace):
+            yield _report_secret(ingress.owner.ref, "SecretNotFound", f"{ref} does not exist")
+
+
+def _is_listed(ref: Ref, reads: Reads) -> bool:
+    """Return whether the snapshot would have the object if it existed."""
+    return reads.world.probes is not None or ref[:2] in reads.settings.listed
+
+
+def _report_missing_service(owner: Ref, service: Ref) -> Problem:
+    finding = Finding.of("IC2504", owner, service=str(service))
+    return Problem("ServiceNotFound", f"{service} does not exist", finding)
+
+
+def _report_secret(owner: Ref, reason: str, text: str) -> Problem:
+    return Problem(reason, text, Finding.of("IC2505", owner, path="spec.tls", text=text))

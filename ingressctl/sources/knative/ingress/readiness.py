@@ -1,0 +1,167 @@
+"""Turn a provider's probes into one request per gateway pod, and judge the results."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
+from typing import NamedTuple, Protocol
+
+from ingressctl.api.knative.ingresses import KIngress, Path
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kingress.adapter import Probe
+from ingressctl.core.probes import ProbeRequest, ProbeResults
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+
+ENDPOINT_SLICE = ("discovery.k8s.io", "EndpointSlice")
+SERVICE_LABEL = "kubernetes.io/service-name"
+HEALTH_PATH = "/healthz"
+MAX_REPORTED_PODS = 3
+
+
+class Readiness(Value, frozen=True):
+    """Whether all probes passed, what the failing ones answered, and the requests to send."""
+
+    is_ready: bool
+    detail: str = ""
+    requests: tuple[ProbeRequest, ...] = ()
+
+
+class Gateways(Protocol):
+    """What is known about the gateways that serve one KIngress."""
+
+    def has_passed(self, key: str, version: str) -> bool:
+        """Return whether the probes with this key and version passed on every pod."""
+        ...
+
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+        """Return the state of the probes."""
+        ...
+
+
+class AssumedGateways:
+    """Gateways that are not probed, because the KIngress is only simulated."""
+
+    def has_passed(self, key: str, version: str) -> bool:
+        """Return True, so that a change with several steps reaches its final state."""
+        return True
+
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+        """Return ready if readiness is assumed or there is nothing to probe."""
+        return Readiness(not probes or reads.assumes_ready(ingress.owner.ref))
+
+
+class ProbedGateways:
+    """Gateways whose pods the controller probes."""
+
+    def __init__(self, results: ProbeResults) -> None:
+        self._results = results
+
+    def has_passed(self, key: str, version: str) -> bool:
+        """Return whether the probes with this key and version passed on every pod."""
+        results = [
+            result
+            for request, result in self._results.items()
+            if (request.key, request.version) == (key, version)
+        ]
+        return bool(results) and all(result and result.passed for result in results)
+
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+        """Return the state of the probes. A gateway without a ready pod is not ready."""
+        requests: dict[ProbeRequest, None] = {}
+        empty: dict[str, None] = {}
+        for probe in (probe for probe in probes if probe.hosts):
+            pods = _list_pods(probe, reads)
+            requests |= dict.fromkeys(_build_requests(ingress, probe, pods))
+            if not pods:
+                empty[_describe_empty_gateway(probe)] = None
+        results = {request: self._results.get(request) for request in requests}
+        is_ready = not empty and all(result and result.passed for result in results.values())
+        return Readiness(is_ready, "; ".join((*empty, *_describe_failures(results))), (*requests,))
+
+
+class _Pod(NamedTuple):
+    name: str
+    address: str
+    port: int
+
+
+def _list_pods(probe: Probe, reads: Reads) -> tuple[_Pod, ...]:
+    if probe.service is None:
+        return tuple(_Pod("gateway", address, probe.port) for address in probe.addresses)
+    key = ("gateway-pods", probe.service, probe.port, probe.is_pod_port)
+    return reads.derived(key, partial(_resolve_pods, probe.service, probe.port, probe.is_pod_port))
+
+
+def _resolve_pods(service: Ref, port: int, is_pod_port: bool, reads: Reads) -> tuple[_Pod, ...]:
+    """Return the ready pods. A dual-stack pod is probed once, preferably over IPv4."""
+    slices = reads.list(ENDPOINT_SLICE, service.namespace, {SERVICE_LABEL: service.name})
+    pods: dict[str, _Pod] = {}
+    for item in sorted(slices, key=lambda item: str(item.get("addressType"))):
+        if number := port if is_pod_port else _find_target_port(service, port, item, reads):
+            for name, address in _iter_ready_endpoints(item):
+                pods.setdefault(name or address, _Pod(f"pod {name}".strip(), address, number))
+    return tuple(sorted(pods.values()))
+
+
+def _find_target_port(service: Ref, port: int, endpoints: Raw, reads: Reads) -> int:
+    declared = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
+    names = {item.get("name") or "" for item in declared if item.get("port") == port}
+    targets = (item for item in endpoints.get("ports") or () if (item.get("name") or "") in names)
+    return next((item.get("port") or 0 for item in targets), 0)
+
+
+def _iter_ready_endpoints(endpoints: Raw) -> Iterator[tuple[str, str]]:
+    for item in endpoints.get("endpoints") or ():
+        if item.get("addresses") and (item.get("conditions") or {}).get("ready") is not False:
+            yield str((item.get("targetRef") or {}).get("name") or ""), item["addresses"][0]
+
+
+def _build_requests(
+    ingress: KIngress, probe: Probe, pods: Iterable[_Pod]
+) -> Iterator[ProbeRequest]:
+    for host in probe.hosts:
+        route = _select_path(ingress, host)
+        headers = {} if probe.paths else {name: one.exact for name, one in route.headers.items()}
+        for pod in pods:
+            for path in probe.paths or (route.path,):
+                yield ProbeRequest(
+                    probe.key,
+                    probe.version or ingress.hash,
+                    *pod,
+                    host.replace("*", "probe"),
+                    HEALTH_PATH if path in ("", "/") else path,
+                    probe.scheme,
+                    tuple(sorted(headers.items())),
+                    probe.accepts_redirect,
+                    probe.proxy_protocol,
+                )
+
+
+def _select_path(ingress: KIngress, host: str) -> Path:
+    """Return the host's least specific path, which is usually the one that matches everything."""
+    paths = (path for rule in ingress.rules if host in rule.hosts for path in rule.paths)
+    return min(paths, key=lambda path: (len(path.headers), len(path.path)), default=Path())
+
+
+def _describe_empty_gateway(probe: Probe) -> str:
+    if probe.service is None:
+        return "the gateway has no address"
+    return f"{probe.service} has no ready endpoint for port {probe.port}"
+
+
+def _describe_failures(results: ProbeResults) -> Iterator[str]:
+    """Yield the first failure of each pod."""
+    by_pod: dict[tuple[str, str], str] = {}
+    for request, result in results.items():
+        if result is not None and not result.passed:
+            url = f"{request.scheme}://{request.host}{request.path}"
+            text = f"{request.pod} ({request.endpoint}) {result.answer} for {url}"
+            by_pod.setdefault((request.pod, request.address), text)
+    yield from _truncate(by_pod)
+
+
+def _truncate(by_pod: Mapping[tuple[str, str], str]) -> Iterator[str]:
+    yield from list(by_pod.values())[:MAX_REPORTED_PODS]
+    if len(by_pod) > MAX_REPORTED_PODS:
+        yield f"{len(by_pod) - MAX_REPORTED_PODS} more failed"

@@ -1,0 +1,188 @@
+"""Reconcile a KIngress with the provider that its ingress class selects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from ingressctl.api.knative import ingress_validation, ingresses
+from ingressctl.api.knative.ingresses import FINALIZER, KIngress
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import conditions
+from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.kingress.adapter import Translation, TranslationError
+from ingressctl.core.outcome import Fault, Keep, Outcome
+from ingressctl.core.shared_objects import Finalizers
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.ingress import hosts, problems, readiness, status
+from ingressctl.sources.knative.ingress.problems import Problem
+from ingressctl.sources.knative.ingress.readiness import Gateways, Readiness
+
+CLASS_CHANGE_SECONDS = 60.0
+"""How long the previous class keeps serving after the new one is Ready, for cached DNS answers."""
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the objects, probes and status of a KIngress."""
+    log = reads.world.probes
+    if log is None:
+        return reconcile_with(obj, readiness.AssumedGateways(), reads=reads, now=now)
+    return reconcile_with(obj, readiness.ProbedGateways(log.get_results(obj)), reads=reads, now=now)
+
+
+def reconcile_with(obj: Raw, gateways: Gateways, *, reads: Reads, now: datetime) -> Outcome:
+    """Reconcile given the state of the gateways. A KIngress of another class is left alone."""
+    provider = adapters.find_provider(ingresses.get_class(obj), reads)
+    if not provider:
+        return Outcome(objects=())
+    return _Reconciler(obj, provider, gateways, reads, now).run()
+
+
+class _Reconciler:
+    """One reconcile of one KIngress."""
+
+    def __init__(
+        self, obj: Raw, provider: str, gateways: Gateways, reads: Reads, now: datetime
+    ) -> None:
+        self._obj, self._ref = obj, ref_of(obj)
+        self._adapters = adapters.list_adapters(reads.providers)
+        self._adapter = self._adapters[provider]
+        self._gateways, self._reads, self._now = gateways, reads, now
+        self._is_detailed = reads.differs(Switch.KINGRESS_CONDITIONS)
+        self._base = Outcome(
+            provider=provider,
+            objects=(),
+            route_kinds=self._adapter.access.owned,
+            keep=Keep(everything=True, frozen=True),
+            answers_for=status.LOAD_BALANCER_READY,
+        )
+
+    def run(self) -> Outcome:
+        is_deleted = self._obj["metadata"].get("deletionTimestamp")
+        try:
+            ingress = ingresses.parse(self._obj)
+        except ingresses.IngressTypeError as error:
+            if is_deleted:
+                return replace(self._base, finalizers=Finalizers(remove=(FINALIZER,)))
+            return self._reject([problems.report_invalid(self._ref, error.path, error.problem)])
+        if ingress.rules and all(rule.is_local for rule in ingress.rules):
+            self._base = replace(self._base, keep=replace(self._base.keep, hidden=True))
+        try:
+            return self._finalize(ingress) if is_deleted else self._serve(ingress)
+        except TranslationError as error:
+            return self._reject([problems.report_failure(self._ref, error.reason, str(error))])
+        except ConfigError as error:
+            return self._reject([problems.report_failure(self._ref, "InvalidConfig", str(error))])
+
+    def _finalize(self, ingress: KIngress) -> Outcome:
+        """Clean up shared objects. The garbage collector deletes the owned ones."""
+        if FINALIZER not in (self._obj["metadata"].get("finalizers") or ()):
+            return self._base
+        shared = self._adapter.finalize(ingress, reads=self._reads)
+        return replace(self._base, shared=shared, finalizers=Finalizers(remove=(FINALIZER,)))
+
+    def _serve(self, ingress: KIngress) -> Outcome:
+        violations = ingress_validation.validate(ingress)
+        if invalid := [problems.report_invalid(self._ref, *item) for item in violations]:
+            return self._reject(invalid)
+        ingress, moved = hosts.hide_local_hosts(ingress, self._reads)
+        ingress, denied = hosts.enforce_tenant_policy(ingress, self._reads)
+        if blockers := self._find_blockers(ingress):
+            return self._reject(blockers)
+        translation = self._adapter.translate(
+            ingress, reads=self._reads, has_passed=self._gateways.has_passed
+        )
+        outcome = replace(
+            self._base,
+            objects=translation.objects,
+            routes=translation.routes,
+            shared=translation.shared,
+            finalizers=Finalizers(add=() if translation.shared.is_empty else (FINALIZER,)),
+            keep=Keep(everything=translation.keeps_stale, hidden=self._base.keep.hidden),
+            findings=(*moved, *translation.findings),
+        )
+        if (error := translation.error) is not None:
+            failure = problems.report_failure(self._ref, error.reason, str(error))
+            return self._reject([failure], outcome)
+        outcome = self._add_status(outcome, ingress, translation, denied)
+        return self._retire_previous_class(outcome, ingress)
+
+    def _find_blockers(self, ingress: KIngress) -> list[Problem]:
+        found = list(problems.find_unresolved_ports(ingress, self._reads))
+        if self._adapter.rejects_conflicts or self._reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
+            found += hosts.find_conflicts(ingress, self._adapter.ingress_class, self._reads)
+        return found
+
+    def _reject(self, found: Sequence[Problem], outcome: Outcome | None = None) -> Outcome:
+        """Report the first problem in the status. By default, the stored routes stay."""
+        outcome, first = outcome or self._base, found[0]
+        is_detailed = self._is_detailed or first.reason == problems.INVALID_SPEC
+        return replace(
+            outcome,
+            status=status.build_rejected(self._obj, first, is_detailed=is_detailed),
+            findings=(*outcome.findings, *dict.fromkeys(item.finding for item in found)),
+            faults=(Fault(first.message, "routes", first.finding.path),),
+        )
+
+    def _add_status(
+        self,
+        outcome: Outcome,
+        ingress: KIngress,
+        translation: Translation,
+        denied: tuple[Problem, ...],
+    ) -> Outcome:
+        probed = self._probe(ingress, translation)
+        found = denied
+        if self._is_detailed or probed.detail:  # Knative's adapters rely on the probes alone
+            found += (
+                *problems.find_missing_services(ingress, self._reads),
+                *problems.find_invalid_secrets(ingress, self._reads),
+            )
+        if found:
+            new = status.build_unavailable(self._obj, found[0])
+        elif probed.is_ready and translation.pending is None:
+            new = status.build_ready(self._obj, translation)
+        else:
+            new = status.build_waiting(self._obj, translation.pending, probed.detail)
+        findings = (*outcome.findings, *(item.finding for item in found))
+        return replace(outcome, status=new, probes=probed.requests, findings=findings)
+
+    def _probe(self, ingress: KIngress, translation: Translation) -> Readiness:
+        """A generation that was Ready is probed again only if it moves to another gateway."""
+        if (
+            ingress.is_ready
+            and translation.pending is None
+            and status.has_addresses(self._obj["status"], translation)
+        ):
+            return Readiness(True)
+        return self._gateways.check(ingress, translation.probes, self._reads)
+
+    def _retire_previous_class(self, outcome: Outcome, ingress: KIngress) -> Outcome:
+        """Prune the objects of other classes, but only once traffic has left them."""
+        kinds = _list_owned_kinds(self._adapters.values())
+        others = set(kinds).difference(outcome.route_kinds)
+        if not any(self._reads.holds(kind, ingress.namespace) for kind in others):
+            return outcome
+        owned = map(ref_of, self._reads.owned(ingress.owner))
+        stale = frozenset(ref.name for ref in owned if ref[:2] in others)
+        outcome = replace(outcome, route_kinds=kinds)
+        if not stale or self._reads.assumes_ready(self._ref):
+            return outcome
+        remaining = CLASS_CHANGE_SECONDS - self._get_ready_seconds(outcome)
+        if remaining <= 0:
+            return outcome
+        return replace(outcome, keep=replace(outcome.keep, names=stale), again=remaining)
+
+    def _get_ready_seconds(self, outcome: Outcome) -> float:
+        stored = conditions.get_condition(self._obj.get("status") or {}, "Ready")
+        desired = conditions.get_status(outcome.status or {}, "Ready")
+        if not (stored.get("status") == desired == "True" and stored.get("lastTransitionTime")):
+            return 0.0
+        return (self._now - datetime.fromisoformat(stored["lastTransitionTime"])).total_seconds()
+
+
+def _list_owned_kinds(installed: Iterable[adapters.Adapter]) -> tuple[Kind, ...]:
+    return tuple(dict.fromkeys(kind for adapter in installed for kind in adapter.access.owned))

@@ -1,0 +1,54 @@
+"""The source declaration for KIngress."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Raw
+from ingressctl.core.kinds import SECRET, Resource
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import KINGRESS
+from ingressctl.sources.knative.ingress import hosts, readiness, reconcile
+
+_RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
+_SECRETS = Resource(*SECRET, "secrets", ("v1",))
+_ENDPOINT_SLICES = Resource(*readiness.ENDPOINT_SLICE, "endpointslices", ("v1",))
+
+
+def _format_class(obj: Raw) -> str:
+    return ingresses.get_class(obj).removesuffix(ingresses.CLASS_SUFFIX)
+
+
+def _format_hosts(obj: Raw) -> str:
+    """Return the public hosts, or the cluster-local ones if there are none."""
+    try:
+        ingress = ingresses.parse(obj)
+    except ingresses.IngressTypeError:
+        return ""
+    public = ingress.list_hosts(ingresses.EXTERNAL)
+    return ",".join(public or ingress.list_hosts(ingresses.CLUSTER_LOCAL))
+
+
+INGRESS = Source(
+    resource=_RESOURCE,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(_RESOURCE, KINGRESS),
+        replace(permissions.allow_write(_RESOURCE, KINGRESS), verbs=("patch",)),  # finalizers
+        permissions.allow_read(_SECRETS, KINGRESS),
+        permissions.allow_read(_ENDPOINT_SLICES, KINGRESS),
+    ),
+    feature=KINGRESS,
+    short_names=("kingress", "king"),
+    claimant=hosts.CLAIMANT,
+    list_served_hosts=hosts.list_served_hosts,
+    columns=(
+        "READY",
+        "REASON",
+        Column("CLASS", _format_class, wide=True),
+        Column("HOSTS", _format_hosts, wide=True),
+    ),
+)

@@ -1026,6 +1026,25 @@ TABLE: tuple[Difference, ...] = (
         "The routes are applied, the last valid certificate is kept, and a condition says why.",
         "The ACME challenge that would replace the Secret needs its route.",
     ),
+    Difference(
+        (Switch.KINGRESS_EXCLUSIVE_HOSTS,),
+        "Only Kourier rejects a KIngress whose host is taken. Other adapters write both routes.",
+        "A host belongs to one KIngress of each class. The others report DomainConflict.",
+        "Otherwise one namespace can take over the traffic of another.",
+    ),
+    Difference(
+        (Switch.KINGRESS_CONDITIONS,),
+        'A KIngress that cannot be served reports "Ingress reconciliation failed". One whose '
+        "Service is deleted stays Ready.",
+        "Ready is False and names the missing Service, the bad Secret or the invalid setting.",
+        "Knative copies this condition to the Service, where users look first.",
+    ),
+    Difference(
+        (Switch.KINGRESS_HIDE_LOCAL_HOSTS,),
+        "A cluster-local host in an ExternalIP rule of a KIngress is served by the public gateway.",
+        "Such a host is served only inside the cluster.",
+        "Anyone can send that Host header to a public gateway.",
+    ),
 )
 
 ALWAYS: tuple[Difference, ...] = (
@@ -1087,6 +1106,12 @@ ALWAYS: tuple[Difference, ...] = (
         "any one of them.",
         "Each port and protocol of a Service has its own cluster.",
         "An annotation on one KIngress must not affect another.",
+    ),
+    Difference(
+        (Switch.KINGRESS_STRICT_PROBES,),
+        "A KIngress probe passes on any status except 404 and 503, and if there is no gateway pod.",
+        "Every ready gateway pod must answer 200, and the condition names those that do not.",
+        "A 401 or 500 does not show that the gateway has the new routes.",
     ),
 )
 """Differences that cannot be switched off."""

@@ -8,8 +8,10 @@ from typing import Any, Literal
 
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollouts import RolloutState
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.model import Route
+from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.values import Value, replace
 
 Level = Literal["info", "warning", "error"]
@@ -165,6 +167,16 @@ class Outcome(Value, frozen=True):
     serving: tuple[str, ...] = ()
     rollout: RolloutState | None = None
     """The progressive rollout for the controller to advance."""
+    objects: tuple[Raw, ...] | None = None
+    """The provider's objects, if the source has already had them translated.
+
+    Such a source verifies its routes with `probes`, so nothing waits for the settle time.
+    """
+    route_kinds: tuple[Kind, ...] = ()
+    """The kinds of owned objects that are pruned if they are missing from `objects`."""
+    probes: tuple[ProbeRequest, ...] = ()
+    shared: SharedChanges = SharedChanges()
+    finalizers: Finalizers = Finalizers()
 
 
 def unreadable(fault: FieldTypeError, keep: Keep) -> Outcome:

@@ -41,3 +41,5 @@ class Settings:
     """Whether the Envoy gateway serves plain HTTP for KIngresses that ask for a redirect."""
     listed: frozenset[tuple[str, str]] = frozenset()
     """Kinds listed cluster-wide, so that an object missing from the snapshot does not exist."""
+    ingress_classes: frozenset[str] | None = None
+    """The Knative ingress classes to serve, or None for every class that has a provider."""

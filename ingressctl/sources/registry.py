@@ -10,18 +10,22 @@ from collections.abc import Mapping
 from ingressctl.api.refs import Kind, Raw, ref_of
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
+from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.kserve import source as kserve
 
 SOURCES: tuple[Source, ...] = (
     kserve.INFERENCE_SERVICE,
     kserve.INFERENCE_GRAPH,
     knative.SERVICE,
+    kingress.INGRESS,
 )
 """All sources, in the order in which a simulation reconciles them."""
 
 BY_KIND: Mapping[Kind, Source] = {source.resource.identity: source for source in SOURCES}
 PRIMARY = tuple(source for source in SOURCES if not source.is_second_hop)
 SECOND_HOPS = tuple(source for source in SOURCES if source.is_second_hop)
+OPTIONAL: Mapping[Kind, str] = {kind: one.feature for kind, one in BY_KIND.items() if one.feature}
+"""The kinds that the controller reconciles only with a feature."""
 RESOURCES = tuple(
     dict.fromkeys(item for source in SOURCES for item in (source.resource, *source.related))
 )

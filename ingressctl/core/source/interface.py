@@ -56,6 +56,8 @@ class Source:
     """Functions that reduce a watched object to what is read, or to None if nothing is."""
     unsupported: tuple[Resource, ...] = ()
     """Resources that only the replaced controller serves. They are listed for the checks."""
+    feature: str = ""
+    """A feature without which the controller neither watches nor reconciles the kind."""
     is_second_hop: bool = False
     """Whether the kind is reconciled only when ingressctl's own proxies serve the routes."""
     refers_to_sources: bool = False
@@ -65,6 +67,8 @@ class Source:
     """Computes host claims, which ensure that each host has one owner."""
     find_current_hosts: Callable[[Raw, Reads], tuple[str, frozenset[str]]] | None = None
     """Returns the host prefix for additional domains, and the hosts that must not be pruned."""
+    list_served_hosts: Callable[[Raw], frozenset[str]] | None = None
+    """Returns the hosts at which proxies may serve an object whose status has no URLs."""
     list_canary_services: Callable[[Raw, Reads], Collection[str]] | None = None
     """Returns the names of the Services that may leave a route temporarily."""
 

@@ -13,6 +13,7 @@ CONTROLLERS = (
     "replicaset-controller",
     "endpointslice-controller",
     "endpoints-controller",
+    "endpointslice-mirroring-controller",  # Knative writes Endpoints for its own Services
     "garbage-collector-controller",
     "namespace-controller",
     "serviceaccount-controller",

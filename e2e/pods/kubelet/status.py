@@ -25,7 +25,6 @@ def build_status(pod: Pod) -> dict[str, Any]:
         "startTime": pod.started,
         "hostIP": addresses.NODE,
         "hostIPs": [{"ip": addresses.NODE}],
-        "qosClass": "BestEffort",
         "conditions": _build_conditions(pod),
         "initContainerStatuses": [_build_container_status(container) for container in pod.inits],
         "containerStatuses": [_build_container_status(container) for container in pod.containers],

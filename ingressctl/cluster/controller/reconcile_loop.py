@@ -19,6 +19,7 @@ from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
+from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
@@ -38,10 +39,11 @@ from ingressctl.plan.apply import gateway_probes, planner, propagation, served_h
 from ingressctl.plan.apply.write_conflicts import ConflictTracker
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.sources import registry as source_registry
 
 WORKERS = 32
 
-BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"))
+BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"), ("", "Secret"))
 
 COOLDOWN_SECONDS = 0.05
 """Minimum interval between reconciles of one object, unless a user edited it."""
@@ -114,13 +116,15 @@ class Controller:
             can_serve=self._can_serve_proxies,
             hosts=self._list_served_hosts,
         )
+        self._guarded = frozenset(sources).difference(source_registry.OPTIONAL)
+        """Optional sources follow another controller, whose changes the guard cannot review."""
         self._guard = MassChangeGuard(
             options.guard,
             self.cache,
             BaselineStore(client, self.cache, options.guard.installation),
             GuardReporter(recorder, metrics),
             providers=self._providers,
-            sources=sources,
+            sources=self._guarded,
             enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
             may_write=may_write,
         )
@@ -128,6 +132,7 @@ class Controller:
         self._now = client.now
         self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue)
+        self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
         self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
         self._writer = PlanWriter(
             client,
@@ -153,6 +158,7 @@ class Controller:
                 )
         finally:
             await self._prober.stop()
+            await self._pod_prober.stop()
             await self._rollouts.stop()
 
     def requeue(self, ref: Ref) -> None:
@@ -258,7 +264,9 @@ class Controller:
         write_result = WriteResult()
         if leading and not (dry_run or plan.is_empty):
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
-        if self._options.probes and not self._options.dry_run and self._may_write():
+        may_probe = not dry_run and self._may_write()
+        self._pod_prober.watch(obj, result.outcome.probes if may_probe else ())
+        if self._options.probes and may_probe:
             self._probe(result, plan)
         return plan, write_result
 
@@ -307,7 +315,8 @@ class Controller:
             now=self._now(),
             providers=self._providers,
         )
-        result = self._guard.protect(obj, result, reconcile, self._now())
+        if ref[:2] in self._guarded:
+            result = self._guard.protect(obj, result, reconcile, self._now())
         cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
         return result
 
@@ -363,6 +372,7 @@ class Controller:
         self.queue.forget(ref)
         self._reporter.forget(ref)
         self._prober.forget(ref)
+        self._pod_prober.forget(ref)
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)

@@ -16,7 +16,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any
 
-from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of, uid_of, version_of
 from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, decode_response
@@ -26,7 +26,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 from ingressctl.plan import kinds, rbac
-from ingressctl.plan.apply.planner import Apply, WritePlan
+from ingressctl.plan.apply.planner import Apply, Edit, WritePlan
 from ingressctl.plan.apply.safe_pruning import Delete
 from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
 from ingressctl.plan.apply.write_conflicts import (
@@ -120,23 +120,31 @@ class PlanWriter:
         """
         result = WriteResult()
         manager = managed_fields.get_manager_name(ref_of(obj).kind)
-        run_all = partial(_run_all, limiter=self._bulk_slots if bulk else contextlib.nullcontext())
+        limiter = self._bulk_slots if bulk else contextlib.nullcontext()
+        run_all = partial(_run_all, limiter=limiter)
         await run_all(
             partial(self._delete, delete, result) for delete in plan.deletes if delete.first
         )
-        for stage in plan.stages:
+        if plan.finalizers.add:
+            obj = await self._patch_finalizers(obj, plan.finalizers.add, (), result)
+        for stage in () if result.refused and plan.finalizers.add else plan.stages:
             await run_all(partial(self._apply, apply, owner_of(obj), result) for apply in stage)
             if plan.routed:  # routes must not move to ports that were not written
                 result.refused += result.skipped_ports
             if result.refused:
                 break
+        if plan.edits and not result.refused:
+            await run_all(partial(self._edit, edit, manager, result) for edit in plan.edits)
         if plan.status is not None or result.refused:
             new_status = _status_to_store(plan, obj, result)
-            await run_all([partial(self._patch_status, obj, new_status, manager, result)])
+            async with limiter:
+                obj = await self._patch_status(obj, new_status, manager, result) or obj
         if not result.refused:
             await run_all(
                 partial(self._delete, delete, result) for delete in plan.deletes if not delete.first
             )
+        if plan.finalizers.remove and not result.refused:
+            await self._patch_finalizers(obj, (), plan.finalizers.remove, result)
         return result
 
     def forget(self, ref: Ref) -> None:
@@ -144,13 +152,53 @@ class PlanWriter:
         self._status_conflicts.forget(ref)
         self._conflicts.forget_all(ref)
 
+    async def _patch_finalizers(
+        self, obj: Raw, add: tuple[str, ...], remove: tuple[str, ...], result: WriteResult
+    ) -> Raw:
+        """Return the owner with its new finalizers, or unchanged if the write is rejected."""
+        names = (*(obj["metadata"].get("finalizers") or ()), *add)
+        patch = {"metadata": {"finalizers": [name for name in names if name not in remove]}}
+        manager = managed_fields.get_manager_name(ref_of(obj).kind)
+        return await self._patch_if_unchanged(obj, patch, manager, result) or obj
+
+    async def _edit(self, edit: Edit, manager: str, result: WriteResult) -> None:
+        patch = {"spec": build_merge_patch(edit.spec, edit.stored.get("spec") or {})}
+        await self._patch_if_unchanged(edit.stored, patch, manager, result)
+
+    async def _patch_if_unchanged(
+        self, obj: Raw, patch: Raw, manager: str, result: WriteResult, subresource: str = ""
+    ) -> Raw | None:
+        """Send a merge patch, and return the new object or None if it is rejected.
+
+        If `obj` is no longer current, refresh the cache and raise ApiStatusError for a retry.
+        """
+        ref = ref_of(obj)
+        api_version, path = self._resolve_path(ref, str(obj.get("apiVersion")))
+        meta = {**patch.get("metadata", {}), "resourceVersion": version_of(obj), "uid": uid_of(obj)}
+        url, body = f"{path}/{subresource}".removesuffix("/"), {**patch, "metadata": meta}
+        try:
+            response = await self._send("PATCH", url, {"fieldManager": manager}, body, MERGE_PATCH)
+        except ApiStatusError as error:
+            if error.is_transient or error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
+                await self.refresh(ref, api_version)
+                raise
+            result.refused.append(ref)
+            text = f"{subresource} update: {error.message}".lstrip()
+            result.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
+            return None
+        new = _decode_item(response, api_version, ref)
+        result.writes += 1
+        self._update_cache(ref, new)
+        return serialization.deserialize(new)
+
     async def _apply(self, apply: Apply, owner: Owner, result: WriteResult) -> None:
         if await self._has_uncached_conflict(apply, owner):
             result.refused.append(apply.ref)
             result.findings.append(sync_and_prune.report_not_owned(apply.ref, owner))
             return
         manager = managed_fields.get_manager_name(owner.ref.kind)
-        action = self._conflicts.decide(apply, owner.ref, time.monotonic())
+        now = time.monotonic()
+        action = "apply" if apply.is_shared else self._conflicts.decide(apply, owner.ref, now)
         if action == "leave":
             result.findings += self._conflicts.get_findings(apply.ref)
             if apply.changes_ports:
@@ -269,38 +317,23 @@ class PlanWriter:
 
     async def _patch_status(
         self, obj: Raw, status: Mapping[str, Any] | None, manager: str, result: WriteResult
-    ) -> None:
-        stored = obj.get("status") or {}
+    ) -> Raw | None:
+        """Return the updated owner, or None if the status was not written."""
+        ref, stored = ref_of(obj), obj.get("status") or {}
         if status is None or status == stored:
-            return
-        ref, meta = ref_of(obj), obj["metadata"]
+            return None
         if not self._status_conflicts.should_write(obj, status, time.monotonic()):
             result.findings += self._status_conflicts.get_findings(ref)
-            return
-        api_version, path = self._resolve_path(ref, str(obj.get("apiVersion")))
-        body = {
-            "metadata": {"resourceVersion": meta.get("resourceVersion"), "uid": meta.get("uid")},
-            "status": build_merge_patch(status, stored),
-        }
-        query = {"fieldManager": manager}
+            return None
+        patch, new = {"status": build_merge_patch(status, stored)}, None
         try:
-            response = await self._send("PATCH", f"{path}/status", query, body, MERGE_PATCH)
-            new = _decode_item(response, api_version, ref)
-        except ApiStatusError as error:
-            self._status_conflicts.forget(ref)
-            if error.is_transient or error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
-                await self.refresh(ref, str(obj.get("apiVersion")))
-                raise
-            result.refused.append(ref)
-            text = f"status update: {error.message}"
-            result.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
-            return
-        except BaseException:
-            self._status_conflicts.forget(ref)
-            raise
-        result.writes += 1
-        self._status_conflicts.record_write(serialization.deserialize(new))
-        self._update_cache(ref, new)
+            new = await self._patch_if_unchanged(obj, patch, manager, result, "status")
+        finally:
+            if new is None:
+                self._status_conflicts.forget(ref)
+            else:
+                self._status_conflicts.record_write(new)
+        return new
 
     async def _delete(self, delete: Delete, result: WriteResult) -> None:
         if self._deleted.get(delete.ref) == delete.uid:

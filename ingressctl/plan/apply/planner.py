@@ -8,7 +8,7 @@ empty if nothing differs.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -20,10 +20,11 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import spec_comparison
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.source import scaling
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import World
-from ingressctl.plan.apply import propagation
+from ingressctl.plan.apply import propagation, safe_pruning
 from ingressctl.plan.apply.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
 from ingressctl.plan.apply.safe_pruning import Delete, PruneSet
 from ingressctl.plan.simulate import workload_updates
@@ -51,11 +52,20 @@ class Apply(Value, frozen=True):
     stored: Raw | None = None
     whole: Raw | None = None
     version: str = ""
+    is_shared: bool = False
+    """Whether other owners apply the same object, so that their writes are no conflict."""
 
     @property
     def changes_ports(self) -> bool:
         """Whether this changes the ports of an existing Service, which routes refer to."""
         return self.stored is not None and workload_updates.changes_ports(self.stored, self.body)
+
+
+class Edit(Value, frozen=True):
+    """A change to the spec of another owner's object, valid only while `stored` is current."""
+
+    stored: Raw
+    spec: Mapping[str, Any]
 
 
 class WritePlan(Value, frozen=True):
@@ -80,6 +90,10 @@ class WritePlan(Value, frozen=True):
     routed: bool = False
     passing: bool = False
     beside_kserve: bool = False
+    edits: tuple[Edit, ...] = ()
+    """Changes to other owners' objects, which follow `stages`."""
+    finalizers: Finalizers = Finalizers()
+    """The owner's finalizers to add first and to remove last."""
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""
@@ -88,7 +102,14 @@ class WritePlan(Value, frozen=True):
     @property
     def is_empty(self) -> bool:
         """Whether there is nothing to write."""
-        return not (self.stages or self.status is not None or self.deletes)
+        writes = (
+            self.stages,
+            self.edits,
+            self.deletes,
+            self.finalizers.add,
+            self.finalizers.remove,
+        )
+        return self.status is None and not any(writes)
 
 
 def build_plan(
@@ -102,8 +123,109 @@ def build_plan(
     now: datetime,
 ) -> WritePlan:
     """Build the write plan for one object. `kinds` are the providers' routing kinds."""
-    if not settings.beside_kserve:
-        return _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
+    if is_paused(obj):
+        return WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
+    if step.outcome.objects is not None:
+        plan = _plan_translated(obj, step, world, settings, context=context, now=now)
+    elif settings.beside_kserve:
+        plan = _plan_beside_kserve(
+            obj, step, world, settings, kinds=kinds, context=context, now=now
+        )
+    else:
+        plan = _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
+    return _add_shared_writes(plan, obj, step, world, context)
+
+
+def _plan_translated(
+    obj: Raw,
+    result: ReconcileResult,
+    world: World,
+    settings: Settings,
+    *,
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
+    """Plan for a source that has no backends of its own and probes its gateways."""
+    desired = dict(_list_desired(result, settings))
+    paused = frozenset(ref for ref in desired if is_paused(world.get(ref)))
+    applies = [
+        apply
+        for apply in _list_applies(result, desired, world, has_external_weights=False)
+        if apply.ref not in paused and not _is_unsafe_create(apply, context)
+    ]
+    status = _build_status(
+        obj, result.status, (), context, now, is_pruning=False, restart_wait=False
+    )
+    return WritePlan(
+        stages=_order_creates_first(applies, result),
+        status=status,
+        deletes=safe_pruning.list_stale_routes(result, world, context, settings.cluster_domain),
+        events=tuple(_build_warning_events(obj, result, None if result.errors else status)),
+        findings=(*result.findings, *map(_report_paused, sorted(paused))),
+        again=result.outcome.again,
+        answers_for=result.outcome.answers_for,
+        routed=bool(applies),
+    )
+
+
+def _order_creates_first(
+    applies: Sequence[Apply], result: ReconcileResult
+) -> tuple[tuple[Apply, ...], ...]:
+    """An update may refer to a new object, but a rejected create must not keep a route public."""
+    is_private = result.outcome.keep.hidden
+    first = tuple(apply for apply in applies if is_private or not apply.uid)
+    second = tuple(apply for apply in applies if apply.uid and not is_private)
+    return tuple(filter(None, (first, second)))
+
+
+def _add_shared_writes(
+    plan: WritePlan, obj: Raw, result: ReconcileResult, world: World, context: ApplyContext
+) -> WritePlan:
+    """Add the writes to shared objects, which join the first stage, and the finalizers."""
+    finalizers = result.outcome.finalizers
+    if result.shared.is_empty and not (finalizers.add or finalizers.remove):
+        return plan
+    applies = tuple(_list_shared_applies(result, world, context))
+    edited = {ref_of(item) for item in result.outcome.shared.edits}
+    edits = tuple(
+        Edit(stored, item["spec"])
+        for item in result.shared.changed
+        if ref_of(item) in edited and (stored := world.get(ref_of(item))) and not is_paused(stored)
+    )
+    is_complete = not safe_pruning.has_incomplete_input(result, context)
+    deletes = safe_pruning.list_deletes(result.shared.deleted if is_complete else (), world)
+    first, *later = plan.stages or ((),)
+    return replace(
+        plan,
+        stages=tuple(filter(None, ((*applies, *first), *later))),
+        edits=edits,
+        deletes=(*plan.deletes, *deletes),
+        finalizers=finalizers.select_changes(obj, can_remove=is_complete),
+    )
+
+
+def _list_shared_applies(
+    result: ReconcileResult, world: World, context: ApplyContext
+) -> Iterator[Apply]:
+    desired = {ref_of(item.body): item.body for item in result.outcome.shared.objects}
+    for ref in map(ref_of, (*result.shared.created, *result.shared.changed)):
+        stored = world.get(ref)
+        if ref in desired and not is_paused(stored):
+            apply = Apply(ref, desired[ref], uid_of(stored or {}), stored, is_shared=True)
+            if not _is_unsafe_create(apply, context):
+                yield apply
+
+
+def _plan_beside_kserve(
+    obj: Raw,
+    step: ReconcileResult,
+    world: World,
+    settings: Settings,
+    *,
+    kinds: tuple[Kind, ...],
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
     decoded = route_status.decode(obj, beside_kserve=True)
     result = _plan(decoded, step, world, settings, kinds=kinds, context=context, now=now)
     status = result.status
@@ -129,8 +251,6 @@ def _plan(
     context: ApplyContext,
     now: datetime,
 ) -> WritePlan:
-    if is_paused(obj):
-        return WritePlan(findings=(_report_paused(result.ref),))
     desired = dict(_list_desired(result, settings))
     paused = [ref for ref in desired if is_paused(world.get(ref))]
     findings = (*result.findings, *map(_report_paused, paused))

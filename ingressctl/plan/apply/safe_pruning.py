@@ -8,7 +8,7 @@ only routes that expose a private owner are deleted.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
@@ -107,9 +107,7 @@ class PruneSet:
 
     def has_incomplete_input(self, context: ApplyContext) -> bool:
         """Return whether the reconcile read a list that is incomplete."""
-        return bool(context.incomplete) and any(
-            map(context.is_incomplete, list_read_scopes(self._step))
-        )
+        return has_incomplete_input(self._step, context)
 
     def _find_exposing_routes(self, paused: frozenset[Ref]) -> Iterator[Ref]:
         """Yield the public routes of a private owner. This needs no complete lists."""
@@ -166,6 +164,36 @@ class PruneSet:
         if sync_and_prune.is_exposed(stored, self._domain) and not desired:
             return False
         return sync_and_prune.list_public_hosts(stored, self._domain) <= desired
+
+
+def list_stale_routes(
+    result: ReconcileResult, world: World, context: ApplyContext, cluster_domain: str
+) -> tuple[Delete, ...]:
+    """Return the deletions of an owner without backends, which follow the other writes.
+
+    A route that exposes a private owner is deleted first, even if a list is incomplete.
+    """
+    is_complete, deletes = not has_incomplete_input(result, context), []
+    for delete in list_deletes(result.settlement.deleted, world):
+        stored = world.get(delete.ref) or {}
+        if result.outcome.keep.hidden and sync_and_prune.is_exposed(stored, cluster_domain):
+            deletes.append(Delete(delete.ref, delete.uid, first=True))
+        elif is_complete:
+            deletes.append(delete)
+    return tuple(deletes)
+
+
+def list_deletes(refs: Iterable[Ref], world: World) -> Iterator[Delete]:
+    """Yield a deletion for each object that is neither paused nor already terminating."""
+    for ref in refs:
+        stored = world.get(ref)
+        if stored is not None and not _is_retained(stored):
+            yield Delete(ref, uid_of(stored))
+
+
+def has_incomplete_input(result: ReconcileResult, context: ApplyContext) -> bool:
+    """Return whether a reconcile read a list that is incomplete."""
+    return bool(context.incomplete) and any(map(context.is_incomplete, list_read_scopes(result)))
 
 
 def list_read_scopes(result: ReconcileResult) -> set[KindScope]:

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import naming
 from ingressctl.core.store.object_store import ObjectStore
+from ingressctl.sources import registry
 
 
 def list_hosts(obj: Raw, store: ObjectStore, cluster_domain: str) -> frozenset[str]:
@@ -16,6 +17,9 @@ def list_hosts(obj: Raw, store: ObjectStore, cluster_domain: str) -> frozenset[s
 
     An object with no URL in its status has never been served.
     """
+    source = registry.find_source(obj)
+    if source is not None and source.list_served_hosts is not None:
+        return source.list_served_hosts(obj)
     status_hosts = frozenset(filter(None, map(_parse_host, _find_urls(obj.get("status")))))
     if not status_hosts:
         return status_hosts

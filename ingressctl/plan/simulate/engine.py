@@ -23,7 +23,12 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
 from ingressctl.plan import registry
-from ingressctl.plan.simulate import external_weights, removed_domains, visibility_labels
+from ingressctl.plan.simulate import (
+    external_weights,
+    removed_domains,
+    shared_sync,
+    visibility_labels,
+)
 from ingressctl.plan.simulate.sync_and_prune import SyncResult, compute_changes
 from ingressctl.sources import registry as source_registry
 
@@ -109,6 +114,10 @@ class ReconcileResult(Value, frozen=True):
     emission: ports.Emission
     settlement: SyncResult
     lookups: tuple[Lookup, ...] = ()
+    shared: SyncResult = shared_sync.NO_CHANGES
+    """The changes to objects that the owner uses but does not control."""
+    written_shared: frozenset[Ref] = frozenset()
+    """The shared objects that the owner wrote or deleted in any pass of a simulation."""
 
     def has_read_any(self, changes: ChangeSet) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -117,7 +126,7 @@ class ReconcileResult(Value, frozen=True):
     @property
     def status(self) -> Mapping[str, Any] | None:
         """The new status, with a False condition if another owner's object is in the way."""
-        status, blocked = self.outcome.status, self.settlement.blocked
+        status, blocked = self.outcome.status, (*self.settlement.blocked, *self.shared.blocked)
         if status is None or not blocked or not self.outcome.answers_for:
             return status
         names = ", ".join(map(str, blocked))
@@ -131,7 +140,8 @@ class ReconcileResult(Value, frozen=True):
     @property
     def findings(self) -> tuple[Finding, ...]:
         """The findings from the reconciler, the provider and the sync."""
-        return (*self.outcome.findings, *self.emission.findings, *self.settlement.findings)
+        parts = (self.outcome, self.emission, self.settlement, self.shared)
+        return tuple(finding for part in parts for finding in part.findings)
 
     @property
     def errors(self) -> tuple[Fault, ...]:
@@ -231,7 +241,14 @@ def _run_pass(
         ref = ref_of(obj)
         reconcile = sources[(ref.group, ref.kind)]
         step = reconcile_one(obj, reconcile, world, settings, now=now, providers=providers)
-        steps[step.ref] = step
+        steps[ref] = _record_shared_writes(step, steps.get(ref))
+        if not step.shared.is_empty:
+            written.update(
+                (ref_of(item), item) for item in (*step.shared.created, *step.shared.changed)
+            )
+            deleted.extend(step.shared.deleted)
+        if step.outcome.shared.edits and step.shared.changed:
+            world = world.overlay(step.shared.changed)  # the next edit must build on this one
         for changed in (*step.settlement.created, *step.settlement.changed):
             child_ref = ref_of(changed)
             if child_ref in writers and _is_older(writers[child_ref], ref, world):
@@ -245,6 +262,13 @@ def _run_pass(
         return world, ChangeSet(())
     changes = ChangeSet((*written, *deleted), writers, settings.fresh)
     return world.overlay(written.values(), without=deleted), changes
+
+
+def _record_shared_writes(step: ReconcileResult, last: ReconcileResult | None) -> ReconcileResult:
+    shared = step.shared
+    refs = {*map(ref_of, (*shared.created, *shared.changed)), *shared.deleted}
+    refs.update(last.written_shared if last else ())
+    return replace(step, written_shared=frozenset(refs)) if refs else step
 
 
 def _is_older(owner: Ref, other: Ref, world: World) -> bool:
@@ -282,7 +306,8 @@ def reconcile_one(
     kinds = registry.list_routing_kinds(providers)
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
     settlement = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads)
-    return ReconcileResult(owner.ref, outcome, emission, settlement, tuple(reads.lookups))
+    shared = shared_sync.compute_changes(owner, outcome.shared, reads)
+    return ReconcileResult(owner.ref, outcome, emission, settlement, tuple(reads.lookups), shared)
 
 
 def reconcile_after_crash(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
@@ -345,6 +370,7 @@ def sync_managed_parts(
     """
     parts = reads.settings.write
     routes = "routes" in parts
+    kinds = kinds if outcome.objects is None else outcome.route_kinds
     children = (
         {**child.body, "status": child.assumed} if child.assumed else child.body
         for child in outcome.children
@@ -362,6 +388,9 @@ def sync_managed_parts(
 
 def emit(outcome: Outcome, reads: Reads) -> ports.Emission:
     """Translate the outcome's routes into provider objects."""
+    if outcome.objects is not None:
+        owner = outcome.routes[0].owner if outcome.routes else ports.nothing().owner
+        return ports.Emission(owner, outcome.objects, outcome.routes)
     if not outcome.routes:
         return ports.nothing()
     return reads.providers[outcome.provider].emit(outcome.routes, reads=reads)
@@ -369,7 +398,8 @@ def emit(outcome: Outcome, reads: Reads) -> ports.Emission:
 
 def _store_status(obj: Raw, status: Mapping[str, Any] | None, settings: Settings) -> Raw | None:
     """Simulate the status write. For an object that only files hold, also simulate KServe's."""
-    if status is not None and settings.beside_kserve and uid_of(obj) and obj.get("status"):
+    is_shared = settings.beside_kserve and route_status.is_kserve_kind(obj)
+    if status is not None and is_shared and uid_of(obj) and obj.get("status"):
         timed = conditions.restore_transition_times(status, route_status.decode(obj)["status"])
         status = route_status.encode(obj, timed)
     return with_status(obj, status)

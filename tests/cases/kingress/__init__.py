@@ -1,0 +1,1 @@
+"""Runners for the kingress-* suites, one module per suite."""

@@ -73,6 +73,11 @@ def parse_secret(secret: Raw) -> Certificate:
     return _parse(_read_field(secret, CHAIN_FIELD), _read_field(secret, KEY_FIELD))
 
 
+def read_dns_names(secret: Raw) -> tuple[str, ...]:
+    """Return the names in a Secret's certificate, ignoring its key. Raises CertificateError."""
+    return _load_chain(_read_field(secret, CHAIN_FIELD))[1]
+
+
 def _read_field(secret: Raw, name: str) -> bytes:
     """Return a decoded value. `stringData` overrides `data`, as in the API server."""
     plain, encoded = (_get_text(secret.get(section), name) for section in ("stringData", "data"))

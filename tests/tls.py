@@ -66,3 +66,12 @@ class Authority:
         for extension in (*extensions, *key_ids):
             builder = builder.add_extension(extension, isinstance(extension, x509.BasicConstraints))
         return builder.sign(self._key, hashes.SHA256()).public_bytes(PEM)
+
+
+def get_chain(secret):
+    return base64.b64decode(secret["data"]["tls.crt"])
+
+
+def corrupt(secret, field):
+    """Return a copy of a Secret in which one field is not PEM."""
+    return {**secret, "data": {**secret["data"], field: base64.b64encode(b"garbage").decode()}}

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import ipaddress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import combinations
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from ingressctl.api import dns
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.core.settings import Settings
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 if TYPE_CHECKING:
@@ -17,6 +20,7 @@ if TYPE_CHECKING:
 XDS_PORT, GATEWAY_PORT = 18000, 8080
 PROVIDER = "envoy"
 MIN_TIMEOUT_SECONDS, MAX_TIMEOUT_SECONDS = 0.001, 604_800
+_SETTINGS = Settings()
 
 
 def _validate_timeout(seconds: float) -> float:
@@ -74,6 +78,58 @@ class XdsFlags:
             help="Port on which Envoy serves cluster-local hosts; keep it private. 0 disables it.",
         ),
     ] = DEFAULTS.internal_port
+    gateway_https_port: Annotated[
+        int,
+        typer.Option(
+            "--gateway-https-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port on which Envoy serves HTTPS once it has a certificate. 0 disables it.",
+        ),
+    ] = DEFAULTS.https_port
+    gateway_internal_https_port: Annotated[
+        int,
+        typer.Option(
+            "--gateway-internal-https-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port on which Envoy serves cluster-local hosts over HTTPS. 0 disables it.",
+        ),
+    ] = DEFAULTS.internal_https_port
+    gateway_tls_namespace: Annotated[
+        list[str],
+        typer.Option(
+            "--gateway-tls-namespace",
+            metavar="NAMESPACE",
+            help="Watch the Secrets of this namespace for Envoy's certificates (repeatable).",
+        ),
+    ] = field(default_factory=list)
+    gateway_service: Annotated[
+        str,
+        typer.Option(
+            "--gateway-service",
+            metavar="NAMESPACE/NAME",
+            help="Envoy's public Service, which KIngresses advertise and whose pods are probed.",
+        ),
+    ] = _SETTINGS.gateway_service
+    gateway_internal_service: Annotated[
+        str,
+        typer.Option(
+            "--gateway-internal-service",
+            metavar="NAMESPACE/NAME",
+            help="The same for cluster-local hosts.",
+        ),
+    ] = _SETTINGS.gateway_internal_service
+    gateway_ignore_http_option: Annotated[
+        bool,
+        typer.Option(
+            "--gateway-ignore-http-option",
+            envvar="KOURIER_HTTPOPTION_DISABLED",
+            help="Do not redirect to HTTPS for KIngresses, because a proxy in front of Envoy does.",
+        ),
+    ] = _SETTINGS.ignore_http_option
     gateway_buffer_mib: Annotated[
         int,
         typer.Option(
@@ -176,6 +232,25 @@ def get_startup_errors(server: RouteServer | None) -> tuple[type[Exception], ...
     return (XdsListenError,)
 
 
+def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
+    """Add the gateway's Services and Secrets to the configuration. Raises CommandError."""
+    for namespace in flags.gateway_tls_namespace:
+        if dns.label_fault(namespace):
+            raise CommandError.of(
+                f"invalid --gateway-tls-namespace value {namespace!r}", "use a namespace name"
+            )
+    settings = replace(
+        plan.settings,
+        gateway_service=_parse_service("--gateway-service", flags.gateway_service),
+        gateway_internal_service=_parse_service(
+            "--gateway-internal-service", flags.gateway_internal_service
+        ),
+        ignore_http_option=flags.gateway_ignore_http_option,
+    )
+    namespaces = tuple(flags.gateway_tls_namespace) if PROVIDER in plan.providers else ()
+    return replace(plan, settings=settings, secret_namespaces=namespaces)
+
+
 def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
     """Build the xDS server, or return None if it is not needed. Raises CommandError."""
     is_enabled = PROVIDER in plan.providers and "routes" in plan.settings.write
@@ -199,17 +274,14 @@ def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
         peer_delay=plan.options.settle if plan.elect else 0.0,
         replicas=replicas if plan.elect else (),
         options=build_options(flags),
+        settings=plan.settings,
     )
     return EnvoyFleet(listening)
 
 
 def build_options(flags: XdsFlags) -> GatewayOptions:
     """Validate the listener and connection pool flags. Raises CommandError."""
-    if flags.gateway_internal_port == flags.gateway_port:
-        raise CommandError.of(
-            f"--gateway-internal-port and --gateway-port are both {flags.gateway_port}",
-            "use a separate port for cluster-local hosts",
-        )
+    _validate_ports(flags)
     cidrs = tuple(map(_parse_cidr, flags.gateway_trusted_cidr))
     return GatewayOptions(
         internal_port=flags.gateway_internal_port,
@@ -223,7 +295,34 @@ def build_options(flags: XdsFlags) -> GatewayOptions:
         access_log=flags.gateway_access_log,
         trusted_hops=flags.gateway_trusted_hops or (1 if cidrs else 0),
         trusted_cidrs=cidrs,
+        https_port=flags.gateway_https_port,
+        internal_https_port=flags.gateway_internal_https_port,
     )
+
+
+def _validate_ports(flags: XdsFlags) -> None:
+    ports = {
+        "--gateway-port": flags.gateway_port,
+        "--gateway-internal-port": flags.gateway_internal_port,
+        "--gateway-https-port": flags.gateway_https_port,
+        "--gateway-internal-https-port": flags.gateway_internal_https_port,
+    }
+    for first, second in combinations(ports, 2):
+        if ports[first] and ports[first] == ports[second]:
+            raise CommandError.of(
+                f"{second} and {first} are both {ports[first]}", "use a separate port for each"
+            )
+    if flags.gateway_internal_https_port and not flags.gateway_internal_port:
+        raise CommandError.of(
+            "--gateway-internal-https-port requires --gateway-internal-port", "set both or neither"
+        )
+
+
+def _parse_service(flag: str, text: str) -> str:
+    namespace, _, name = text.partition("/")
+    if dns.label_fault(namespace) or dns.label_fault(name):
+        raise CommandError.of(f"invalid {flag} value {text!r}", "use NAMESPACE/NAME")
+    return text
 
 
 def _parse_cidr(text: str) -> str:

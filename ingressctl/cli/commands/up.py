@@ -40,6 +40,17 @@ def command(
             help="Port to listen on; 0 picks a free one.",
         ),
     ] = 8080,
+    https_port: Annotated[
+        int | None,
+        typer.Option(
+            "--https-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port for HTTPS, which is served if the files contain the TLS Secrets; 0 picks a "
+            "free one. Default: 8443 if it is free.",
+        ),
+    ] = None,
     address: Annotated[
         str, typer.Option("--address", metavar="IP", help="Address to listen on.")
     ] = "127.0.0.1",
@@ -78,6 +89,8 @@ def command(
       ingressctl up -f model.yaml --dump
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        if port and port == https_port:
+            raise CommandError.of(f"--https-port and --port are both {port}", "use two ports")
         run = UpRunner(
             UpOptions(
                 load=_Loader(input_flags, reconcile_flags, output_flags),
@@ -87,6 +100,7 @@ def command(
                 address=_parse_address(address),
                 backends=_parse_backends(backend),
                 stub=stub,
+                https_port=https_port,
             ),
             printer.info,
             printer.warn,

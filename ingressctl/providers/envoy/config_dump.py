@@ -10,11 +10,12 @@ from envoy.config.cluster.v3 import cluster_pb2
 from envoy.config.endpoint.v3 import endpoint_pb2
 from envoy.config.listener.v3 import listener_pb2
 from envoy.config.route.v3 import route_pb2, scoped_route_pb2
+from envoy.extensions.transport_sockets.tls.v3 import secret_pb2
 from google.protobuf import json_format, message
 
 from ingressctl.api.refs import Raw
-from ingressctl.providers.envoy import listeners as _inside_any
 from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy import snapshot as _inside_any
 
 assert _inside_any
 
@@ -24,13 +25,18 @@ MESSAGES: Mapping[str, type[message.Message]] = {
     names.LISTENER: listener_pb2.Listener,
     names.SCOPE: scoped_route_pb2.ScopedRouteConfiguration,
     names.ROUTES: route_pb2.RouteConfiguration,
+    names.SECRET: secret_pb2.Secret,
 }
+
+REDACTED = "[redacted]"
 
 
 def dump_resources(resources: Mapping[tuple[str, str], bytes]) -> Iterator[dict[str, Any]]:
-    """Yield the resources as dictionaries with ``@type``, in delivery order."""
+    """Yield the resources as dictionaries with ``@type``, in delivery order and without keys."""
     for kind, name in sorted(resources, key=lambda key: (names.ORDER.index(key[0]), key[1])):
         body = MESSAGES[kind].FromString(resources[kind, name])
+        if kind == names.SECRET and body.HasField("tls_certificate"):
+            body.tls_certificate.private_key.inline_string = REDACTED
         fields = json_format.MessageToDict(body, preserving_proto_field_name=True)
         yield {"@type": kind, **fields}
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.model import Entry, Group, Host, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.providers.envoy import names
@@ -33,6 +34,11 @@ class HostBinding(NamedTuple):
     route: Route
     group: Group
     host: Host
+
+    @property
+    def is_kingress(self) -> bool:
+        """Whether the rules come from a KIngress, and so follow Knative's semantics."""
+        return self.route.owner.ref[:2] == KNATIVE_INGRESS
 
 
 def group_by_host(routes: Iterable[Route]) -> dict[HostKey, list[HostBinding]]:

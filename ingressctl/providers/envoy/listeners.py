@@ -17,6 +17,7 @@ import ipaddress
 from envoy.config.common.mutation_rules.v3 import mutation_rules_pb2
 from envoy.config.core.v3 import address_pb2, base_pb2, extension_pb2, protocol_pb2
 from envoy.config.listener.v3 import listener_components_pb2, listener_pb2
+from envoy.extensions.filters.http.cors.v3 import cors_pb2
 from envoy.extensions.filters.http.lua.v3 import lua_pb2
 from envoy.extensions.filters.http.router.v3 import router_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
@@ -147,7 +148,7 @@ def _build_connection_manager(name: str) -> manager.HttpConnectionManager:
     result = http(
         stat_prefix=name,
         scoped_routes=_build_scoped_routes(name),
-        http_filters=_build_http_filters(),
+        http_filters=_build_http_filters(name),
         # Only the public listener faces external clients.
         use_remote_address={"value": name != names.LOCAL},
         skip_xff_append=name == names.LOCAL,
@@ -195,15 +196,15 @@ def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
     )
 
 
-def _build_http_filters() -> list[manager.HttpFilter]:
-    scripts = zip(names.FALLBACKS, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT), strict=True)
-    router = router_pb2.Router(suppress_envoy_headers=True)
+def _build_http_filters(listener: str) -> list[manager.HttpFilter]:
+    scripts = map(_build_lua_filter, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT))
+    filters: dict[str, message.Message] = dict(zip(names.FALLBACKS, scripts, strict=True))
+    if listener == names.PUBLIC:
+        filters[names.CORS_FILTER] = cors_pb2.Cors()
+    filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
     return [
-        *(
-            manager.HttpFilter(name=name, typed_config=_pack_any(_build_lua_filter(code)))
-            for name, code in scripts
-        ),
-        manager.HttpFilter(name="router", typed_config=_pack_any(router)),
+        manager.HttpFilter(name=name, typed_config=_pack_any(config))
+        for name, config in filters.items()
     ]
 
 

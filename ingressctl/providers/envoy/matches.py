@@ -34,9 +34,13 @@ def _build_header_matcher(header: HeaderMatch) -> components.HeaderMatcher:
     name = header.name.lower()
     if header.kind == "present":
         return components.HeaderMatcher(name=name, present_match=True)
-    texts = {
-        "exact": string_pb2.StringMatcher(exact=header.value),
-        "prefix": string_pb2.StringMatcher(prefix=header.value),
-        "regex": string_pb2.StringMatcher(safe_regex=regex_pb2.RegexMatcher(regex=header.value)),
-    }
-    return components.HeaderMatcher(name=name, string_match=texts[header.kind])
+    return components.HeaderMatcher(name=name, string_match=build_string_matcher(header))
+
+
+def build_string_matcher(header: HeaderMatch) -> string_pb2.StringMatcher:
+    """Return the matcher for a header's value."""
+    if header.kind == "regex":
+        return string_pb2.StringMatcher(safe_regex=regex_pb2.RegexMatcher(regex=header.value))
+    if header.kind == "prefix":
+        return string_pb2.StringMatcher(prefix=header.value)
+    return string_pb2.StringMatcher(exact=header.value)

@@ -23,6 +23,11 @@ INTERNAL = "internal"
 WILDCARDS = "*"
 """The scope that contains all wildcard hosts."""
 
+ANY_SERVER_NAME = "*"
+"""The server name of the certificate for clients that send an unknown name or none."""
+
+CORS_FILTER = "envoy.filters.http.cors"
+
 FALLBACKS = ("ingressctl.any-spelling", "ingressctl.wildcards")
 """Names of the filters that handle a Host with no exactly matching scope."""
 
@@ -39,8 +44,9 @@ ENDPOINTS = TYPES + "envoy.config.endpoint.v3.ClusterLoadAssignment"
 LISTENER = TYPES + "envoy.config.listener.v3.Listener"
 SCOPE = TYPES + "envoy.config.route.v3.ScopedRouteConfiguration"
 ROUTES = TYPES + "envoy.config.route.v3.RouteConfiguration"
+SECRET = TYPES + "envoy.extensions.transport_sockets.tls.v3.Secret"
 
-ORDER = (CLUSTER, ENDPOINTS, LISTENER, SCOPE, ROUTES)
+ORDER = (CLUSTER, ENDPOINTS, LISTENER, SCOPE, ROUTES, SECRET)
 """Delivery order of resource types, so that clusters exist before routes refer to them."""
 
 _EXTERNAL = "external"
@@ -89,6 +95,16 @@ def parse_upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:
 def format_route_configuration(listener: str, host: str) -> str:
     """Return the name of the RouteConfiguration for a host on a listener."""
     return f"{listener}/{host}"
+
+
+def format_https_listener(listener: str) -> str:
+    """Return the name of the listener that serves another's routes over TLS."""
+    return f"{listener}-https"
+
+
+def format_secret(listener: str, server_name: str) -> str:
+    """Return the name of the certificate for a server name on a listener."""
+    return f"{listener}/{server_name}"
 
 
 def format_route(source: Ref, rule: str) -> str:

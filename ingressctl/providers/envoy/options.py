@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ingressctl.api.refs import Ref
+
 
 @dataclass(frozen=True, slots=True)
 class GatewayOptions:
@@ -34,6 +36,20 @@ class GatewayOptions:
     """Peers to which `trusted_hops` applies. Empty means all peers."""
 
     access_log: bool = False
+
+    https_port: int = 0
+    internal_https_port: int = 0
+
+    redirect_port: int = 0
+    """The port in redirects to HTTPS. 0 leaves it out, as a Service maps 443 to `https_port`."""
+
+    certificates: tuple[Ref, ...] = ()
+    """The TLS Secrets of the public listener, in order of preference."""
+
+    local_certificates: tuple[Ref, ...] = ()
+
+    cipher_suites: tuple[str, ...] = ()
+    """The cipher suites for TLS 1.2. Empty means Envoy's defaults."""
 
 
 DEFAULTS = GatewayOptions()

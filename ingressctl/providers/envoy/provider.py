@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from importlib import import_module
 from typing import Any
 
+from ingressctl.api.formats import certificates
 from ingressctl.api.refs import Raw
 from ingressctl.core import alias_service
 from ingressctl.core.model import Route
@@ -26,7 +27,7 @@ from ingressctl.core.ports import (
 )
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.envoy import host_bindings
+from ingressctl.providers.envoy import certificate_selection, host_bindings
 
 
 def _import_lazily(name: str) -> Any:
@@ -39,7 +40,9 @@ class Envoy:
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
     traits = Traits(
-        extra_reads=(("discovery.k8s.io", "EndpointSlice"),), in_cluster_split="gateway"
+        extra_reads=(("discovery.k8s.io", "EndpointSlice"),),
+        in_cluster_split="gateway",
+        route_certificates=True,
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 
@@ -48,9 +51,8 @@ class Envoy:
         if not routes:
             return nothing()
         aliases = tuple(alias_service.build(route) for route in routes if route.alias)
-        return Emission(
-            routes[0].owner, aliases, routes=routes, findings=tuple(_report_ignored_tls(routes))
-        )
+        findings = tuple(found for route in routes for found in _check_certificates(route, reads))
+        return Emission(routes[0].owner, aliases, routes=routes, findings=findings)
 
     def merge(self, emissions: Iterable[Emission]) -> Emission:
         """Build the xDS resources for all owners, as protobuf JSON.
@@ -76,9 +78,15 @@ class Envoy:
         return Verdict(True)
 
 
-def _report_ignored_tls(routes: Iterable[Route]) -> Iterable[Finding]:
-    """Yield a finding for each route with TLS, which this provider serves as plain HTTP."""
-    for route in routes:
-        if route.tls:
-            hosts = ", ".join(host for tls in route.tls for host in tls.hosts)
-            yield Finding.of("IC4202", route.owner.ref, hosts=hosts)
+def _check_certificates(route: Route, reads: Reads) -> Iterable[Finding]:
+    """Yield a finding for each of a route's TLS Secrets that is unavailable or invalid."""
+    for tls in route.tls:
+        ref = certificate_selection.get_secret_ref(tls, route)
+        secret = reads.get(ref)
+        if secret is None:
+            yield Finding.of("IC4202", route.owner.ref, hosts=", ".join(tls.hosts), secret=str(ref))
+            continue
+        try:
+            certificates.parse_secret(secret)
+        except certificates.CertificateError as error:
+            yield Finding.of("IC4401", route.owner.ref, ref, secret=str(ref), text=str(error))

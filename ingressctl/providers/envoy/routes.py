@@ -26,8 +26,9 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
-from ingressctl.providers.envoy import load_balancing, matches, names, rewrites
+from ingressctl.providers.envoy import load_balancing, matches, names, public_access, rewrites
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import BackendResolver
 
 SAFE_RETRIES = "connect-failure,refused-stream,reset-before-request"
@@ -46,20 +47,26 @@ def build_route_configuration(
     host_key: HostKey,
     hosts: Iterable[tuple[str, tuple[HostBinding, ...]]],
     resolver: BackendResolver,
+    options: GatewayOptions = DEFAULTS,
 ) -> route_pb2.RouteConfiguration:
     """Return the configuration for one host, or for a listener's wildcard hosts."""
     is_wildcard = host_key.wildcard
-    return route_pb2.RouteConfiguration(
+    configuration = route_pb2.RouteConfiguration(
         name=names.format_route_configuration(host_key.listener, host_key.host),
-        virtual_hosts=[
-            _build_virtual_host(host, host if is_wildcard else "*", bindings, resolver)
-            for host, bindings in hosts
-        ],
         vhost_header=names.HOST_HEADER if is_wildcard else "",
         request_headers_to_remove=[names.ENTRY_HEADER] if host_key.listener == names.LOCAL else [],
         # The fallback filters run only for requests whose Host matched no scope.
         typed_per_filter_config=dict.fromkeys(names.FALLBACKS, _DISABLED),
     )
+    for name, bindings in hosts:
+        host = configuration.virtual_hosts.add(name=name, domains=[name if is_wildcard else "*"])
+        for binding in bindings:
+            routes = _build_routes(binding, resolver)
+            if host_key.listener == names.PUBLIC:
+                routes = _apply_public_access(routes, binding, options)
+            host.routes.extend(routes)
+        _complete_virtual_host(host, bindings)
+    return configuration
 
 
 def build_scope(host_key: HostKey) -> scoped_route_pb2.ScopedRouteConfiguration:
@@ -76,26 +83,30 @@ def build_scope(host_key: HostKey) -> scoped_route_pb2.ScopedRouteConfiguration:
     )
 
 
-def _build_virtual_host(
-    name: str, domain: str, bindings: tuple[HostBinding, ...], resolver: BackendResolver
-) -> components.VirtualHost:
+def _apply_public_access(
+    routes: Iterable[components.Route], binding: HostBinding, options: GatewayOptions
+) -> Iterator[components.Route]:
+    if binding.route.https_redirect:
+        yield from public_access.build_redirects(binding, options.redirect_port)
+    for route in routes:
+        if binding.route.cors is not None:
+            public_access.allow_cross_origin(route, binding.route.cors)
+        yield route
+
+
+def _complete_virtual_host(host: components.VirtualHost, bindings: tuple[HostBinding, ...]) -> None:
+    """Record the host's gateways, and end its routes with one that matches everything."""
     entries = dict.fromkeys(
         entry.name
         for binding in bindings
         for entry in binding.group.entries
         if entry.kind != "mesh"
     )
-    host = components.VirtualHost(
-        name=name,
-        domains=[domain],
-        routes=[route for binding in bindings for route in _build_routes(binding, resolver)],
-    )
     host.metadata.filter_metadata[METADATA]["entries"] = ",".join(entries)
     if not (host.routes and _is_catch_all(host.routes[-1].match)):
         host.routes.append(
             _build_direct_response(names.NO_RULE, components.RouteMatch(prefix="/"), 404)
         )
-    return host
 
 
 def _is_catch_all(match: components.RouteMatch) -> bool:

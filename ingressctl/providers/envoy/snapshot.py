@@ -13,8 +13,11 @@ from google.protobuf.message import Message
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
+from ingressctl.core.world import World
 from ingressctl.providers.envoy import clusters, host_bindings, listeners, names, routes
+from ingressctl.providers.envoy.certificate_selection import CertificateSelector, find_route_secret
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
+from ingressctl.providers.envoy.listener_set import ListenerSet
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import Address, BackendResolver, NullResolver
 
@@ -25,6 +28,9 @@ Changes = Mapping[Key, bytes | None]
 """Updated resources by key. None means that the resource was removed."""
 
 Resources = dict[Key, bytes]
+
+Hosts = tuple[tuple[str, tuple[HostBinding, ...]], ...]
+"""The hosts of one route configuration, each with its admitted bindings."""
 
 
 def build_resources(
@@ -55,6 +61,22 @@ class SnapshotBuilder:
     _addresses: dict[names.Upstream, tuple[Address, ...]] = field(default_factory=dict)
     _hosts_by_target: dict[Target, dict[HostKey, None]] = field(default_factory=dict)
     _pinned: dict[Target, dict[names.Upstream, None]] = field(default_factory=dict)
+    _listeners: ListenerSet = field(init=False)
+
+    def __post_init__(self) -> None:
+        self._listeners = ListenerSet(self.address, self.port, self.options)
+
+    @property
+    def certificates(self) -> CertificateSelector:
+        """The TLS Secrets in use. Changes to them are applied by the next `update`."""
+        return self._listeners.certificates
+
+    def configure(self, options: GatewayOptions, world: World) -> Changes:
+        """Switch to new options, read Secrets from `world`, and return the changed resources."""
+        before, self.options = self.options, options
+        self._listeners.configure(options, world)
+        affects_routes = before.redirect_port != options.redirect_port
+        return self.update({}, stale=tuple(self.bindings) if affects_routes else ())
 
     def update(
         self,
@@ -79,10 +101,13 @@ class SnapshotBuilder:
             affected.update(
                 self._update_ref_counts(host_key, tuple(_iter_upstreams(hosts, self.facts)))
             )
-            changes.update(_build_host_resources(host_key, hosts, self.facts))
+            changes.update(_build_host_resources(host_key, hosts, self.facts, self.options))
+            self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
         for upstream in affected:
             changes.update(self._sync_upstream(upstream))
-        changes.update(self._sync_listeners(touched, affected))
+        changes.update(self._sync_local_listener(touched, affected))
+        for key, resource in self._listeners.build_updates():
+            changes[key] = None if resource is None else _serialize(resource)
         return self._commit(changes)
 
     @property
@@ -184,7 +209,7 @@ class SnapshotBuilder:
             self.bindings.setdefault(host_key, []).extend(binding)
             yield host_key, None
 
-    def _collect_hosts(self, host_key: HostKey) -> tuple[tuple[str, tuple[HostBinding, ...]], ...]:
+    def _collect_hosts(self, host_key: HostKey) -> Hosts:
         keys = (
             [host_key]
             if not host_key.wildcard
@@ -198,6 +223,12 @@ class SnapshotBuilder:
             (candidate.host, host_bindings.admit_bindings(self.bindings[candidate]))
             for candidate in present
         )
+
+    def _find_route_secret(self, host_key: HostKey, hosts: Hosts) -> Ref | None:
+        if not hosts:
+            return None
+        _, bindings = hosts[0]
+        return find_route_secret(host_key, bindings, self.get_routes(bindings[0].route.owner.ref))
 
     def _iter_wildcard_hosts(self, listener: str) -> Iterable[HostKey]:
         return (
@@ -248,19 +279,10 @@ class SnapshotBuilder:
                 clusters.build_endpoints(upstream, addresses).SerializeToString(deterministic=True),
             )
 
-    def _sync_listeners(
+    def _sync_local_listener(
         self, touched: Iterable[HostKey], affected: Iterable[names.Upstream]
     ) -> Iterator[tuple[Key, bytes | None]]:
-        """The TCP listeners always; the local one only while something is served there."""
-        key = (names.LISTENER, names.PUBLIC)
-        if key not in self.resources:
-            yield (
-                key,
-                _serialize(listeners.build_public_listener(self.port, self.address, self.options)),
-            )
-        key = (names.LISTENER, names.INTERNAL)
-        if self.options.internal_port and key not in self.resources:
-            yield key, _serialize(listeners.internal(self.address, self.options))
+        """Yield the listener for gateway hops, or its removal if nothing uses it."""
         if not (any(map(_is_local, touched)) or any(map(clusters.is_gateway_hop, affected))):
             return
         needed = any(map(_is_local, self.bindings)) or any(
@@ -292,9 +314,7 @@ def _collapse_wildcards(touched: Iterable[HostKey]) -> Iterable[HostKey]:
 
 
 def _build_host_resources(
-    host_key: HostKey,
-    hosts: tuple[tuple[str, tuple[HostBinding, ...]], ...],
-    facts: BackendResolver,
+    host_key: HostKey, hosts: Hosts, facts: BackendResolver, options: GatewayOptions
 ) -> Iterator[tuple[Key, bytes | None]]:
     """Yield a host's scope and route configuration, or their removal if it is unused."""
     name = _format_name(host_key)
@@ -302,7 +322,7 @@ def _build_host_resources(
         yield (names.SCOPE, name), None
         yield (names.ROUTES, name), None
         return
-    table = routes.build_route_configuration(host_key, hosts, facts)
+    table = routes.build_route_configuration(host_key, hosts, facts, options)
     yield (names.SCOPE, name), _serialize(routes.build_scope(host_key))
     yield (names.ROUTES, name), _serialize(table)
 
@@ -333,9 +353,7 @@ def list_upstreams(owned: Iterable[Route], facts: BackendResolver) -> tuple[name
     return tuple(dict.fromkeys(found))
 
 
-def _iter_upstreams(
-    hosts: Iterable[tuple[str, tuple[HostBinding, ...]]], facts: BackendResolver
-) -> Iterator[names.Upstream]:
+def _iter_upstreams(hosts: Hosts, facts: BackendResolver) -> Iterator[names.Upstream]:
     found = (
         routes.resolve_upstream(split, rule, facts)
         for _, bindings in hosts

@@ -12,6 +12,8 @@ from typing import get_args
 from envoy.config.core.v3 import base_pb2
 from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.config.route.v3 import route_pb2
+from envoy.extensions.filters.http.cors.v3 import cors_pb2
+from envoy.type.matcher.v3 import string_pb2
 
 from ingressctl.api.formats import durations
 from ingressctl.core.model import (
@@ -94,7 +96,15 @@ def _read_rule(route: components.Route) -> TableRule:
         retries=_read_retries(route.route.retry_policy),
         direct_status=route.direct_response.status,
         mirrors=tuple(_read_mirrors(route.route)),
+        cors_origins=_read_cors_origins(route),
     )
+
+
+def _read_cors_origins(route: components.Route) -> tuple[HeaderMatch, ...]:
+    policy = cors_pb2.CorsPolicy()
+    if names.CORS_FILTER in route.typed_per_filter_config:
+        route.typed_per_filter_config[names.CORS_FILTER].Unpack(policy)
+    return tuple(_read_value_match("origin", text) for text in policy.allow_origin_string_match)
 
 
 def _read_mirrors(action: components.RouteAction) -> Iterator[tuple[Split, float]]:
@@ -116,11 +126,12 @@ def _read_table_match(route: components.Route) -> TableMatch:
     if match.path is None and route.route.prefix_rewrite:
         match = Match(PathMatch("prefix", "/"), match.headers, match.method)
     by_character = route.match.WhichOneof("path_specifier") == "prefix"
-    return TableMatch(match, prefix="character" if by_character else "element")
+    without = tuple(_read_header(header) for header in route.match.headers if header.invert_match)
+    return TableMatch(match, prefix="character" if by_character else "element", without=without)
 
 
 def _read_match(match: components.RouteMatch) -> Match:
-    headers = [_read_header(header) for header in match.headers]
+    headers = [_read_header(header) for header in match.headers if not header.invert_match]
     method = next((item.value for item in headers if item.name == ":method"), "")
     rest = tuple(item for item in headers if item.name != ":method")
     return Match(_read_path(match), rest, method)
@@ -139,15 +150,18 @@ def _read_path(match: components.RouteMatch) -> PathMatch | None:
 
 
 def _read_header(header: components.HeaderMatcher) -> HeaderMatch:
-    text = header.string_match
+    return _read_value_match(header.name, header.string_match)
+
+
+def _read_value_match(name: str, text: string_pb2.StringMatcher) -> HeaderMatch:
     kind = text.WhichOneof("match_pattern")
     if kind == "exact":
-        return HeaderMatch(header.name, "exact", text.exact)
+        return HeaderMatch(name, "exact", text.exact)
     if kind == "prefix":
-        return HeaderMatch(header.name, "prefix", text.prefix)
+        return HeaderMatch(name, "prefix", text.prefix)
     if kind == "safe_regex":
-        return HeaderMatch(header.name, "regex", text.safe_regex.regex)
-    return HeaderMatch(header.name, "present")
+        return HeaderMatch(name, "regex", text.safe_regex.regex)
+    return HeaderMatch(name, "present")
 
 
 def _read_splits(route: components.Route) -> Iterator[Split]:

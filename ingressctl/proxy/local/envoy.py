@@ -73,7 +73,7 @@ def _is_script(path: str) -> bool:
         return file.read(2) == b"#!"
 
 
-def claim_port(port: int, address: str = "127.0.0.1") -> int:
+def claim_port(port: int, address: str = "127.0.0.1", *, flag: str = "--port") -> int:
     """Return `port` if it is free, or any free port if it is 0. Raises EnvoyError."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family) as probe:
@@ -83,18 +83,18 @@ def claim_port(port: int, address: str = "127.0.0.1") -> int:
         except PermissionError:
             raise EnvoyError(
                 f"port {port} requires elevated privileges",
-                "choose a port above 1023 with --port",
+                f"choose a port above 1023 with {flag}",
             ) from None
         except OSError as error:
-            raise _build_bind_error(port, address, error) from None
+            raise _build_bind_error(port, address, flag, error) from None
         return int(probe.getsockname()[1])
 
 
-def _build_bind_error(port: int, address: str, error: OSError) -> EnvoyError:
+def _build_bind_error(port: int, address: str, flag: str, error: OSError) -> EnvoyError:
     if error.errno == errno.EADDRINUSE:
         return EnvoyError(
             f"port {port} on {address} is already in use",
-            "stop the process that is using it, or choose another port with --port",
+            f"stop the process that is using it, or choose another port with {flag}",
         )
     reason = os.strerror(error.errno) if error.errno and error.errno > 0 else str(error)
     return EnvoyError(f"cannot listen on {address}:{port}: {reason}", "choose another --address")

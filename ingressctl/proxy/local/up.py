@@ -20,7 +20,8 @@ from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import host_bindings, names, snapshot
-from ingressctl.proxy.local import backends, envoy, file_watcher, messages
+from ingressctl.providers.envoy.certificate_selection import LoadResult
+from ingressctl.proxy.local import backends, envoy, file_watcher, https, messages
 from ingressctl.proxy.local.backend_manager import BackendManager, LoadedInput
 from ingressctl.proxy.local.backends import Backend, LocalFacts
 from ingressctl.proxy.local.gateway import LocalGateway
@@ -64,6 +65,7 @@ class UpOptions:
     address: str = "127.0.0.1"
     backends: tuple[Backend, ...] = ()
     stub: bool = False
+    https_port: int | None = None
 
 
 @dataclass(slots=True)
@@ -81,6 +83,8 @@ class UpRunner:
     resource_cache: snapshot.SnapshotBuilder | None = None
     _gateway: LocalGateway | None = None
     _input: LoadedInput | None = None
+    _https: https.LocalHttps | None = None
+    _https_announced: bool = False
     _port: int = 0
     _reported: tuple[str, ...] = ()
     _input_rejected: bool = False
@@ -112,11 +116,24 @@ class UpRunner:
 
     def build_resources(self, served: ServedRoutes) -> snapshot.Resources:
         """Return the xDS resources without serving them."""
-        self.resource_cache = snapshot.SnapshotBuilder(
-            self.backend_manager.build_facts(served), self.options.port, self.options.address
-        )
-        self.resource_cache.replace(served.routes, self.resource_cache.facts)
+        assert self._input is not None
+        self._port = self.options.port
+        self._https = https.LocalHttps(self.options.address, self._input.settings)
+        self._https.port = self.options.https_port or https.DEFAULT_PORT
+        return self._create_resources(served, self.backend_manager.build_facts(served))
+
+    def _create_resources(self, served: ServedRoutes, facts: LocalFacts) -> snapshot.Resources:
+        self.resource_cache = snapshot.SnapshotBuilder(facts, self._port, self.options.address)
+        self.resource_cache.certificates.on_load = self._report_certificate
+        self._update_resources(served, facts)
         return self.resource_cache.resources
+
+    def _update_resources(self, served: ServedRoutes, facts: LocalFacts) -> snapshot.Changes:
+        assert self.resource_cache is not None
+        assert self._https is not None
+        options = self._https.load_options(served.world, self._port)
+        changes = self.resource_cache.configure(options, served.world)
+        return {**changes, **self.resource_cache.replace(served.routes, facts)}
 
     def describe_losses(self, served: ServedRoutes) -> tuple[str, ...]:
         """Return lines on the served features that the configured providers cannot express."""
@@ -140,13 +157,11 @@ class UpRunner:
         """
         seen = file_watcher.compute_signature(self.options.paths, recursive=self.options.recursive)
         served = self.load_routes()
-        port = self._port = envoy.claim_port(self.options.port, self.options.address)
+        self._claim_ports()
         gateway = self._gateway = LocalGateway(self._report_nack)
         try:
             facts = await self._start_backends(served)
-            self.resource_cache = snapshot.SnapshotBuilder(facts, port, self.options.address)
-            self.resource_cache.replace(served.routes, facts)
-            await gateway.start(self.resource_cache.resources)
+            await gateway.start(self._create_resources(served, facts))
             for line in await asyncio.to_thread(self.describe_losses, served):
                 self.warn(line)
             self._announce(served)
@@ -156,6 +171,13 @@ class UpRunner:
             # Stop the echo servers first, as they may hold all available file descriptors.
             await self.backend_manager.stop()
             await gateway.stop()
+
+    def _claim_ports(self) -> None:
+        assert self._input is not None
+        self._port = envoy.claim_port(self.options.port, self.options.address)
+        self._https = https.LocalHttps(self.options.address, self._input.settings)
+        if self.options.https_port is not None:
+            self._https.claim_port(self.options.https_port)
 
     async def _serve(
         self, gateway: LocalGateway, stop: asyncio.Event, seen: file_watcher.Signature
@@ -202,7 +224,7 @@ class UpRunner:
         assert self.resource_cache is not None
         assert self._gateway is not None
         before = self._list_public_hosts()
-        changes = self.resource_cache.replace(served.routes, facts)
+        changes = self._update_resources(served, facts)
         self._gateway.server.publish(changes)
         self.backend_manager.retire_unused()
         self._report_findings(served)
@@ -211,6 +233,7 @@ class UpRunner:
             self._input_rejected = False
         if changes:
             self.info(messages.format_change(before, self._list_public_hosts()))
+        self._announce_https()
         await self._announce_tags(served)
         if before:
             self._warn_without_hosts(served)
@@ -228,10 +251,27 @@ class UpRunner:
         self.warn(f"Envoy rejected {resources}: {nack.message}")
         self.warn("still serving the last valid configuration")
 
+    def _report_certificate(self, result: LoadResult) -> None:
+        if result.error:
+            self.warn(https.describe_error(result))
+
     @property
     def _netloc(self) -> str:
+        return self._format_netloc(self._port)
+
+    def _format_netloc(self, port: int) -> str:
         address = self.options.address
-        return f"[{address}]:{self._port}" if ":" in address else f"{address}:{self._port}"
+        return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+    def _announce_https(self) -> None:
+        """Print the HTTPS address once there is a certificate to serve."""
+        assert self.resource_cache is not None
+        key = (names.LISTENER, names.format_https_listener(names.PUBLIC))
+        if key in self.resource_cache.resources and not self._https_announced:
+            self._https_announced = True
+            report = self.info if self.options.https_port else self.warn
+            netloc = self._format_netloc(self.resource_cache.options.https_port)
+            report(f"serving HTTPS at https://{netloc}")
 
     async def _announce_tags(self, served: ServedRoutes) -> None:
         """Print a request for each public tag that is new since the previous reload."""
@@ -266,6 +306,7 @@ class UpRunner:
         if hosts:
             body = """ -d '{"instances": [[1]]}'""" if self.backend_manager.has_graphs else ""
             self.info(f"try: curl -H 'Host: {hosts[0]}'{body} http://{netloc}/")
+        self._announce_https()
         self._warn_without_hosts(served)
         assert self.resource_cache is not None
         assert isinstance(self.resource_cache.facts, LocalFacts)

@@ -19,10 +19,14 @@ from dataclasses import dataclass, field
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Service
 from ingressctl.core.outcome import Keep
+from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.providers.envoy import names, snapshot
+from ingressctl.providers.envoy.gateway_config import GatewayConfig
+from ingressctl.providers.envoy.host_bindings import HostKey
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.proxy.xds.certificate_log import log_certificate
 from ingressctl.proxy.xds.credentials import TlsCredentials
 from ingressctl.proxy.xds.drain import DrainMonitor
 from ingressctl.proxy.xds.inherited_routes import InheritedRoutes
@@ -53,6 +57,7 @@ class FleetOptions:
         reconnect_grace: Time a disconnected Envoy has to reconnect.
         peer_delay: Assumed propagation time at replicas that cannot be queried.
         replicas: Addresses at which the controller replicas can be queried.
+        settings: The controller's settings, which locate the ConfigMaps.
     """
 
     xds: str
@@ -63,6 +68,7 @@ class FleetOptions:
     peer_delay: float = 0.0
     replicas: tuple[PeerAddress, ...] = ()
     options: GatewayOptions = DEFAULTS
+    settings: Settings = field(default_factory=Settings)
 
     @property
     def is_single_replica(self) -> bool:
@@ -103,6 +109,9 @@ class EnvoyFleet:
             options.gateway_address,
             options=options.options,
         )
+        self._config = GatewayConfig(options.options, options.settings)
+        self._is_config_stale = True
+        self._resources.certificates.on_load = log_certificate
         self._server: XdsServer | None = None
         self._is_listening = False
         self._inherited = InheritedRoutes()
@@ -178,10 +187,15 @@ class EnvoyFleet:
             self._schedule_flush()
 
     def handle_change(self, ref: Ref) -> None:
-        """Handle a change to a Service or an EndpointSlice."""
-        if self._complete.is_set():
+        """Handle a change to a Service, an EndpointSlice, a Secret or a ConfigMap."""
+        if not self._complete.is_set():
+            return
+        self._is_config_stale |= self._config.depends_on(ref)
+        if ref.kind == "Secret":
+            self._resources.certificates.handle_change(ref)
+        elif ref.kind != "ConfigMap":
             self._changed_services.update(dict.fromkeys(self._facts.handle_change(ref)))
-            self._schedule_flush()
+        self._schedule_flush()
 
     def has_unacked_routes(self, owner: Ref) -> bool:
         """Return whether any Envoy has yet to acknowledge the owner's latest routes."""
@@ -209,6 +223,7 @@ class EnvoyFleet:
                 services=(self._drains.handler, self._peers.handler),
                 inherited=self._inherited,
                 on_reconnect=self._adopt_clusters,
+                on_reconnect_secrets=self._adopt_certificates,
             )
         return self._server
 
@@ -222,12 +237,21 @@ class EnvoyFleet:
         self._flush_scheduled = False
         owned, self._pending = self._pending, {}
         moved, self._changed_services = tuple(self._changed_services), {}
-        changes = {**self._resources.update(owned), **self._resources.refresh_targets(moved)}
+        changes = dict(self._reconfigure())
+        changes.update(self._resources.update(owned))
+        changes.update(self._resources.refresh_targets(moved))
         if released := self._inherited.pop_released():
+            self._resources.certificates.recheck_inherited()
             changes.update(self._resources.unpin(self._inherited.may_target))
         if changes or released:
             self._owner_revisions.update(dict.fromkeys(owned, self._publish(changes, released)))
         self._schedule_check()
+
+    def _reconfigure(self) -> snapshot.Changes:
+        if not self._is_config_stale:
+            return {}
+        self._is_config_stale = False
+        return self._resources.configure(self._config.load(self._world), self._world)
 
     def _publish(self, changes: snapshot.Changes, released: Iterable[snapshot.Key] = ()) -> int:
         server = self._ensure_server()
@@ -259,6 +283,16 @@ class EnvoyFleet:
             upstream for upstream in upstreams if may_target(upstream.target)
         )
         if changes:
+            self._publish(changes)
+
+    def _adopt_certificates(self, secrets: tuple[str, ...]) -> None:
+        """Let a reconnecting Envoy keep the certificates that this process cannot provide."""
+        keys = (HostKey(*name.split("/", 1)) for name in secrets if "/" in name)
+        self._resources.certificates.inherit(
+            keys,
+            lambda key: (names.ROUTES, names.format_route_configuration(*key)) in self._inherited,
+        )
+        if changes := self._resources.update({}):
             self._publish(changes)
 
     def _record_changes(self, changes: Mapping[snapshot.Key, bytes | None], revision: int) -> None:

@@ -50,7 +50,7 @@ class XdsServer:
 
     `on_progress` is called when an Envoy acknowledges something or disconnects. With `drains`,
     clusters are kept until `mark_drained`. See `ResourceStore` for `inherited` and `DeltaSession`
-    for `on_reconnect`.
+    for `on_reconnect` and `on_reconnect_secrets`.
     """
 
     def __init__(
@@ -63,9 +63,11 @@ class XdsServer:
         services: Iterable[grpc.GenericRpcHandler] = (),
         inherited: Container[tuple[str, str]] = (),
         on_reconnect: Callable[[tuple[str, ...]], None] | None = None,
+        on_reconnect_secrets: Callable[[tuple[str, ...]], None] | None = None,
     ) -> None:
         self._store = ResourceStore(inherited)
         self._on_reconnect = on_reconnect
+        self._on_reconnect_secrets = on_reconnect_secrets
         self._on_nack = on_nack
         self._on_progress = on_progress or _ignore
         self._drains = drains
@@ -199,7 +201,11 @@ class XdsServer:
         self, requests: AsyncIterator[bytes], context: grpc.aio.ServicerContext
     ) -> None:
         session = DeltaSession(
-            self._store, self._on_nack, drains=self._drains, on_reconnect=self._on_reconnect
+            self._store,
+            self._on_nack,
+            drains=self._drains,
+            on_reconnect=self._on_reconnect,
+            on_reconnect_secrets=self._on_reconnect_secrets,
         )
         wake = asyncio.Event()
         self._sessions[session] = wake

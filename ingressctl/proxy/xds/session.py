@@ -32,12 +32,16 @@ BATCH_SIZE = 1000
 ROUTING_TYPES = (names.LISTENER, names.SCOPE, names.ROUTES)
 BACKEND_TYPES = (names.CLUSTER, names.ENDPOINTS)
 
+_HTTPS_LISTENERS = frozenset(map(names.format_https_listener, (names.PUBLIC, names.INTERNAL)))
+_SECRET_NACK = "the certificate was rejected; Envoy's message is withheld, as it may quote the key"
+
 
 class DeltaSession:
     """The state of one ADS stream.
 
     With `drains`, a cluster is removed only after `mark_drained`. `on_reconnect` receives the
     clusters that a reconnecting Envoy has, before they are compared with the store.
+    `on_reconnect_secrets` receives its certificates, before it is sent any listener.
     """
 
     def __init__(
@@ -47,11 +51,14 @@ class DeltaSession:
         *,
         drains: bool = False,
         on_reconnect: Callable[[tuple[str, ...]], None] | None = None,
+        on_reconnect_secrets: Callable[[tuple[str, ...]], None] | None = None,
     ) -> None:
         self.node = ""
         self._store = store
         self._on_nack = on_nack
         self._on_reconnect = on_reconnect
+        self._on_reconnect_secrets = on_reconnect_secrets
+        self._is_serving_https = False
         self._subscriptions = {kind: Subscription() for kind in names.ORDER}
         self._in_flight: dict[str, PendingResponse] = {}
         self._warming_clusters: dict[str, int] = {}
@@ -179,6 +186,7 @@ class DeltaSession:
         if subscription is None:
             return
         first = not (subscription.wildcard or subscription.names or request.response_nonce)
+        self._detect_inherited_secrets(request)
         subscription.started = True
         requested = list(request.resource_names_subscribe)
         if "*" in requested or (first and not requested):
@@ -195,8 +203,13 @@ class DeltaSession:
 
     def build_responses(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         """Yield the responses that can be sent now, in the order they must arrive."""
+        # A listener or cluster cannot start until it gets its secret, or learns that none exists.
+        yield from self._build_updates(names.SECRET)
+        yield from self._build_removals(names.SECRET)
         for kind in BACKEND_TYPES:
             yield from self._build_updates(kind)
+        if self._is_serving_https and not self._subscriptions[names.SECRET].started:
+            return
         if self._blocked_by_nack or self._warming_clusters or self._has_in_flight(BACKEND_TYPES):
             return
         for kind in ROUTING_TYPES:
@@ -209,6 +222,17 @@ class DeltaSession:
             return
         for kind in BACKEND_TYPES:
             yield from self._build_removals(kind)
+
+    def _detect_inherited_secrets(self, request: discovery_pb2.DeltaDiscoveryRequest) -> None:
+        """Report the certificates of an Envoy that already served HTTPS when it connected."""
+        if request.type_url == names.LISTENER:
+            versions = request.initial_resource_versions
+            self._is_serving_https |= not _HTTPS_LISTENERS.isdisjoint(versions)
+        is_first = (
+            request.type_url == names.SECRET and not self._subscriptions[names.SECRET].started
+        )
+        if is_first and self._is_serving_https and self._on_reconnect_secrets is not None:
+            self._on_reconnect_secrets(tuple(request.resource_names_subscribe))
 
     def _subscribe_all(self, kind: str, subscription: Subscription) -> None:
         subscription.wildcard = subscription.needs_response = True
@@ -251,7 +275,6 @@ class DeltaSession:
 
     def _handle_nack(self, response: PendingResponse, message: str) -> None:
         """Report a NACK. A rejected batch is resent one by one to find the bad resource."""
-        self._blocked_by_nack = True
         subscription = self._subscriptions[response.kind]
         if len(response.updated) > 1:
             self._blocked_by_nack = False
@@ -259,7 +282,11 @@ class DeltaSession:
                 subscription.unbatched.add(name)
                 subscription.dirty.setdefault(name, response.revision)
             return
-        self._warming_clusters.clear()
+        if response.kind == names.SECRET:  # no route depends on a certificate
+            message = _SECRET_NACK
+        else:
+            self._blocked_by_nack = True
+            self._warming_clusters.clear()
         for name in response.updated:
             self._nacked[response.kind, name] = response.revision
         self._on_nack(Nack(response.kind, (*response.updated, *response.removed), message))

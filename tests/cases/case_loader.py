@@ -44,6 +44,10 @@ SUITES = (
     "workload-render",
     "graph-router",
     "field",
+    "kingress-istio",
+    "kingress-gateway-api",
+    "kingress-contour",
+    "kingress-kourier",
 )
 """The supported suites. Cases of other suites are reported as not run."""
 

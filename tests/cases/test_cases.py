@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.cases import evaluation, field_stage, stages
 from tests.cases.case_loader import CaseRun
+from tests.cases.kingress import runner as kingress_runner
 from tests.cases.router import stage as router_stage
 
 
@@ -13,6 +14,8 @@ def test_case(run: CaseRun) -> None:
         failures = field_stage.evaluate(run)
     elif run.suite == "graph-router":
         failures = router_stage.evaluate(run)
+    elif run.suite in kingress_runner.PROVIDERS:
+        failures = kingress_runner.evaluate(run)
     else:
         failures = evaluation.evaluate(run, stages.run_case(run))
     assert not failures, "\n".join(failures)

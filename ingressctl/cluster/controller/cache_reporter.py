@@ -17,6 +17,8 @@ from ingressctl.plan import cache_filter
 
 LOG = logging.getLogger("ingressctl.run")
 
+_ROUTE_SERVER_KINDS = ("Service", "EndpointSlice", "Secret", "ConfigMap")
+
 
 class CacheReporter:
     """The controller's `CacheObserver`."""
@@ -90,6 +92,6 @@ class CacheReporter:
             self._recorder.record(obj, event)
 
     def handle_change(self, ref: Ref) -> None:
-        """Forward Service and EndpointSlice changes to the route server."""
-        if self._route_server is not None and ref.kind in ("Service", "EndpointSlice"):
+        """Forward the changes that the route server reads from the cache."""
+        if self._route_server is not None and ref.kind in _ROUTE_SERVER_KINDS:
             self._route_server.handle_change(ref)

@@ -340,6 +340,12 @@ TABLE: tuple[Difference, ...] = (
         "The user can see what to fix.",
     ),
     Difference(
+        (Switch.WARN_ON_EXISTING_VIOLATIONS,),
+        "The webhook denies any update that leaves an object invalid.",
+        "The webhook only warns about an existing violation that an update does not touch.",
+        "An object that was stored before a rule applied can still be labelled and repaired.",
+    ),
+    Difference(
         (Switch.VALID_ROUTE_TIMEOUTS,),
         "A timeout is copied to the HTTPRoute even if it is negative or has too many digits.",
         "A negative timeout is rejected, and a long one is written in hours, minutes and seconds.",

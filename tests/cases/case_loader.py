@@ -63,12 +63,14 @@ KEYS = frozenset(
     (
         "name source shows stage notes input expected status error stored updates assert "
         "operation absent_crds compat better difference shipped created_apart part report "
-        "parity needs level accepted event statusAbsent retry cluster router conditions"
+        "parity needs level accepted event statusAbsent retry cluster router conditions "
+        "pod hand_edits unsettled"
     ).split()
 )
 
 EXPECTATION_KEYS = (
     "expected",
+    "pod",
     "status",
     "error",
     "stored",

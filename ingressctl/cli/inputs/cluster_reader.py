@@ -27,7 +27,8 @@ if TYPE_CHECKING:
     from ingressctl.cluster.client.lister import AccessDenial, ListRequest, ListResult
 
 HPA = "HorizontalPodAutoscaler"
-SKIPPED_KINDS = frozenset({"EndpointSlice", "Secret", HPA})
+WORKLOAD_KINDS = frozenset({HPA, "OpenTelemetryCollector"})
+SKIPPED_KINDS = WORKLOAD_KINDS | frozenset({"EndpointSlice", "Secret"})
 """Kinds that are not listed by default. `tls_secrets` reads the Secrets that routes need."""
 
 
@@ -197,8 +198,12 @@ def _build_queries(settings: Settings) -> Iterator[ListRequest]:
     from ingressctl.cluster.client.lister import ListRequest
 
     manages_workloads = "workloads" in settings.write
-    for resource in kinds.BY_IDENTITY.values():
-        if resource.kind in SKIPPED_KINDS and not (resource.kind == HPA and manages_workloads):
+    skipped = SKIPPED_KINDS - WORKLOAD_KINDS if manages_workloads else SKIPPED_KINDS
+    for resource in (
+        *kinds.BY_IDENTITY.values(),
+        *(registry.UNSUPPORTED if manages_workloads else ()),
+    ):
+        if resource.kind in skipped:
             continue
         if resource.identity == ("", "ConfigMap"):
             namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))

@@ -11,7 +11,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.ports import Emission, Provider, Verdict
 from ingressctl.core.table import Table
 from ingressctl.core.world import Reads
-from ingressctl.plan import registry
+from ingressctl.plan import kinds, registry
 from ingressctl.providers.template import definition
 from ingressctl.providers.template.definition import TemplateSet
 
@@ -22,7 +22,7 @@ def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
     A template in `folder` replaces a bundled one with the same name or kinds, because two providers
     reading one kind would report every route twice.
     """
-    custom = [_load(item) for item in templates.read_custom(folder)] if folder else []
+    custom = [_load_custom(item) for item in templates.read_custom(folder)] if folder else []
     taken = {kind for provider in custom for kind in provider.kinds}
     bundled = (LazyTemplateProvider(item) for item in templates.read_bundled())
     templated: dict[str, Provider] = {
@@ -30,6 +30,12 @@ def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
     }
     templated.update((provider.name, provider) for provider in custom)
     return {**templated, **registry.load_providers()}
+
+
+def _load_custom(template_set: TemplateSet) -> Provider:
+    declared = definition.parse_definition(template_set).kinds
+    kinds.register(kind.to_resource() for kind in declared if kind.version)
+    return _load(template_set)
 
 
 def _load(template_set: TemplateSet) -> Provider:

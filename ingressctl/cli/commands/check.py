@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Annotated, Any, Literal
 
 import typer
 
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import command_context, pruning
+from ingressctl.cli.inputs import command_context, installation_reader, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
+from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Finding
 from ingressctl.core.world import World
 from ingressctl.plan import kinds
 from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
+from ingressctl.plan.installation import controllers
 from ingressctl.plan.preview import builder
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.plan.traffic import report
@@ -49,6 +52,9 @@ def command(
     public are introduced warnings. Suppress findings with --ignore or the ingressctl.dev/ignore
     annotation. Unused suppressions are reported.
 
+    On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
+    availability and permissions. --provider, --write and --beside default to the controller's.
+
     Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
     with 2 if the input is missing or unreadable.
 
@@ -76,8 +82,15 @@ def command(
             )
         if input_flags.filename or input_flags.kustomize:
             context = pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
+        installed = _read_installation(context, base, printer)
+        if installed:
+            settings = controllers.adopt_settings(
+                context.settings, installed.controllers, context.providers
+            )
+            context = replace(context, settings=settings)
         comparison = finding_report.compare(
-            _check_base(context), (*_check_overlay(context), *_check_traffic(context))
+            _check_base(context, installed),
+            (*_check_overlay(context, installed), *_check_traffic(context)),
         )
         comparison = _apply_suppressions(comparison, context, exit_flags)
         if output_format == "json":
@@ -89,18 +102,35 @@ def command(
         )
 
 
-def _check_base(context: CommandContext) -> tuple[Finding, ...]:
+def _read_installation(
+    context: CommandContext, base: options.BaselineFlags, printer: console.Printer
+) -> Installation | None:
+    if not context.on_cluster:
+        return None
+    installed = installation_reader.read(
+        context.overlay.base,
+        base,
+        settings=context.settings,
+        providers=context.providers.values(),
+        forbidden=context.forbidden,
+    )
+    if not (installed.controllers or installed.unchecked):
+        printer.info("notice: no ingressctl controller is installed; see docs/installation.md")
+    return installed
+
+
+def _check_base(context: CommandContext, installed: Installation | None) -> tuple[Finding, ...]:
     """Return the findings for the base, or () if there is nothing to compare."""
     if not _should_compare(context):
         return ()
-    return _run_checks(context.overlay.base, context.overlay.base, context)
+    return _run_checks(context.overlay.base, context.overlay.base, context, installed)
 
 
-def _check_overlay(context: CommandContext) -> tuple[Finding, ...]:
+def _check_overlay(context: CommandContext, installed: Installation | None) -> tuple[Finding, ...]:
     applied, _ = dry_run.apply(context.overlay, context.settings)
     return (
         *context.overlay.duplicates,
-        *_run_checks(applied.world, context.overlay.world, context),
+        *_run_checks(applied.world, context.overlay.world, context, installed),
     )
 
 
@@ -122,10 +152,14 @@ def _should_compare(context: CommandContext) -> bool:
     return bool(context.overlay.inputs or context.overlay.deleted) and len(context.overlay.base) > 0
 
 
-def _run_checks(world: World, raw: World, context: CommandContext) -> tuple[Finding, ...]:
+def _run_checks(
+    world: World, raw: World, context: CommandContext, installed: Installation | None
+) -> tuple[Finding, ...]:
     """Simulate and check `world`. Admission runs on `raw`, which is not yet defaulted."""
     simulation = engine.run(world, context.settings, now=context.now, providers=context.providers)
-    return runner.collect_findings(simulation, base=raw, settings=context.settings)
+    return runner.collect_findings(
+        simulation, base=raw, settings=context.settings, installed=installed
+    )
 
 
 def _apply_suppressions(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from typing import Any, Literal, get_args
 
@@ -9,6 +10,7 @@ import pydantic
 import yaml
 
 from ingressctl.api.formats import pydantic_errors
+from ingressctl.core.kinds import Resource
 from ingressctl.core.ports import Capability
 
 Unit = Literal["owner", "route", "group", "host", "rule"]
@@ -28,12 +30,32 @@ class TemplateSet:
 
 
 class Kind(pydantic.BaseModel):
-    """A kind of object that the templates generate."""
+    """A kind of object that the templates generate.
+
+    To watch a kind that ingressctl does not know, the controller needs its `version`, and its
+    `plural` if that is irregular.
+    """
 
     model_config = pydantic.ConfigDict(extra="forbid", frozen=True, defer_build=True)
 
     group: str
     kind: str
+    version: str = pydantic.Field(default="", pattern=r"^[a-z0-9]*$")
+    plural: str = pydantic.Field(default="", pattern=r"^[a-z0-9-]*$")
+
+    def to_resource(self) -> Resource:
+        """Return the API resource of a kind that has a `version`."""
+        return Resource(
+            self.group, self.kind, self.plural or _pluralize(self.kind), (self.version,)
+        )
+
+
+def _pluralize(kind: str) -> str:
+    """Return a kind's conventional plural. The Helm chart applies the same rule for RBAC."""
+    name = kind.lower()
+    if re.search("[^aeiou]y$", name):
+        return f"{name[:-1]}ies"
+    return f"{name}es" if name.endswith("s") else f"{name}s"
 
 
 class Readiness(pydantic.BaseModel):

@@ -9,15 +9,18 @@ Objects are written with server-side apply, which needs `create` and `patch` but
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Literal, Protocol
 
+from ingressctl.api.knative.ingresses import CLASS_SUFFIX
 from ingressctl.core import alias_service, ports
 from ingressctl.core.kinds import Resource
+from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.settings import Part
 from ingressctl.core.source import permissions
 from ingressctl.core.source.permissions import (
+    KINGRESS,
     KNATIVE,
     READ,
     ROUTES,
@@ -207,6 +210,24 @@ def build_provider_role(provider: ProviderInfo) -> Role:
     )
 
 
+def _build_adapter_role(adapter: adapters.Adapter) -> Role:
+    """Return the role for the objects that serve the KIngresses of one class."""
+    access, feature = adapter.access, get_class_feature(adapter.ingress_class)
+    written = dict.fromkeys((*access.owned, *access.shared))
+    edited = (kind for kind in access.edited if kind not in written)
+    rules = (
+        *map(_allow_read, dict.fromkeys((*written, *access.edited, *access.read))),
+        *map(_allow_write, written),
+        *(replace(_allow_write(kind), verbs=("patch",)) for kind in edited),
+    )
+    return Role(feature.replace(":", "-"), "everywhere", rules, (feature,))
+
+
+def get_class_feature(ingress_class: str) -> Feature:
+    """Return the feature name for a Knative ingress class."""
+    return f"{KINGRESS}:{ingress_class.removesuffix(CLASS_SUFFIX)}"
+
+
 def _list_route_write_rules(kind: Kind) -> Iterator[PolicyRule]:
     rule = _allow_write(kind, ROUTES)
     yield rule
@@ -221,9 +242,9 @@ def get_provider_feature(provider: str) -> Feature:
 
 def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     """Return every role that an installation with these providers might need."""
-    provider_roles = (
-        build_provider_role(item) for item in sorted(providers, key=lambda item: item.name)
-    )
+    ordered = sorted(providers, key=lambda item: item.name)
+    adapter_roles = map(_build_adapter_role, filter(None, map(adapters.get_adapter, ordered)))
+    provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
     return (BASE, COMPONENTS, *provider_roles, *CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES)
 
 
@@ -235,9 +256,12 @@ def select_features(
     dry_run: bool = False,
     leader: bool = True,
     pods: bool = False,
+    ingress_classes: Collection[str] = (),
 ) -> frozenset[Feature]:
     """Return the features that the given `run` settings enable."""
     chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, "pods": pods}
+    chosen |= {KINGRESS: bool(ingress_classes)}
+    chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
     enabled = (feature for feature, is_on in chosen.items() if is_on)
     return frozenset((*enabled, *write, *map(get_provider_feature, providers)))
 

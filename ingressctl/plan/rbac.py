@@ -30,7 +30,7 @@ from ingressctl.core.source.permissions import (
     PolicyRule,
 )
 from ingressctl.core.world import Kind
-from ingressctl.plan import kinds
+from ingressctl.plan import kind_names, kinds
 from ingressctl.sources import registry
 
 RoleScope = Literal["everywhere", "config", "knative", "own", "tls"]
@@ -281,7 +281,8 @@ def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
 ) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
-    by_plural = {(item.group, item.plural): item for item in kinds.BY_IDENTITY.values()}
+    known = (*kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
+    by_plural = {(item.group, item.plural): item for item in known}
     found = (
         (by_plural[rule.group, rule.resource], role.scope)
         for role in filter_roles(all_roles, features)

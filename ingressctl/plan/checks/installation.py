@@ -14,6 +14,7 @@ from ingressctl.core.installation import (
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds, rbac
 from ingressctl.plan.installation import controllers
@@ -56,7 +57,7 @@ def _list_needed_kinds(installation: Installation, context: CheckContext) -> Ite
     for controller in installation.controllers:
         if provider := context.reads.providers.get(controller.provider):
             yield from provider.kinds
-        if "kingress" in controller.features:
+        if KINGRESS in controller.features:
             yield KNATIVE_INGRESS
         for source in registry.PRIMARY:
             resource = source.resource

@@ -101,10 +101,9 @@ def _list_features(flags: _Flags, providers: Iterable[str]) -> Iterator[Feature]
         dry_run=flags.has("dry-run"),
         leader=not flags.has("no-leader-elect"),
         pods=flags.get("webhook-port", "0") != "0" and "workloads" in write,
+        ingress_classes=flags.split("knative-ingress-class"),
     )
     if flags.has("webhook-configuration"):
         yield rbac.ISSUES_WEBHOOK_CERTIFICATES
     if flags.has("gateway-tls-namespace"):
         yield rbac.GATEWAY_TLS
-    for name in flags.split("knative-ingress-class"):
-        yield from ("kingress", f"kingress:{name.partition('.')[0]}")

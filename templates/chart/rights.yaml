@@ -41,6 +41,30 @@ roles:
     - apiGroups: [events.k8s.io]
       resources: [events]
       verbs: [create]
+  - when: [kingress]
+    namespaced: true
+    rules:
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses]
+      verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [secrets]
+      verbs: [get, list, watch]
+    - apiGroups: [discovery.k8s.io]
+      resources: [endpointslices]
+      verbs: [get, list, watch]
+  - when: [writes, kingress]
+    namespaced: true
+    rules:
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses/status]
+      verbs: [patch]
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses/finalizers]
+      verbs: [update]
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses]
+      verbs: [patch]
   - when: []
     namespaced: false
     rules:
@@ -96,6 +120,25 @@ roles:
     - apiGroups: ['']
       resources: [configmaps]
       verbs: [get, list, watch]
+- name: provider-contour
+  place: everywhere
+  when: ['provider:contour']
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [projectcontour.io]
+      resources: [httpproxies]
+      verbs: [get, list, watch]
+  - when: [writes, routes]
+    namespaced: true
+    rules:
+    - apiGroups: [projectcontour.io]
+      resources: [httpproxies]
+      verbs: [create, patch, delete]
+    - apiGroups: ['']
+      resources: [services]
+      verbs: [create, patch, delete]
 - name: provider-envoy
   place: everywhere
   when: ['provider:envoy']
@@ -212,6 +255,34 @@ roles:
       verbs: [create, patch, delete]
     - apiGroups: [traefik.io]
       resources: [middlewares]
+      verbs: [create, patch, delete]
+- name: kingress-istio
+  place: everywhere
+  when: ['kingress:istio']
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [networking.istio.io]
+      resources: [virtualservices]
+      verbs: [get, list, watch]
+    - apiGroups: [networking.istio.io]
+      resources: [gateways]
+      verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [secrets]
+      verbs: [get, list, watch]
+  - when: [writes]
+    namespaced: true
+    rules:
+    - apiGroups: [networking.istio.io]
+      resources: [virtualservices]
+      verbs: [create, patch, delete]
+    - apiGroups: [networking.istio.io]
+      resources: [gateways]
+      verbs: [create, patch, delete]
+    - apiGroups: ['']
+      resources: [secrets]
       verbs: [create, patch, delete]
 - name: configuration
   place: config

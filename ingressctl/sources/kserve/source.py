@@ -71,6 +71,7 @@ INFERENCE_SERVICE = Source(
     checks=(runner.check,),
     check_manifest=runner.check_fields,
     admission=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
+    find_spec_errors=admission.find_service_errors,
     reports_type_errors=True,
     columns=(
         Column("URL", build_status_cell("url")),
@@ -98,5 +99,6 @@ INFERENCE_GRAPH = Source(
     checks=(runner.check,),
     check_manifest=runner.check_fields,
     admission={inferencegraphs.KIND: admission.admit},
+    find_spec_errors=admission.find_graph_errors,
     columns=(Column("URL", build_status_cell("url")), "READY"),
 )

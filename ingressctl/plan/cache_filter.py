@@ -42,6 +42,8 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
     if error is not None and not registry.reports_type_errors(error.ref[:2]):
         return FilterResult(None, unreadable=f"{error}; the object is ignored")
     ref = ref_of(obj)
+    if is_transformed(ref):
+        return FilterResult(registry.CACHE_TRANSFORMS[ref[:2]](obj))
     if ref != get_config_map_ref(settings):
         return FilterResult(managed_fields.compact(obj))
     data = obj.get("data") or {}
@@ -55,6 +57,11 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
     return FilterResult(
         (last_valid if refused else None) or managed_fields.compact(obj), refused=refused
     )
+
+
+def is_transformed(ref: Ref) -> bool:
+    """Return whether a source reduces objects of this kind before they are cached."""
+    return ref[:2] in registry.CACHE_TRANSFORMS
 
 
 def get_config_map_ref(settings: Settings) -> Ref:

@@ -152,6 +152,7 @@ class ClusterCache:
                 isinstance(item, SerializedObject)
                 and ref != self._config
                 and ref not in self._unreadable
+                and not cache_filter.is_transformed(ref)
             ):
                 self._apply_change(ref, stored, item)
             else:

@@ -21,12 +21,13 @@ class PodMutation:
 
     If `needs` is not empty, the result is incomplete: the caller must fetch those objects and call
     the mutator again. Otherwise `refusal` explains why the pod cannot run, or `pod` is the pod to
-    create.
+    create after writing `applies`, the objects that it mounts.
     """
 
     pod: Raw
     needs: tuple[Ref, ...] = ()
     refusal: str = ""
+    applies: tuple[Raw, ...] = ()
 
 
 class MutatePod(Protocol):
@@ -46,4 +47,4 @@ class PodMutator:
     label: str
     mutate: MutatePod
     fetches: tuple[Resource, ...] = ()
-    """The resources that `needs` may refer to. They are never watched or cached."""
+    """The resources that `needs` and `applies` may refer to. They are never watched or cached."""

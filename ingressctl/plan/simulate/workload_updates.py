@@ -21,8 +21,8 @@ MANAGED_ANNOTATIONS = (
 """The Knative Service annotations that ingressctl manages. All others are preserved."""
 
 
-AUTOSCALER_KINDS = frozenset({"HorizontalPodAutoscaler", "ScaledObject"})
-"""Autoscaler kinds, whose specs are largely filled in by defaulting."""
+AUTOSCALER_KINDS = frozenset({"HorizontalPodAutoscaler", "ScaledObject", "OpenTelemetryCollector"})
+"""The kinds used for autoscaling, whose specs are largely filled in by defaulting."""
 
 
 AUTOSCALER_ANNOTATIONS = ("serving.kserve.io/stop", "serving.kserve.io/autoscalerClass")
@@ -56,9 +56,9 @@ def compute_update(stored: Raw, desired: Raw, reads: Reads) -> Raw | None:
     if desired.get("kind") == "ConfigMap":
         return _update_config_map(stored, desired)
     if desired.get("kind") in AUTOSCALER_KINDS:
-        return _update_autoscaler(
-            stored, desired, sync_metadata=reads.differs(Switch.SYNC_SERVICE_METADATA)
-        )
+        is_hpa = desired["kind"] == "HorizontalPodAutoscaler"  # KServe always rewrites an HPA
+        sync_metadata = is_hpa or reads.differs(Switch.SYNC_SERVICE_METADATA)
+        return _update_autoscaler(stored, desired, sync_metadata=sync_metadata)
     if group_of(str(desired.get("apiVersion") or "")):
         return _update_knative_service(stored, desired)
     return _update_service(

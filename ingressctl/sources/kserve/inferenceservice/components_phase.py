@@ -110,8 +110,9 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult) -> None:
         ready = _list_ready_canaries(scope, unbuilt=result.kept)
         workload_status.update_canary_statuses(scope, ready)
     replicas = canaries.compute_stable_replicas(scope.service, ready, reads=scope.reads)
+    runtime = selected.choice.serves.spec if selected.choice else None
     component_objects.add_component(
-        scope, result, "predictor", pod, selected.written, replicas=replicas
+        scope, result, "predictor", pod, selected.written, replicas=replicas, runtime=runtime
     )
 
 

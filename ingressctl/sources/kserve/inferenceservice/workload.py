@@ -11,13 +11,16 @@ from typing import Any
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import metadata
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
+from ingressctl.sources.kserve.pods import names
 
-ISVC_LABEL = "serving.kserve.io/inferenceservice"
+ISVC_LABEL = names.SERVICE_LABEL
 COMPONENT_LABEL = "component"
 
 
@@ -77,6 +80,13 @@ class Workload(Value, frozen=True):
         if annotations:
             meta["annotations"] = dict(annotations)
         return {"apiVersion": api_version, "kind": kind, "metadata": meta}
+
+    def get_stored_template(self, reads: Reads, *, standard: bool) -> Raw:
+        """Return the pod template of the existing Deployment or Knative Service, or {}."""
+        stored = reads.get(
+            self.build_ref(*(("apps", "Deployment") if standard else KNATIVE_SERVICE))
+        )
+        return ((stored or {}).get("spec") or {}).get("template") or {}
 
     def build_ref(self, group: str, kind: str) -> Ref:
         """Return the Ref of the workload's object of this kind."""

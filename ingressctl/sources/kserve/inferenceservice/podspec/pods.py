@@ -8,9 +8,10 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.values import Value
+from ingressctl.sources.kserve.pods import names
 
-MAIN = "kserve-container"
-COLLOCATED = "transformer-container"
+MAIN = names.MAIN
+COLLOCATED = names.COLLOCATED
 ISVC_NAME = "INFERENCE_SERVICE_NAME"
 
 POD_FIELDS = frozenset(

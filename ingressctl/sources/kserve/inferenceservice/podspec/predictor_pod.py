@@ -35,6 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec.pods import (
     ComponentPod,
 )
 from ingressctl.sources.kserve.pods import strategic_merge
+from ingressctl.sources.kserve.pods.names import WORKER
 
 V2_FRAMEWORKS = frozenset({"triton", "onnx", "huggingface"})
 NON_CONTAINER_FIELDS = frozenset(
@@ -129,6 +130,18 @@ def build_pod(
     if selected.choice is None or selected.effects is None:
         return _build_custom_pod(selected.written, service, reads)
     return _build_runtime_pod(selected.written, selected.choice, selected.effects, service, reads)
+
+
+def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reads: Reads) -> ComponentPod:
+    """Merge the workerSpec of a service into that of its runtime."""
+    base = pods.find_container(runtime_workers.get("containers") or (), WORKER) or {}
+    overrides = next(iter(workers.get("containers") or ()), {})
+    return ComponentPod(
+        ({**_merge_container(base, overrides, reads), "name": WORKER},),
+        _merge_pod_fields(runtime_workers, workers),
+        runtime_workers.get("labels") or {},
+        runtime_workers.get("annotations") or {},
+    )
 
 
 def _build_custom_pod(predictor: Raw, service: InferenceService, reads: Reads) -> ComponentPod:

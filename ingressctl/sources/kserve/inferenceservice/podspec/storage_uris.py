@@ -8,17 +8,17 @@ from __future__ import annotations
 
 import re
 
-from ingressctl.api.formats import re2
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.pods import strategic_merge
+from ingressctl.sources.kserve.pods import storage_containers, strategic_merge
+from ingressctl.sources.kserve.pods.context import PodError
 
-STORAGE_CONTAINER: Kind = ("serving.kserve.io", "ClusterStorageContainer")
+STORAGE_CONTAINER = storage_containers.KIND
 SCHEMES = (
     "gs://",
     "s3://",
@@ -35,9 +35,6 @@ SCHEMES = (
 )
 """Built-in schemes. Azure Blob Storage uses https."""
 
-INIT_CONTAINER = "initContainer"
-"""The default workloadType, and the only one that downloads models for pods."""
-
 TWO_LOCATIONS = "must provide only one of storageUri and storage.path"
 
 _HAS_SCHEME = re.compile(r"\w://")
@@ -53,30 +50,24 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
         return
     if component == "predictor" and strategic_merge.has_storage_path(raw.get("model") or {}):
         raise ComponentError(TWO_LOCATIONS)
+    name = raw.get("storageContainerName")
+    if name and scope.reads.differs(Switch.VALIDATE_STORAGE_CONTAINER):
+        _check_named_container(scope, component, uri, str(name))
     if uri.startswith(SCHEMES) or not _HAS_SCHEME.search(uri):
         return
-    containers = scope.reads.list(STORAGE_CONTAINER, "")
-    if scope.assumes_ready and not containers:
+    if scope.assumes_ready and not scope.reads.holds(STORAGE_CONTAINER):
         result.findings.append(Finding.of("IC1204", scope.service.ref, uri=uri))
-    elif not any(_can_download(container, uri) for container in containers):
+    elif storage_containers.select(uri, None, scope.reads) is None:
         raise ComponentError(_format_unsupported(uri), component)
 
 
-def _can_download(container: Raw, uri: str) -> bool:
-    spec = container.get("spec") or {}
-    if container.get("disabled") or (spec.get("workloadType") or INIT_CONTAINER) != INIT_CONTAINER:
-        return False
-    return any(_is_format_match(entry, uri) for entry in spec.get("supportedUriFormats") or ())
-
-
-def _is_format_match(entry: Raw, uri: str) -> bool:
-    prefix, pattern = entry.get("prefix"), entry.get("regex")
-    if prefix:
-        return uri.startswith(prefix)
+def _check_named_container(scope: ServiceScope, component: str, uri: str, name: str) -> None:
+    if scope.assumes_ready and not scope.reads.holds(STORAGE_CONTAINER):
+        return
     try:
-        return re2.search(pattern, uri) if pattern else False
-    except re2.PatternError:
-        return False
+        storage_containers.select(uri, name, scope.reads)
+    except PodError as error:
+        raise ComponentError(f"storageContainerName: {error}", component) from None
 
 
 def _format_unsupported(uri: str) -> str:

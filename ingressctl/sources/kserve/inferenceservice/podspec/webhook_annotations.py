@@ -1,4 +1,4 @@
-"""Build the internal annotations that KServe's pod webhook reads.
+"""Build the internal annotations that the pod webhook reads.
 
 They describe model storage, the logger, the batcher and the agent. They are set whether or not the
 webhook is installed, and changing one creates a new revision.
@@ -12,10 +12,11 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common import models
+from ingressctl.sources.kserve.pods import names
 
-PREFIX = "internal.serving.kserve.io/"
-MODEL_PATH = "/mnt/models"
-CONFIG_PATH = "/mnt/configs"
+PREFIX = names.INTERNAL
+MODEL_PATH = names.MODEL_PATH
+CONFIG_PATH = names.CONFIG_PATH
 Annotations = dict[str, str]
 
 
@@ -63,6 +64,11 @@ def _build_storage_annotations(raw: Raw) -> Annotations:
         added["storage-initializer-sourceuri"] = uri
     if raw.get("storageContainerName"):
         added["storage-container-name"] = str(raw["storageContainerName"])
+    confidential = _get_model_spec(raw).get("confidential") or {}
+    if confidential.get("enabled"):
+        added["confidential-enabled"] = "true"
+        if confidential.get("resourceId"):
+            added["confidential-resource-id"] = str(confidential["resourceId"])
     return added
 
 
@@ -77,7 +83,7 @@ def _build_logger_annotations(raw: Raw) -> Annotations:
     added = {"logger": "true", "logger-mode": str(logger.get("mode") or "all")}
     if logger.get("url"):
         added["logger-sink-url"] = str(logger["url"])
-    return added | {key: ",".join(names) for key, names in lists.items() if names}
+    return added | {key: ",".join(items) for key, items in lists.items() if items}
 
 
 def _build_batcher_annotations(raw: Raw) -> Annotations:

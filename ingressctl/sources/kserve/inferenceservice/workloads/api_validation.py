@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator
 
+from ingressctl.api.formats import quantities
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.pods import strategic_merge
 
@@ -32,6 +33,7 @@ def validate_deployment(name: str, containers: Collection[Raw], strategy: Raw) -
     """Return the API server's error for the Deployment, or "" if it is valid."""
     errors = [
         *_check_duplicate_names(containers),
+        *_check_requests(containers),
         *_check_probe_handlers(containers),
         *_check_percent_strings(strategy),
     ]
@@ -51,6 +53,20 @@ def _check_duplicate_names(containers: Iterable[Raw]) -> Iterator[str]:
             path = f"spec.template.spec.containers[{index}].name"
             yield f'{path}: Duplicate value: "{name}"'
         seen.add(name)
+
+
+def _check_requests(containers: Iterable[Raw]) -> Iterator[str]:
+    for index, container in enumerate(containers):
+        resources = container.get("resources") or {}
+        limits = resources.get("limits") or {}
+        for name, request in (resources.get("requests") or {}).items():
+            amount, limit = map(quantities.parse_quantity, (request, limits.get(name)))
+            if amount is not None and limit is not None and amount > limit:
+                yield (
+                    f"spec.template.spec.containers[{index}].resources.requests: Invalid value: "
+                    f'"{quantities.canonicalize(request)}": must be less than or equal to {name} '
+                    f"limit of {quantities.canonicalize(limits[name])}"
+                )
 
 
 def _check_probe_handlers(containers: Iterable[Raw]) -> Iterator[str]:

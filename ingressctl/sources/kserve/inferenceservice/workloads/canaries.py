@@ -26,7 +26,7 @@ from ingressctl.sources.kserve.pods import strategic_merge
 NOT_INHERITED = frozenset(
     (
         "name minReplicas maxReplicas scaleTarget scaleMetric scaleMetricType autoScaling "
-        "deploymentStrategy logger batcher storageUris"
+        "deploymentStrategy logger batcher"
     ).split()
 )
 
@@ -56,6 +56,8 @@ def select_runtime(
 
 def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
     kept = {key: value for key, value in base.items() if key not in NOT_INHERITED}
+    if _has_own_model(overrides) or not reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
+        kept.pop("storageUris", None)
     if reads.differs(Switch.REPLACE_PROBE_HANDLER) and kept.get("model") and overrides.get("model"):
         kept["model"] = strategic_merge.drop_replaced_probe_handlers(
             kept["model"], overrides["model"]
@@ -63,6 +65,11 @@ def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
     if reads.differs(Switch.SELECT_CANARY_RUNTIME) and kept.get("model") and overrides.get("model"):
         kept["model"] = strategic_merge.drop_replaced_storage(kept["model"], overrides["model"])
     return strategic_merge.overlay(kept, overrides)
+
+
+def _has_own_model(overrides: Raw) -> bool:
+    model = overrides.get("model") or {}
+    return bool(model.get("storageUri")) or strategic_merge.has_storage_path(model)
 
 
 def _drop_runtime(model: Raw) -> dict[str, Any]:

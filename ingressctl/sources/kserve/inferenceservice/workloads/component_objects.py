@@ -7,8 +7,10 @@ component with its own stop annotation has no objects.
 from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP
+from ingressctl.core.outcome import Finding
 from ingressctl.core.source import scaling
 from ingressctl.sources.kserve.common import configuration, visibility
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
@@ -17,17 +19,25 @@ from ingressctl.sources.kserve.inferenceservice.phase_result import SERVICE, Com
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, storage_uris
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import next_revision, workload_status
+from ingressctl.sources.kserve.inferenceservice.status import (
+    model_status,
+    next_revision,
+    workload_status,
+)
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     api_validation,
     autoscalers,
     canaries,
+    collectors,
     deployments,
     knative_services,
     knative_traffic,
+    model_mounts,
+    multi_node,
     services,
 )
+from ingressctl.sources.kserve.pods import names
 
 
 def add_component(
@@ -38,8 +48,12 @@ def add_component(
     raw: Raw,
     *,
     replicas: int | None,
+    runtime: Raw | None = None,
 ) -> None:
-    """Add a component's objects and status. Raises ComponentError or NameFault."""
+    """Add a component's objects and status. Raises ComponentError or NameFault.
+
+    `runtime` is the spec of a predictor's serving runtime.
+    """
     work = workloads.build_workload(
         scope.service,
         name,
@@ -50,13 +64,69 @@ def add_component(
         config=scope.config,
         replicas=replicas,
     )
-    if not scope.is_standard:
+    work = model_mounts.add_storage_uris(scope, work)
+    _add_model_config(scope, result, work)
+    if scope.is_standard:
+        if runtime is not None and raw.get("workerSpec") is not None:
+            work = _add_workers(scope, result, work, runtime)
+        fixed = scope.reads.differs(Switch.REQUIRE_KEDA_METRICS)
+        _add_standard_objects(scope, result, work, fixed=fixed)
+        workload_status.update_standard_status(scope, name, work)
+    else:
         _add_knative_service(scope, result, work)
+    model_status.update(scope, result, work)
+
+
+def _add_model_config(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
+    """Create the empty model list of a multi-model server together with its workload.
+
+    The list is never written again, because KServe's TrainedModel controller fills it.
+    """
+    key = f"{names.INTERNAL}configVolumeName"
+    name = work.annotations.get(key)
+    if name is None or _is_stopped(work) or "workloads" not in scope.reads.settings.write:
         return
-    _add_standard_objects(
-        scope, result, work, fixed=scope.reads.differs(Switch.REQUIRE_KEDA_METRICS)
+    ref = Ref(*CONFIG_MAP, scope.service.namespace, name)
+    template = work.get_stored_template(scope.reads, standard=scope.is_standard)
+    if key not in annotations_of(template) and not scope.reads.exists(ref):
+        metadata = {
+            "name": name,
+            "namespace": ref.namespace,
+            "ownerReferences": [scope.service.owner.reference()],
+        }
+        body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
+        result.add({**body, "data": {"models.json": "[]"}}, ref)
+
+
+def _add_workers(
+    scope: ServiceScope, result: ComponentsResult, work: Workload, runtime: Raw
+) -> Workload:
+    """Add the workers and headless Services of a multi-node predictor, and return its head."""
+    if _is_stopped(work) or "workloads" not in scope.reads.settings.write:
+        return work
+    head, worker = multi_node.split(scope, work, runtime)
+    rollout = multi_node.build_worker_rollout(
+        deployments.build_rollout_fields(worker, config=scope.config)
     )
-    workload_status.update_standard_status(scope, name, work)
+    deployment = deployments.build_deployment(worker, rollout, replicas=worker.replicas)
+    for body in (*multi_node.build_services(head, worker), deployment):
+        result.add(body, ref_of(body))
+    return head
+
+
+def _add_collector(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
+    collector = collectors.build_collector(work, reads=scope.reads)
+    if collector is not None and COLLECTOR not in scope.reads.settings.absent:
+        result.add(collector, ref_of(collector))
+    elif collector is not None:
+        finding = Finding.of(
+            "IC1402",
+            scope.service.ref,
+            path=f"spec.{work.component}.autoScaling.metrics",
+            text="no OpenTelemetryCollector is created for the PodMetric",
+            remedy="install the OpenTelemetry operator and enable ingressctl's pod webhook",
+        )
+        result.findings.append(finding)
 
 
 def add_canary(
@@ -84,6 +154,8 @@ def add_canary(
         config=scope.config,
         replicas=canaries.compute_canary_replicas(canary_spec, service, reads=reads),
     )
+    if reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
+        work = model_mounts.add_storage_uris(scope, work)
     _add_standard_objects(
         scope, result, work, fixed=reads.differs(Switch.FIXED_KEDA_CANARY_REPLICAS)
     )
@@ -102,7 +174,7 @@ def _add_standard_objects(
         result.stopped += [
             ref,
             deployment,
-            *(work.build_ref(*kind) for kind in scaling.KINDS),
+            *(work.build_ref(*kind) for kind in (*scaling.KINDS, COLLECTOR)),
         ]
         return
     headless = configuration.is_headless(scope.reads)
@@ -121,6 +193,7 @@ def _add_standard_objects(
             if autoscalers.has_fixed_replicas(work) or (lacks_metrics and fixed)
             else None
         )
+        _add_collector(scope, result, work)
         result.add(deployments.build_deployment(work, rollout, replicas=replicas), deployment, ref)
         scaler = autoscalers.build_autoscaler(work, reads=scope.reads)
         if scaler is not None:

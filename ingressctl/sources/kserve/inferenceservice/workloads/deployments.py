@@ -1,7 +1,7 @@
 """Build a component's Deployment in Standard mode.
 
-The pod spec comes from the runtime and the service. The storage initializer and agent containers
-are not added here.
+The pod spec comes from the runtime and the service. The pod webhook adds the storage initializer
+and the agent.
 """
 
 from __future__ import annotations

@@ -10,6 +10,7 @@ from collections.abc import Collection
 
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import COLLECTOR
 from ingressctl.core.source import scaling
 from ingressctl.core.source.scaling import HPA, SCALED_OBJECT
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -18,9 +19,10 @@ from ingressctl.sources.kserve.inferenceservice.status.workload_status import (
     KNATIVE_SERVICE,
 )
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL, ISVC_LABEL
+from ingressctl.sources.kserve.inferenceservice.workloads import multi_node
 
 SERVICE = ("", "Service")
-KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, *scaling.KINDS)
+KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, COLLECTOR, *scaling.KINDS)
 
 
 def list_stale(
@@ -54,7 +56,7 @@ def _is_workload(obj: Raw) -> bool:
 
 def _can_prune(obj: Raw, scope: ServiceScope) -> bool:
     reads = scope.reads
-    if reads.differs(Switch.KEEP_MULTINODE_WORKERS) and _is_multi_node_object(ref_of(obj), scope):
+    if reads.differs(Switch.KEEP_MULTINODE_WORKERS) and _is_used_by_old_nodes(obj, scope):
         return False
     if reads.differs(Switch.PRUNE_STALE_WORKLOADS):
         return True
@@ -83,12 +85,21 @@ def _can_prune_autoscaler(ref: Ref, desired: Collection[Ref], scope: ServiceScop
     )
 
 
-def _is_multi_node_object(ref: Ref, scope: ServiceScope) -> bool:
-    """Return whether this is a multi-node predictor's worker Deployment or Service."""
+def _is_used_by_old_nodes(obj: Raw, scope: ServiceScope) -> bool:
+    """Return whether this is the headless Service of a generation that may still have pods."""
     service = scope.service
-    if service.spec.predictor.workerSpec is None:
+    if service.spec.predictor.workerSpec is None or multi_node.ROLE_LABEL not in labels_of(obj):
         return False
-    service_prefixes = (f"{service.name}-head-", f"{service.name}-workers-")
-    return ref.name == f"{service.object_name('predictor')}-worker" or ref.name.startswith(
-        service_prefixes
+    head = service.object_name("predictor")
+    refs = (Ref(*DEPLOYMENT, service.namespace, name) for name in (head, f"{head}-worker"))
+    generation = labels_of(obj).get(multi_node.GENERATION_LABEL)
+    return any(
+        labels_of(stored).get(multi_node.GENERATION_LABEL) == generation or _is_rolling(stored)
+        for stored in filter(None, map(scope.reads.get, refs))
     )
+
+
+def _is_rolling(deployment: Raw) -> bool:
+    status = deployment.get("status") or {}
+    is_observed = status.get("observedGeneration") == deployment["metadata"].get("generation")
+    return not is_observed or status.get("replicas") != status.get("updatedReplicas")

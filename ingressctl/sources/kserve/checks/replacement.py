@@ -1,0 +1,87 @@
+"""Check for objects and settings that stop working when ingressctl replaces KServe."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Raw, Ref, annotations_of
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.sources.kserve.pods import names
+
+_GROUP = "serving.kserve.io"
+_KSERVE = "KServe's controller"
+_CONTROLLERS = {
+    Resource(_GROUP, "TrainedModel", "trainedmodels", ("v1alpha1",)): _KSERVE,
+    Resource(
+        _GROUP, "LLMInferenceService", "llminferenceservices", ("v1alpha2", "v1alpha1")
+    ): "KServe's LLM controller",
+    Resource(
+        _GROUP, "LocalModelCache", "localmodelcaches", ("v1alpha1",), namespaced=False
+    ): _KSERVE,
+    Resource(
+        _GROUP, "LocalModelNamespaceCache", "localmodelnamespacecaches", ("v1alpha1",)
+    ): _KSERVE,
+}
+KSERVE_ONLY = tuple(_CONTROLLERS)
+"""The resources that ingressctl has no controller for."""
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report what only KServe serves, if ingressctl manages the workloads."""
+    if "workloads" not in context.settings.write:
+        return
+    for resource, controller in _CONTROLLERS.items():
+        for ref, _ in context.list_objects(resource.identity):
+            yield Finding.of("IC1401", ref, what=f"a {resource.kind}", controller=controller)
+    for ref, obj in context.list_objects(inferenceservices.KIND):
+        yield from _check_service(ref, obj, context)
+
+
+def _check_service(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Finding]:
+    step = context.steps.get(ref)
+    if step is None:
+        return
+    status = step.outcome.status or {}
+    if status.get("deploymentMode") == "ModelMesh":
+        what = "a predictor in ModelMesh mode"
+        yield Finding.of("IC1401", ref, what=what, controller="the ModelMesh controller")
+    if f"{names.INTERNAL}localmodel-sourceuri" in annotations_of(obj):
+        yield Finding.of(
+            "IC1402",
+            ref,
+            path="metadata.annotations",
+            text="the local model cache is not used; new pods download the model from storageUri",
+            remedy="set storageUri to a pvc:// or oci:// location to avoid the download",
+        )
+    templates = (get_spec(child.body).get("template") or {} for child in step.outcome.children)
+    if any(f"{names.INTERNAL}agent" in annotations_of(item) for item in templates):
+        yield Finding.of(
+            "IC1402",
+            ref,
+            path="spec.predictor",
+            text="without storage, the predictor waits for TrainedModels, which only KServe loads",
+            remedy="set storageUri, unless the image contains the model",
+        )
+    if _loses_host_ipc(ref, obj, status, context):
+        yield Finding.of(
+            "IC1402",
+            ref,
+            path="spec.predictor",
+            text="hostIPC of the serving runtime is not copied to the pod, as in KServe",
+            remedy="set spec.predictor.hostIPC",
+        )
+
+
+def _loses_host_ipc(ref: Ref, obj: Raw, status: Raw, context: CheckContext) -> bool:
+    namespaced = status.get("servingRuntimeName")
+    runtime = context.world.get(
+        Ref(_GROUP, "ServingRuntime", ref.namespace, namespaced)
+        if namespaced
+        else Ref(_GROUP, "ClusterServingRuntime", "", status.get("clusterServingRuntimeName") or "")
+    )
+    if not get_spec(runtime or {}).get("hostIPC"):
+        return False
+    return "hostIPC" not in (get_spec(obj).get("predictor") or {})

@@ -1,0 +1,78 @@
+"""Report a failed model download in the component's condition and in modelStatus."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core.kinds import POD
+from ingressctl.core.outcome import Event
+from ingressctl.sources.kserve.inferenceservice import readiness
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workload import (
+    COMPONENT_LABEL,
+    ISVC_LABEL,
+    Workload,
+)
+from ingressctl.sources.kserve.pods import download_failures, names
+from ingressctl.sources.kserve.pods.download_failures import DownloadFailure
+
+REASON = "ModelLoadFailed"
+BLOCKED = "BlockedByFailedLoad"
+
+
+def update(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
+    """Update the status from the component's pods. Call after its Ready condition is set.
+
+    A component whose previous pods still serve stays ready.
+    """
+    settings = scope.reads.settings
+    if "workloads" not in settings.write or POD in settings.absent:
+        return
+    is_ready = readiness.is_ready(work.component, scope.draft.conditions)
+    found = _find_failed_pod(scope, work)
+    if work.component == "predictor":
+        _update_model_status(scope, found, is_ready=is_ready)
+    if found is None:
+        return
+    text = f"the model download failed: {found[1].message}"
+    if is_ready:
+        result.events.append(Event("Warning", REASON, text, topic=REASON))
+    else:
+        scope.draft.conditions.set(readiness.READY[work.component], "False", REASON, text)
+
+
+def _find_failed_pod(scope: ServiceScope, work: Workload) -> tuple[str, DownloadFailure] | None:
+    """Return the name and failure of a pod that cannot download the current storageUri."""
+    uri = work.annotations.get(names.SOURCE_URI)
+    if uri is None and not work.raw.get("storageUris"):
+        return None
+    labels = {ISVC_LABEL: scope.service.name, COMPONENT_LABEL: work.component}
+    if scope.is_standard:
+        labels["app"] = work.app
+    for pod in scope.reads.list(POD, scope.service.namespace, labels):
+        failure = download_failures.find_failure(pod)
+        if failure is not None and annotations_of(pod).get(names.SOURCE_URI) == uri:
+            return ref_of(pod).name, failure
+    return None
+
+
+def _update_model_status(
+    scope: ServiceScope, found: tuple[str, DownloadFailure] | None, *, is_ready: bool
+) -> None:
+    """Record a failure, or the recovery from an earlier one."""
+    stored: Raw = scope.draft.fields.get("modelStatus") or {}
+    if found is None and stored.get("transitionStatus") not in (BLOCKED, "InProgress"):
+        return
+    status = {key: value for key, value in stored.items() if key != "lastFailureInfo"}
+    transition, target = ("UpToDate", "Loaded") if is_ready else ("InProgress", "Loading")
+    if found is not None:
+        pod, failure = found
+        transition, target = BLOCKED, "FailedToLoad"
+        status["lastFailureInfo"] = {
+            "reason": REASON,
+            "message": failure.message,
+            "exitCode": failure.exit_code,
+            "location": pod,
+        }
+    states = {"activeModelState": "Loaded" if is_ready else "", "targetModelState": target}
+    scope.draft.fields["modelStatus"] = {**status, "transitionStatus": transition, "states": states}

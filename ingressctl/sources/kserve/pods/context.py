@@ -1,0 +1,62 @@
+"""The inputs shared by all steps that complete a pod."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from ingressctl.api.kserve import pod_config
+from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.source.pod_mutation import Fetched
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.common import configuration
+
+
+class PodError(ValueError):
+    """The pod cannot be completed. The message never contains data from a Secret."""
+
+
+class NotFetchedError(Exception):
+    """The step needs objects that have not been fetched yet."""
+
+    def __init__(self, refs: tuple[Ref, ...]) -> None:
+        super().__init__(refs)
+        self.refs = refs
+
+
+@dataclass(frozen=True, slots=True)
+class PodContext:
+    """The pod's namespace and annotations, and access to the objects that it depends on.
+
+    `fetched` is None while building a pod template, because a reconcile cannot read Secrets.
+    """
+
+    namespace: str
+    annotations: Mapping[str, str]
+    reads: Reads
+    fetched: Fetched | None = None
+
+    def load_config(self, model: type[pod_config.C]) -> pod_config.C:
+        """Return a key of inferenceservice-config. Raises ConfigError."""
+        return pod_config.parse(model, self.read_config(pod_config.KEYS[model]))
+
+    def read_config(self, key: str) -> str | None:
+        """Return the text of a key of inferenceservice-config, or None."""
+        return self.reads.config(self.reads.settings.config_namespace, configuration.NAME, key)
+
+    def fetch(self, kind: Kind, names: Iterable[str]) -> list[Raw | None]:
+        """Return objects from the pod's namespace. Raises NotFetchedError."""
+        refs = [Ref(*kind, self.namespace, name) for name in names]
+        fetched = self.fetched or {}
+        if missing := tuple(dict.fromkeys(ref for ref in refs if ref not in fetched)):
+            raise NotFetchedError(missing)
+        return [fetched[ref] for ref in refs]
+
+
+def decode_secret(secret: Raw) -> dict[str, str]:
+    """Return a Secret's data as text."""
+    return {
+        key: base64.b64decode(value or "").decode(errors="replace")
+        for key, value in (secret.get("data") or {}).items()
+    }

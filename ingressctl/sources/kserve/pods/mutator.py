@@ -1,0 +1,93 @@
+"""Complete an InferenceService's pod when it is created, as KServe's pod webhook does."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping
+
+from ingressctl.api.kserve import pod_config
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import CONFIG_MAP, SECRET, Resource
+from ingressctl.core.settings import Settings
+from ingressctl.core.source.pod_mutation import Fetched, PodMutation, PodMutator
+from ingressctl.core.world import Reads, World
+from ingressctl.sources.kserve.pods import (
+    agent,
+    ca_bundle,
+    credentials,
+    istio_cni,
+    metrics,
+    names,
+    storage,
+)
+from ingressctl.sources.kserve.pods.context import NotFetchedError, PodContext, PodError
+from ingressctl.sources.kserve.pods.editing import PodSpec
+
+ACCELERATOR_ANNOTATION = "serving.kserve.io/gke-accelerator"
+ACCELERATOR_SELECTOR = "cloud.google.com/gke-accelerator"
+
+
+def mutate(pod: Raw, *, world: World, settings: Settings, fetched: Fetched) -> PodMutation:
+    """Return the completed pod. Pods of other workloads are returned unchanged."""
+    if names.SERVICE_LABEL not in labels_of(pod) or not (pod.get("spec") or {}).get("containers"):
+        return PodMutation(pod)
+    reads = Reads(world, settings, providers={})
+    context = PodContext(ref_of(pod).namespace, annotations_of(pod), reads, fetched)
+    try:
+        completed = _complete(pod, context)
+        copies = ca_bundle.list_copies(completed["spec"], context)
+    except NotFetchedError as error:
+        return PodMutation(pod, needs=error.refs)
+    except (PodError, ConfigError) as error:
+        return PodMutation(pod, refusal=str(error))
+    return PodMutation(pod if completed == pod else completed, applies=copies)
+
+
+def _complete(original: Raw, context: PodContext) -> Raw:
+    if not context.reads.differs(Switch.DEFAULT_AGENT_CONFIG):
+        _require_complete_config(context)
+    spec = copy.deepcopy(original["spec"])
+    metadata = {**original["metadata"], "annotations": dict(context.annotations)}
+    pod = {**original, "metadata": metadata, "spec": spec}
+    _select_accelerator(spec, context.annotations)
+    storage.add_storage_uri(spec, context)
+    agent.add_agent(pod, context)
+    storage.add_oci_uri(spec, context)
+    istio_cni.set_initializer_user(spec, context.annotations)
+    metrics.add_annotations(pod, context)
+    return pod
+
+
+def _require_complete_config(context: PodContext) -> None:
+    """Refuse every pod, as KServe does, if a key of the agent lacks a quantity."""
+    for model in (pod_config.AgentConfig, pod_config.LoggerConfig, pod_config.BatcherConfig):
+        key = pod_config.KEYS[model]
+        if context.read_config(key) is not None and not context.load_config(model).is_complete:
+            raise PodError(
+                f'failed to parse resource configuration for "{key}": quantities must match the '
+                "regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
+            )
+
+
+def _select_accelerator(spec: PodSpec, annotations: Mapping[str, str]) -> None:
+    """Schedule a pod that needs a GPU on GKE nodes with the annotated accelerator."""
+    accelerator = annotations.get(ACCELERATOR_ANNOTATION)
+    limits = ((item.get("resources") or {}).get("limits") or {} for item in spec["containers"])
+    if accelerator is not None and any("nvidia.com/gpu" in item for item in limits):
+        spec["nodeSelector"] = {
+            **(spec.get("nodeSelector") or {}),
+            ACCELERATOR_SELECTOR: accelerator,
+        }
+
+
+MUTATOR = PodMutator(
+    label=names.SERVICE_LABEL,
+    mutate=mutate,
+    fetches=(
+        Resource(*credentials.SERVICE_ACCOUNT, "serviceaccounts", ("v1",)),
+        Resource(*SECRET, "secrets", ("v1",)),
+        Resource(*CONFIG_MAP, "configmaps", ("v1",)),
+    ),
+)

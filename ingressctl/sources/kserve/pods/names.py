@@ -1,0 +1,20 @@
+"""The container names, paths and annotations that KServe's images and tools rely on."""
+
+from __future__ import annotations
+
+SERVICE_LABEL = "serving.kserve.io/inferenceservice"
+
+MAIN = "kserve-container"
+COLLOCATED = "transformer-container"
+WORKER = "worker-container"
+INITIALIZER = "storage-initializer"
+AGENT = "agent"
+QUEUE_PROXY = "queue-proxy"
+
+MODEL_PATH = "/mnt/models"
+CONFIG_PATH = "/mnt/configs"
+MODEL_VOLUME = "kserve-provision-location"
+
+INTERNAL = "internal.serving.kserve.io/"
+"""The prefix of the annotations that the controller sets for the pod webhook."""
+SOURCE_URI = f"{INTERNAL}storage-initializer-sourceuri"

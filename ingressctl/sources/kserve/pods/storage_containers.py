@@ -1,0 +1,51 @@
+"""Select the ClusterStorageContainer that downloads a URI."""
+
+from __future__ import annotations
+
+from ingressctl.api.formats import re2
+from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.pods.context import PodError
+from ingressctl.sources.kserve.pods.names import INTERNAL
+
+KIND: Kind = ("serving.kserve.io", "ClusterStorageContainer")
+NAME_ANNOTATION = f"{INTERNAL}storage-container-name"
+INIT_CONTAINER = "initContainer"
+"""The default workloadType, and the only one that downloads models for pods."""
+
+
+def select(uri: str, name: str | None, reads: Reads) -> Raw | None:
+    """Return the spec of the named container, or else of the first that supports the URI.
+
+    Raises PodError if the named container cannot be used.
+    """
+    if not name:
+        usable = (item for item in reads.list(KIND, "") if not _find_problem(item, uri))
+        return next((item["spec"] for item in usable), None)
+    named = reads.get(Ref(*KIND, "", name))
+    if problem := _find_problem(named, uri):
+        raise PodError(f'ClusterStorageContainer "{name}" {problem}')
+    return (named or {}).get("spec")
+
+
+def _find_problem(container: Raw | None, uri: str) -> str:
+    if container is None:
+        return "not found"
+    spec = container.get("spec") or {}
+    if container.get("disabled"):
+        return "is disabled"
+    if (spec.get("workloadType") or INIT_CONTAINER) != INIT_CONTAINER:
+        return f"does not have workloadType {INIT_CONTAINER}"
+    if not any(_is_format_match(entry, uri) for entry in spec.get("supportedUriFormats") or ()):
+        return f'does not support storageUri "{uri}"'
+    return ""
+
+
+def _is_format_match(entry: Raw, uri: str) -> bool:
+    prefix, pattern = entry.get("prefix"), entry.get("regex")
+    if prefix:
+        return uri.startswith(prefix)
+    try:
+        return re2.search(pattern, uri) if pattern else False
+    except re2.PatternError:
+        return False

@@ -28,6 +28,7 @@ WITH_STATUS = frozenset(
         ("gateway.networking.k8s.io", "httproutes"),
         ("gateway.networking.k8s.io", "gateways"),
         ("networking.k8s.io", "ingresses"),
+        ("networking.internal.knative.dev", "ingresses"),
         ("", "services"),
     }
 )
@@ -139,6 +140,8 @@ class Storage:
         """Delete an object and its dependents. Raise StatusError on 404 or 409."""
         obj = self.get(key)
         _check_preconditions(obj, preconditions)
+        if obj["metadata"].get("finalizers"):
+            return self._mark_terminating(key, obj)
         del self._entries[key]
         self._record_event(
             "DELETED", key, {**obj, "metadata": {**obj["metadata"], **self._bump_version()}}
@@ -188,6 +191,14 @@ class Storage:
             meta["generation"] = old["generation"] + 1
         meta |= self._bump_version()
         entry.obj = result
+        self._record_event("MODIFIED", key, result)
+        if meta.get("deletionTimestamp") and not meta.get("finalizers"):
+            self.delete(key, {})
+        return result
+
+    def _mark_terminating(self, key: Key, obj: Object) -> Object:
+        meta = {"deletionTimestamp": _now(), **obj["metadata"], **self._bump_version()}
+        result = self._entries[key].obj = {**obj, "metadata": meta}
         self._record_event("MODIFIED", key, result)
         return result
 

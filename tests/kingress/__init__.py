@@ -1,0 +1,1 @@
+"""Tests of the KIngress source, its prober and its write path."""

@@ -1,0 +1,191 @@
+"""The controller as Knative's network layer, with two gateway pods."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from dataclasses import dataclass
+
+import pytest
+import pytest_asyncio
+
+from ingressctl.api.knative import ingresses
+from ingressctl.cluster.controller import pod_prober
+from ingressctl.core.settings import Settings
+from ingressctl.plan.simulate import engine
+from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
+from tests.apiserver.server import ApiServer
+from tests.kingress import builders
+from tests.kingress.builders import GATEWAY_NAMESPACE, get_ready, kingress, rule, split
+from tests.kingress.gateway_pod import GatewayPod, build_response
+from tests.tls import Authority
+
+KINGRESS = "ingresses.networking.internal.knative.dev"
+
+
+def configure(*classes, **settings):
+    enabled = frozenset(map(ingresses.expand_class, classes))
+    return build_config(
+        "istio",
+        settings=Settings(ingress_classes=enabled, **settings),
+        sources={ingresses.KIND: engine.SOURCES[ingresses.KIND]},
+        knative=True,
+    )
+
+
+@dataclass
+class Cluster:
+    """An API server without KServe. Its gateway pods serve the stored VirtualServices."""
+
+    server: ApiServer
+    kubeconfig: object
+    pods: list[GatewayPod]
+
+    def respond(self, request):
+        name = re.search(r"Host: (\w+)", request.decode())[1]
+        route = self.server.get("VirtualService", f"{name}-ingress")
+        if route is None:
+            return build_response(404)
+        headers = route["spec"]["http"][0]["headers"]["request"]["set"]
+        return build_response(200, headers[ingresses.HASH_HEADER])
+
+    def get(self, name="web"):
+        return self.server.get(KINGRESS, name)
+
+    def list_copies(self):
+        return self.server.objects.select(("", "secrets"), GATEWAY_NAMESPACE)
+
+    def run(self, config=None):
+        return running_replica(self.kubeconfig, config or configure("istio"))
+
+    async def wait_until_ready(self, name="web"):
+        await eventually(f"{name} is Ready", lambda: ingresses.is_ready(self.get(name)))
+
+    async def wait_for(self, text, name="web"):
+        await eventually(text, lambda: text in " ".join(get_ready(self.get(name))))
+
+
+@pytest_asyncio.fixture
+async def cluster(tmp_path, monkeypatch):
+    monkeypatch.setattr(pod_prober, "QUIET_SECONDS", 0.05)
+    async with contextlib.AsyncExitStack() as stack:
+        server = await stack.enter_async_context(ApiServer())
+        running = Cluster(server, server.kubeconfig(tmp_path / "kubeconfig"), [])
+        server.put(*builders.istio_gateways(), builders.service(), builders.service("web-2"))
+        for name in ("gateway-a", "gateway-b"):
+            running.pods.append(await stack.enter_async_context(GatewayPod(running.respond)))
+            server.put(*builders.gateway_endpoints(name, running.pods[-1].port))
+        yield running
+
+
+async def test_ready_waits_for_every_pod_and_names_the_one_that_fails(cluster):
+    lagging = cluster.pods[1]
+    lagging.respond = lambda _: build_response(401)
+    cluster.server.put(kingress())
+    async with cluster.run():
+        await cluster.wait_for(f"pod gateway-b (127.0.0.1:{lagging.port}) answered 401 for http://")
+        assert get_ready(cluster.get())[:2] == ("Unknown", "Uninitialized")
+        assert "gateway-a" not in get_ready(cluster.get())[2]
+        lagging.respond = cluster.respond
+        await cluster.wait_until_ready()
+    assert cluster.get()["status"]["publicLoadBalancer"] == {
+        "ingress": [{"domainInternal": "istio-ingressgateway.istio-system.svc.cluster.local"}]
+    }
+    assert not cluster.get()["metadata"].get("finalizers")
+
+
+async def test_a_change_is_not_ready_while_a_pod_serves_the_old_generation(cluster):
+    cluster.server.put(kingress())
+    async with cluster.run():
+        await cluster.wait_until_ready()
+        old = ingresses.parse(cluster.get()).hash
+        cluster.pods[0].respond = lambda _: build_response(200, old)
+        cluster.server.put(kingress("web", rule("web.example.com", splits=[split("web-2")])))
+        await cluster.wait_for("from an earlier generation")
+        assert cluster.get()["status"]["privateLoadBalancer"]
+        cluster.server.put(*builders.gateway_endpoints("gateway-a", 1, ready=False))
+        await cluster.wait_until_ready()
+    assert cluster.server.get("VirtualService", "web-mesh") is None
+
+
+@pytest.mark.parametrize("beside_kserve", [False, True])
+async def test_a_restart_neither_probes_nor_writes(cluster, beside_kserve):
+    config = configure("istio", beside_kserve=beside_kserve)
+    cluster.server.put(kingress())
+    async with cluster.run(config):
+        await cluster.wait_until_ready()
+    cluster.pods[0].requests.clear()
+    before = cluster.get(), cluster.server.get("VirtualService", "web-ingress")
+    cluster.server.put(kingress("new"))
+    async with cluster.run(config):
+        await cluster.wait_until_ready("new")
+    assert (cluster.get(), cluster.server.get("VirtualService", "web-ingress")) == before
+    assert all(b"Host: new." in request for request in cluster.pods[0].requests)
+
+
+async def test_each_broken_kingress_gets_a_condition_and_affects_no_other(cluster):
+    cluster.server.put(
+        builders.build("v1", "Secret", "bad", data={"tls.crt": "AAAA", "tls.key": "AAAA"}),
+        kingress("nohttp", {"hosts": ["web.example.com"]}),
+        kingress("nosvc", rule("nosvc.example.com", splits=[split("gone")])),
+        kingress("badtls", tls=builders.tls("badtls.example.com", secret="bad")),
+        kingress("foreign", ingress_class="kourier"),
+        kingress(),
+    )
+    async with cluster.run():
+        await cluster.wait_until_ready()
+        await cluster.wait_for("False InvalidSpec spec.rules[0].http: is required", "nohttp")
+        await cluster.wait_for("False ServiceNotFound Service team-a/gone does not", "nosvc")
+        await cluster.wait_for("team-a/bad", "badtls")
+        cluster.server.put(builders.service("gone"))
+        await cluster.wait_until_ready("nosvc")
+    assert "status" not in cluster.get("foreign")
+
+
+async def test_a_host_passes_to_the_next_kingress_when_its_holder_is_deleted(cluster):
+    cluster.server.put(kingress("zoo", rule("web.example.com"), rule("zoo.example.com")))
+    cluster.pods[0].respond = cluster.pods[1].respond = lambda _: build_response(200)
+    async with cluster.run():
+        await cluster.wait_until_ready("zoo")
+        cluster.server.put(kingress())
+        await cluster.wait_for("host web.example.com belongs to KIngress team-a/zoo")
+        assert cluster.server.get("VirtualService", "web-ingress") is None
+        cluster.server.delete(KINGRESS, "zoo")
+        await cluster.wait_until_ready()
+
+
+async def test_a_copied_secret_follows_its_origin_and_is_deleted_with_the_kingress(cluster):
+    authority = Authority()
+    first, second = (authority.issue_secret("team-a", "web-tls", "web.example.com") for _ in "12")
+    cluster.server.put(first, kingress(tls=builders.tls("web.example.com")))
+    async with cluster.run():
+        (copy,) = await eventually("the copy", cluster.list_copies)
+        assert cluster.get()["metadata"]["finalizers"] == [ingresses.FINALIZER]
+        assert (copy["data"], copy["metadata"].get("ownerReferences")) == (first["data"], None)
+        cluster.server.put(second)
+        await eventually("rotation", lambda: cluster.list_copies()[0]["data"] == second["data"])
+        cluster.server.delete(KINGRESS, "web")
+        await eventually("the deletion", lambda: cluster.get() is None)
+    assert cluster.list_copies() == []
+
+
+async def test_the_adapters_finalizer_is_released_and_others_stay(cluster):
+    meta = {"finalizers": [ingresses.FINALIZER, "example.com/backup"]}
+    cluster.server.put(kingress(meta=meta), kingress("other", ingress_class="kourier", meta=meta))
+    cluster.server.delete(KINGRESS, "web")
+    cluster.server.delete(KINGRESS, "other")
+    async with cluster.run():
+        await eventually("release", lambda: len(cluster.get()["metadata"]["finalizers"]) == 1)
+        await wait_until_stable(lambda: cluster.server.work)
+    assert cluster.get()["metadata"]["finalizers"] == ["example.com/backup"]
+    assert cluster.get("other")["metadata"]["finalizers"] == meta["finalizers"]
+
+
+async def test_a_foreign_virtual_service_is_not_overwritten(cluster):
+    spec = {"hosts": ["mine.example.com"]}
+    cluster.pods[0].respond = cluster.pods[1].respond = lambda _: build_response(200)
+    foreign = builders.build("networking.istio.io/v1", "VirtualService", "web-ingress", spec=spec)
+    cluster.server.put(foreign, kingress())
+    async with cluster.run():
+        await cluster.wait_for("False ObjectNotOwned")
+    assert cluster.server.get("VirtualService", "web-ingress")["spec"] == spec

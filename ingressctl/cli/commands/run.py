@@ -308,7 +308,7 @@ def _check_watchable(provider: Provider) -> None:
     except KeyError as missing:
         raise CommandError.of(
             f"provider {provider.name} writes {missing}, a kind that cannot be watched",
-            "use it with ingressctl render, or choose another provider",
+            "add the kind's version to provider.yaml, or use the provider with ingressctl render",
         ) from None
 
 

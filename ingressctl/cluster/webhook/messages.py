@@ -26,6 +26,7 @@ class _Request(msgspec.Struct, rename="camel"):
     operation: Literal["CREATE", "UPDATE", "DELETE", "CONNECT"]
     namespace: str = ""
     sub_resource: str = ""
+    dry_run: bool | None = None
     object: dict[str, Any] | None = None
     old_object: dict[str, Any] | None = None
 
@@ -52,11 +53,11 @@ class _Object(msgspec.Struct, rename="camel"):
 
 @dataclass(frozen=True, slots=True)
 class AdmissionRequest:
-    """A request. `obj` is None unless it creates or updates an object, and `old` on a create."""
+    """A request to create `obj`, or to update `old` to it."""
 
-    uid: str
-    obj: Raw | None = None
-    old: Raw | None = None
+    obj: Raw
+    old: Raw | None
+    dry_run: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,8 +69,11 @@ class AdmissionResponse:
     warnings: Sequence[str] = ()
 
 
-def decode_request(body: bytes) -> AdmissionRequest:
-    """Decode an AdmissionReview. Raises MalformedReviewError."""
+def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
+    """Return a review's UID, and its request if it creates or updates an object.
+
+    Raises MalformedReviewError.
+    """
     try:
         request = msgspec.json.decode(body, type=_Review).request
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
@@ -77,12 +81,12 @@ def decode_request(body: bytes) -> AdmissionRequest:
     except RecursionError:
         raise MalformedReviewError("the JSON is nested too deeply") from None
     if request.sub_resource or request.operation not in ("CREATE", "UPDATE"):
-        return AdmissionRequest(request.uid)
+        return request.uid, None
     obj = _complete_object(request.object, "object", request.namespace)
-    if request.operation == "CREATE":
-        return AdmissionRequest(request.uid, obj)
-    old = _complete_object(request.old_object, "oldObject", request.namespace)
-    return AdmissionRequest(request.uid, obj, old)
+    old = None
+    if request.operation == "UPDATE":
+        old = _complete_object(request.old_object, "oldObject", request.namespace)
+    return request.uid, AdmissionRequest(obj, old, bool(request.dry_run))
 
 
 def _complete_object(obj: Any, field: str, namespace: str) -> Raw:

@@ -12,14 +12,14 @@ from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient, TransportError
 from ingressctl.cluster.webhook import json_patch
-from ingressctl.cluster.webhook.messages import AdmissionResponse
+from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.core.source.pod_mutation import PodMutation, PodMutator
 
 
-class _FetchError(Exception):
-    """An object that the pod needs cannot be read. The message is user-facing."""
+class _DeniedError(Exception):
+    """The pod cannot be completed. The message is user-facing."""
 
 
 class PodWebhook:
@@ -32,52 +32,62 @@ class PodWebhook:
         self._cache = cache
         self._mutators = mutators
 
-    async def mutate(self, obj: Raw, old: Raw | None) -> AdmissionResponse:
+    async def mutate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Complete a pod, or deny it so that its ReplicaSet reports why and tries again."""
-        if old is not None or ref_of(obj)[:2] != ("", "Pod"):
+        pod = request.obj
+        if request.old is not None or ref_of(pod)[:2] != ("", "Pod"):
             return AdmissionResponse()
-        pod = obj
-        for mutator in self._mutators:
-            if mutator.label not in labels_of(obj):
-                continue
-            try:
-                result = await self._run_mutator(mutator, pod)
-            except _FetchError as error:
-                return AdmissionResponse(denial=str(error))
-            if result.refusal:
-                return AdmissionResponse(denial=result.refusal)
-            pod = result.pod
-        return AdmissionResponse(patch=tuple(json_patch.diff(obj, pod)))
+        try:
+            for mutator in self._mutators:
+                if mutator.label in labels_of(pod):
+                    result = await self._run_mutator(mutator, pod)
+                    for obj in () if request.dry_run else result.applies:
+                        await self._apply(mutator, obj)
+                    pod = result.pod
+        except _DeniedError as error:
+            return AdmissionResponse(denial=str(error))
+        return AdmissionResponse(patch=tuple(json_patch.diff(request.obj, pod)))
 
     async def _run_mutator(self, mutator: PodMutator, pod: Raw) -> PodMutation:
         """Call the mutator until it has every object that it asks for."""
         fetched: dict[Ref, Raw | None] = {}
-        cache = self._cache
-        cache.store.release_caches()
-        while True:
-            result = mutator.mutate(
-                pod, world=cache.store, settings=cache.settings, fetched=fetched
-            )
-            if not result.needs:
-                return result
+        store, settings = self._cache.store, self._cache.settings
+        store.release_caches()
+        while (
+            result := mutator.mutate(pod, world=store, settings=settings, fetched=fetched)
+        ).needs:
             assert not fetched.keys() >= set(result.needs), "the mutator makes no progress"
             found = await asyncio.gather(*(self._fetch(mutator, ref) for ref in result.needs))
             fetched.update(zip(result.needs, found, strict=True))
+        if result.refusal:
+            raise _DeniedError(result.refusal)
+        return result
 
     async def _fetch(self, mutator: PodMutator, ref: Ref) -> Raw | None:
-        if not (_is_path_segment(ref.namespace) and _is_path_segment(ref.name)):
+        if not _is_addressable(ref):
             return None
-        resource = next(item for item in mutator.fetches if item.identity == ref[:2])
         try:
-            return await self._client.get(
-                f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}"
-            )
+            return await self._client.get(_build_path(mutator, ref))
         except (ApiStatusError, TransportError) as error:
             if isinstance(error, ApiStatusError) and error.status == api_errors.NOT_FOUND:
                 return None
-            raise _FetchError(f"ingressctl cannot read {ref} for this pod: {error}") from None
+            raise _DeniedError(f"ingressctl cannot read {ref} for this pod: {error}") from None
+
+    async def _apply(self, mutator: PodMutator, obj: Raw) -> None:
+        ref, query = ref_of(obj), {"fieldManager": "ingressctl-pods", "force": "true"}
+        if not _is_addressable(ref):
+            raise _DeniedError(f"{ref} is not a valid name")
+        try:
+            await self._client.send("PATCH", _build_path(mutator, ref), query, obj, APPLY_PATCH)
+        except (ApiStatusError, TransportError) as error:
+            raise _DeniedError(f"ingressctl cannot write {ref} for this pod: {error}") from None
 
 
-def _is_path_segment(name: str) -> bool:
-    """Names come from the pod, and must not lead the URL into another namespace."""
-    return name not in ("", ".", "..") and "/" not in name and "%" not in name
+def _build_path(mutator: PodMutator, ref: Ref) -> str:
+    resource = next(item for item in mutator.fetches if item.identity == ref[:2])
+    return f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}"
+
+
+def _is_addressable(ref: Ref) -> bool:
+    """Names come from the pod, and must not lead the URL to another object."""
+    return all(part not in ("", ".", "..") and "/" not in part for part in ref[2:])

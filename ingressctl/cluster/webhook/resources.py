@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.webhook import json_patch
-from ingressctl.cluster.webhook.messages import AdmissionResponse
+from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import Provider
@@ -36,16 +36,18 @@ class ResourceWebhooks:
         self._admitted = registration.list_admitted_kinds(sources)
         self._reconciled = {source.resource.identity for source in sources}
 
-    async def mutate(self, obj: Raw, old: Raw | None) -> AdmissionResponse:
+    async def mutate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Apply defaults. An invalid object is left as written, for validation to deny."""
+        obj, old = request.obj, request.old
         if self._cache.settings.beside_kserve or not self._is_managed(obj, old):
             return AdmissionResponse()
         decision = self._review(obj, old)
         patch = () if decision.errors else tuple(json_patch.diff(obj, decision.stored))
         return AdmissionResponse(patch=patch)
 
-    async def validate(self, obj: Raw, old: Raw | None) -> AdmissionResponse:
+    async def validate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Deny an object for its new violations, and warn about the other findings."""
+        obj, old = request.obj, request.old
         if ref_of(obj) == self._config and not _is_terminating(old):
             settings = self._cache.settings
             return _to_response(decisions.review_config_map(obj, old=old, settings=settings))

@@ -14,10 +14,10 @@ from http import HTTPStatus
 
 from aiohttp import web
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import ref_of
 from ingressctl.cluster.telemetry import health
 from ingressctl.cluster.webhook import messages
-from ingressctl.cluster.webhook.messages import AdmissionResponse
+from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
 
 LOG = logging.getLogger("ingressctl.webhook")
@@ -29,8 +29,7 @@ READ_TIMEOUT_SECONDS = 30.0
 SHUTDOWN_SECONDS = 2.0
 JSON = "application/json"
 
-Webhook = Callable[[Raw, Raw | None], Awaitable[AdmissionResponse]]
-"""Reviews an object, given the stored one if the request is an update."""
+Webhook = Callable[[AdmissionRequest], Awaitable[AdmissionResponse]]
 
 
 class _RequestError(Exception):
@@ -77,7 +76,9 @@ class WebhookServer:
 
     async def _respond(self, request: web.Request) -> tuple[HTTPStatus, bytes]:
         try:
-            return HTTPStatus.OK, await self._review(request.path, await _read_review(request))
+            uid, review = await _read_review(request)
+            response = await self._review(request.path, review) if review else AdmissionResponse()
+            return HTTPStatus.OK, messages.encode_response(uid, response)
         except _RequestError as error:
             status, text = error.status, str(error)
             LOG.warning("request refused", extra={"keys": {"webhook": request.path, "error": text}})
@@ -86,21 +87,19 @@ class WebhookServer:
             LOG.exception("admission failed", extra={"keys": {"webhook": request.path}})
         return status, messages.encode_failure(status.value, text)
 
-    async def _review(self, path: str, review: messages.AdmissionRequest) -> bytes:
+    async def _review(self, path: str, review: AdmissionRequest) -> AdmissionResponse:
         if reason := self._unready():
             raise _RequestError(HTTPStatus.SERVICE_UNAVAILABLE, reason)
-        if review.obj is None:
-            return messages.encode_response(review.uid, AdmissionResponse())
-        response = await self._webhooks[path](review.obj, review.old)
+        response = await self._webhooks[path](review)
         if response.denial:
             ref = ref_of(review.obj)
             self._metrics.denials.labels(path, ref.kind).inc()
             keys = {"kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
             LOG.info("request denied", extra={"keys": {"webhook": path, **keys}})
-        return messages.encode_response(review.uid, response)
+        return response
 
 
-async def _read_review(request: web.Request) -> messages.AdmissionRequest:
+async def _read_review(request: web.Request) -> tuple[str, AdmissionRequest | None]:
     if request.content_type != JSON:
         raise _RequestError(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, f"Content-Type must be {JSON}")
     try:

@@ -28,7 +28,7 @@ that the chart never sets.
       port: 443
   failurePolicy: {{ if or .optional (eq .root.Values.beside "kserve") }}Ignore{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
   matchPolicy: Equivalent
-  sideEffects: None
+  sideEffects: {{ .sideEffects | default "None" }}
   timeoutSeconds: {{ int .root.Values.webhook.timeoutSeconds }}
   {{- if hasPrefix "/mutate" .path }}
   reinvocationPolicy: IfNeeded

@@ -7,7 +7,7 @@ webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
 {{- if has "workloads" .Values.write }}
 {{- range $source, $label := (include "ingressctl.webhook.registry" . | fromYaml).podLabels }}
-{{ include "ingressctl.webhook.entry" (dict "root" $ "name" (printf "%s-pods" $source) "path" "/mutate-pods") }}
+{{ include "ingressctl.webhook.entry" (dict "root" $ "name" (printf "%s-pods" $source) "path" "/mutate-pods" "sideEffects" "NoneOnDryRun") }}
   rules:
   - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}
   objectSelector:

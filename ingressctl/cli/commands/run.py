@@ -6,14 +6,16 @@ import asyncio
 import gc
 import os
 import sys
-from collections.abc import Coroutine, Mapping
+from collections.abc import Coroutine, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from ingressctl.api.refs import display_kind
 from ingressctl.cli import (
     diagnostics,
+    ingress_classes,
     label_selector,
     options,
     suggestions,
@@ -65,6 +67,7 @@ class ScopeFlags:
         bool,
         typer.Option("--knative/--no-knative", help="Watch Knative objects."),
     ] = True
+    knative_ingress_class: ingress_classes.IngressClassFlag = field(default_factory=list)
     cluster_scoped: Annotated[
         bool,
         typer.Option(
@@ -246,7 +249,11 @@ def _build_config(
     from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 
     settings, installed = command_context.resolve_settings(reconcile_flags, provider_flags)
-    providers = _select_providers(installed, scope.providers, settings.provider)
+    serving = ingress_classes.resolve(
+        scope.knative_ingress_class, installed, settings, knative=scope.knative
+    )
+    settings = replace(settings, ingress_classes=frozenset(serving))
+    providers = _select_providers(installed, scope.providers, settings.provider, serving.values())
     return ManagerConfig(
         settings=replace(settings, selector=label_selector.parse(scope.selector)),
         providers=providers,
@@ -282,7 +289,7 @@ DEFAULT_PROVIDERS = ("istio", "ingress", "gateway_api")
 
 
 def _select_providers(
-    installed: Mapping[str, Provider], text: str, active: str
+    installed: Mapping[str, Provider], text: str, active: str, required: Iterable[str] = ()
 ) -> Mapping[str, Provider]:
     """Return the providers whose objects are watched."""
     names = [name.strip() for name in text.split(",") if name.strip()] or [*DEFAULT_PROVIDERS]
@@ -297,6 +304,7 @@ def _select_providers(
                 f"--provider {active} is not among --providers {text}", "add it to --providers"
             )
         names.append(active)
+    names += required
     for name in names:
         _check_watchable(installed[name])
     return {name: installed[name] for name in sorted(names)}
@@ -313,10 +321,11 @@ def _check_watchable(provider: Provider) -> None:
 
 
 def _list_available_sources(settings: Settings, *, knative: bool) -> Mapping[Kind, Reconcile]:
-    """Return all sources. The envoy provider also routes Knative Services."""
-    if knative and settings.provider == xds_options.PROVIDER:
-        return {**engine.SOURCES, **engine.SECOND_HOPS}
-    return engine.SOURCES
+    """Return all sources. Without KIngresses, the envoy provider also routes Knative Services."""
+    sources = ingress_classes.drop_disabled(engine.SOURCES, settings)
+    if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:
+        return {**sources, **engine.SECOND_HOPS}
+    return sources
 
 
 def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kind, Reconcile]:
@@ -338,7 +347,7 @@ def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kin
 
 def _get_controller_name(kind: Kind) -> str:
     """Return a kind's name for --controllers, prefixing Knative's ambiguous kinds."""
-    return f"knative{kind[1]}".lower() if kind in engine.SECOND_HOPS else kind[1].lower()
+    return (f"knative{kind[1]}" if kind in engine.SECOND_HOPS else display_kind(*kind)).lower()
 
 
 def _check_prometheus_url(url: str) -> str:

@@ -29,6 +29,7 @@ from ingressctl.cluster.controller.manager_config import (
     build_admission_config,
     build_options,
     list_watches,
+    needs_kserve_config,
     resolve_settings,
 )
 from ingressctl.cluster.controller.reconcile_loop import Controller
@@ -190,7 +191,7 @@ class _Manager:
         while not cluster_cache.has_synced:
             await asyncio.sleep(0.02)
         config, logged = cache_filter.get_config_map_ref(self._config.settings), False
-        while cluster_cache.store.get(config) is None:
+        while needs_kserve_config(self._config) and cluster_cache.store.get(config) is None:
             if not logged:
                 logged = True
                 LOG.warning(

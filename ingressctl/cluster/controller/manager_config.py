@@ -85,6 +85,11 @@ class ManagerConfig:
         return self.webhook is not None and owns_workloads
 
 
+def needs_kserve_config(config: ManagerConfig) -> bool:
+    """Return whether any controller reads KServe's ConfigMap. Knative's network layer does not."""
+    return any(kind not in registry.OPTIONAL for kind in config.sources)
+
+
 def resolve_settings(config: ManagerConfig) -> Settings:
     """Return the settings, marking Knative Services as absent if they are not watched.
 
@@ -120,6 +125,7 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
         write=config.settings.write,
         knative=config.knative,
         pods=config.mutates_pods,
+        ingress_classes=config.settings.ingress_classes or (),
     )
     roles = rbac.list_roles(config.providers.values())
     labels: dict[tuple[Resource, str], str] = {}

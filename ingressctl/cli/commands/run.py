@@ -233,6 +233,7 @@ def command(
         plan = replace(
             plan, webhook=webhook_options.build_options(webhooks, dry_run=process.dry_run)
         )
+        plan = xds_options.apply_flags(plan, proxies)
         _run(plan, reach, process, xds_options.build_server(plan, proxies))
 
 

@@ -13,12 +13,12 @@ from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionConfig
-from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, Resource
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SECRET, Resource
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import World
-from ingressctl.plan import rbac
+from ingressctl.plan import kinds, rbac
 from ingressctl.plan.admission import registration
 from ingressctl.sources import registry
 
@@ -44,7 +44,7 @@ class RouteServer(RouteSink, Protocol):
         ...
 
     def handle_change(self, ref: Ref) -> None:
-        """Handle a change to a Service or an EndpointSlice."""
+        """Handle a change to a Service, an EndpointSlice, a Secret or a ConfigMap."""
         ...
 
     async def stop(self) -> None:
@@ -76,6 +76,8 @@ class ManagerConfig:
     timing: InformerTiming = field(default_factory=InformerTiming)
     lease_timing: LeaseTiming = field(default_factory=LeaseTiming)
     request_seconds: float = 30.0
+    secret_namespaces: tuple[str, ...] = ()
+    """The namespaces whose Secrets are watched for the Envoy gateway's certificates."""
     webhook: WebhookOptions | None = None
 
     @property
@@ -137,6 +139,9 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
                 )
             else:
                 labels[resource, namespace] = ""
+    secrets = kinds.BY_IDENTITY[SECRET]
+    for namespace in () if (secrets, "") in labels else config.secret_namespaces:
+        labels[secrets, namespace] = ""
     return ((*key, label) for key, label in labels.items())
 
 

@@ -5,6 +5,7 @@ import json
 
 import pytest
 
+from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
@@ -19,8 +20,9 @@ def service(predictor=SKLEARN, annotations=None, **spec):
     return copy.deepcopy({**obj, "spec": {"predictor": predictor, **spec}})
 
 
-def review(obj, old=None):
-    reads = Reads(World.of([builders.config()]), Settings(), providers=registry.load_providers())
+def review(obj, old=None, compat="better"):
+    settings = Settings(compat=Compat.parse(compat))
+    reads = Reads(World.of([builders.config()]), settings, providers=registry.load_providers())
     return decisions.review_object(obj, old, reads)
 
 
@@ -47,6 +49,11 @@ def test_an_existing_violation_warns_until_it_is_touched(field, value, other):
     assert review(service({**SKLEARN, field: other}), old).errors
     repaired = review(service(), old)
     assert not repaired.errors + repaired.existing
+
+
+def test_kserve_compatibility_denies_an_existing_violation_of_kserves_rules():
+    invalid = service({**SKLEARN, "minReplicas": -1})
+    assert review(invalid, invalid, "kserve").errors
 
 
 def test_a_new_violation_is_denied_next_to_an_existing_one():

@@ -16,6 +16,7 @@ from typing import Any
 import orjson
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -53,9 +54,10 @@ def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
     violations = violations or _find_spec_errors(result.stored, reads)
     if old is None or not violations:
         return Decision(result.stored, violations, warnings=result.warnings)
+    is_lenient = reads.differs(Switch.WARN_ON_EXISTING_VIOLATIONS)
     remaining = _count_violations(old, reads)
     existing = []
-    for finding in violations:
+    for finding in violations if is_lenient else _exclude(violations, result.rejections):
         identity = _identify(finding, result.stored)
         if remaining[identity] > 0:
             remaining[identity] -= 1

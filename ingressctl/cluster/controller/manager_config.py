@@ -13,7 +13,7 @@ from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.cluster.controller.route_publisher import RouteSink
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionConfig
-from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SECRET, Resource
+from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, KNATIVE_SERVICE, POD, SECRET, Resource
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
@@ -93,14 +93,14 @@ def needs_kserve_config(config: ManagerConfig) -> bool:
 
 
 def resolve_settings(config: ManagerConfig) -> Settings:
-    """Return the settings, marking Knative Services as absent if they are not watched.
+    """Return the settings, marking optional kinds as absent if they are not watched.
 
-    Otherwise the controller would not see the ones it created, and would create them again at every
-    start.
+    Otherwise the controller would not see the objects that it created, and would create them again
+    at every start.
     """
-    if any(resource.identity == KNATIVE_SERVICE for resource, _, _ in list_watches(config)):
-        return config.settings
-    return replace(config.settings, absent=config.settings.absent | {KNATIVE_SERVICE})
+    watched = {resource.identity for resource, _, _ in list_watches(config)}
+    unwatched = {KNATIVE_SERVICE, POD, COLLECTOR} - watched
+    return replace(config.settings, absent=config.settings.absent | unwatched)
 
 
 def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:

@@ -149,11 +149,7 @@ def build(
     report_unused_templates(overlaid, settings, provider_flags, printer)
     if not reconcile_flags.assume:
         settings = replace(settings, fresh=overlaid.fresh)
-    if uses_defaults:
-        ready = " and ready workloads" if _list_services(settings.fresh) else ""
-        printer.info(f"notice: no {CONFIG_MAP} in the input; assuming KServe's defaults{ready}")
-    elif settings.fresh:
-        report_assumed_ready(overlaid, printer)
+    _report_assumptions(overlaid, settings, printer, uses_defaults=uses_defaults)
     return CommandContext(
         overlaid,
         settings,
@@ -171,6 +167,16 @@ def build(
             if not input_flags.namespace and item.ref[:2] != CONFIG_MAPS
         ),
     )
+
+
+def _report_assumptions(
+    overlaid: Overlay, settings: Settings, printer: Printer, *, uses_defaults: bool
+) -> None:
+    if uses_defaults:
+        ready = " and ready workloads" if _list_services(settings.fresh) else ""
+        printer.info(f"notice: no {CONFIG_MAP} in the input; assuming KServe's defaults{ready}")
+    elif settings.fresh:
+        report_assumed_ready(overlaid, printer)
 
 
 def _load_both(

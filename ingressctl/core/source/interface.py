@@ -84,6 +84,8 @@ class Source:
     """Checks of a simulation. A check that several sources list runs once."""
     check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
     """Checks one object as it was written."""
+    check_configuration: Callable[[Raw, Reads], Iterable[Finding]] | None = None
+    """Checks inferenceservice-config for the webhook. Errors deny the change."""
 
     columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None

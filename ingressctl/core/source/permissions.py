@@ -17,8 +17,6 @@ WORKLOADS: Feature = "workloads"
 KNATIVE: Feature = "knative"
 KINGRESS: Feature = "kingress"
 """Enabled if any Knative ingress class is served. Each class adds ``kingress:CLASS``."""
-PODS: Feature = "pods"
-"""Enabled if ingressctl serves the pod webhook."""
 
 
 @dataclass(frozen=True, slots=True)

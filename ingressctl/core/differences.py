@@ -586,8 +586,10 @@ TABLE: tuple[Difference, ...] = (
     ),
     Difference(
         (Switch.MOUNT_CANARY_STORAGE_URIS,),
-        "A canary of a service with storageUris starts without a model.",
-        "A canary mounts its own storageUris, or else those of the stable predictor.",
+        "A canary of a service with storageUris starts without a model, and its requests bypass "
+        "the logger and the batcher.",
+        "A canary mounts its own storageUris, or else those of the stable predictor, and its "
+        "requests pass through the agent.",
         "A canary needs a model to serve.",
     ),
     Difference(

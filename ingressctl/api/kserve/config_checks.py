@@ -13,6 +13,7 @@ import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Literal
 
 import yaml
@@ -20,7 +21,7 @@ from pydantic import BaseModel, ValidationError
 
 from ingressctl.api import dns
 from ingressctl.api.formats import spelling
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve import configmaps, pod_config
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 
 MODELS: Mapping[str, type[BaseModel]] = {
@@ -94,6 +95,7 @@ def find_errors(
     ]
     if graphs or "router" in data:
         rules.append(("router", configmaps.parse_router))
+    rules += [(key, partial(pod_config.parse, model)) for model, key in pod_config.KEYS.items()]
     for key, parse in rules:
         try:
             parse(data.get(key))

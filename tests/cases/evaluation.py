@@ -7,7 +7,7 @@ from typing import Any
 import yaml
 
 from ingressctl.api.refs import Raw, ref_of
-from tests.cases import admission_stage, comparison, graph_stage, projections, stages
+from tests.cases import admission_stage, comparison, graph_stage, projections, render_stage, stages
 from tests.cases.case_loader import CaseRun
 
 
@@ -16,6 +16,8 @@ def evaluate(run: CaseRun, result: stages.Result) -> list[str]:
     failures = _check_errors(run, result)
     if run.case["stage"] == "graph-render":
         return [*failures, *graph_stage.evaluate(run, result)]
+    if run.case["stage"] == "render":
+        return [*failures, *render_stage.evaluate(run, result)]
     if "expected" in run.expect:
         expected = comparison.parse_documents(run.expect["expected"])
         failures += comparison.compare_objects(

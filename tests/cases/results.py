@@ -22,4 +22,5 @@ class Result:
     steps: tuple[engine.ReconcileResult, ...] = ()
     objects: list[Raw] | None = None
     stored: Raw | None = None
+    pods: list[Raw] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, World
 from ingressctl.plan.simulate import engine
@@ -36,7 +36,7 @@ KNATIVE_AUTOSCALER = {
 
 
 def run_case(run: CaseRun, settings: Settings) -> Result:
-    """Apply the input and then each update, converging after each."""
+    """Apply the input, the edits by hand and then each update, converging after each."""
     cluster = _Cluster(run, settings, World.of([KNATIVE_AUTOSCALER]))
     objects = comparison.parse_documents(run.case["input"])
     if run.case.get("shipped"):
@@ -45,6 +45,9 @@ def run_case(run: CaseRun, settings: Settings) -> Result:
         for obj in step:
             cluster.put(obj)
         cluster.settle()
+        for edit in run.case.get("hand_edits", ()) if step is objects else ():
+            cluster.edit(edit)
+            cluster.settle()
     stored = next(iter(cluster.world.list(ISVC)), None)
     return Result(cluster.world, cluster.faults, tuple(cluster.steps.values()), stored=stored)
 
@@ -74,6 +77,16 @@ class _Cluster:
                 [self._add_server_fields(after.stored[ref], stored.get(ref))]
             )
 
+    def edit(self, edit: Raw) -> None:
+        """Apply a JSON merge patch to a generated object."""
+        [stored] = [
+            obj
+            for obj in self.world
+            if (obj["kind"], obj["metadata"]["name"]) == (edit["kind"], edit["name"])
+            and not is_alias(obj)
+        ]
+        self.world = self.world.overlay([_apply_merge_patch(stored, edit["patch"])])
+
     def _add_server_fields(self, new: Raw, old: Raw | None) -> Raw:
         """Add the creation time and status that an API server preserves."""
         self.created += 1
@@ -100,6 +113,14 @@ class _Cluster:
             if self.world is before:
                 return
         raise AssertionError(f"not converged after {MAX_PASSES} passes")
+
+
+def _apply_merge_patch(target: Any, patch: Any) -> Any:
+    if not isinstance(patch, dict):
+        return patch
+    target = target if isinstance(target, dict) else {}
+    merged = {key: _apply_merge_patch(target.get(key), value) for key, value in patch.items()}
+    return {key: value for key, value in {**target, **merged}.items() if value is not None}
 
 
 def mark_ready(world: World) -> Iterable[Raw]:

@@ -11,11 +11,10 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.source import scaling
 from ingressctl.core.world import Kind, World
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
-from tests.cases import admission_stage, comparison, graph_stage, hpa_defaults, select_stage
+from tests.cases import admission_stage, comparison, graph_stage, render_stage, select_stage
 from tests.cases.case_loader import CaseRun
 from tests.cases.results import Result
 
@@ -119,11 +118,7 @@ def run_select(run: CaseRun) -> Result:
 
 
 def run_render(run: CaseRun) -> Result:
-    """Run the `select` stage and keep only the autoscalers for comparison."""
-    result = run_select(run)
-    autoscalers = (obj for kind in scaling.KINDS for obj in result.world.list(kind))
-    result.objects = [hpa_defaults.apply_defaults(obj) for obj in autoscalers]
-    return result
+    return render_stage.run_case(run, replace(settings_of(run), write=EVERYTHING))
 
 
 def run_reconcile(run: CaseRun) -> Result:

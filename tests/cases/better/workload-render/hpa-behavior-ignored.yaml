@@ -1,31 +1,100 @@
 reason: |
   W9: the behavior is sent as it is written; what it leaves out the API server fills in.
 expected: |
-  apiVersion: autoscaling/v2
-  kind: HorizontalPodAutoscaler
+  apiVersion: apps/v1
+  kind: Deployment
   metadata:
-    name: foo-predictor
-    namespace: default
+    annotations:
+      serving.kserve.io/deploymentMode: Standard
     labels:
       app: isvc.foo-predictor
       component: predictor
       serving.kserve.io/inferenceservice: foo
+    name: foo-predictor
+    namespace: default
+  spec:
+    progressDeadlineSeconds: 600
+    revisionHistoryLimit: 10
+    selector:
+      matchLabels:
+        app: isvc.foo-predictor
+    strategy:
+      rollingUpdate:
+        maxSurge: 25%
+        maxUnavailable: 25%
+      type: RollingUpdate
+    template:
+      metadata:
+        annotations:
+          serving.kserve.io/deploymentMode: Standard
+        labels:
+          app: isvc.foo-predictor
+          component: predictor
+          serving.kserve.io/inferenceservice: foo
+        name: foo-predictor
+        namespace: default
+      spec:
+        containers:
+        - env:
+          - name: INFERENCE_SERVICE_NAME
+            value: foo
+          image: example/server:1
+          imagePullPolicy: IfNotPresent
+          name: kserve-container
+          readinessProbe:
+            failureThreshold: 3
+            periodSeconds: 10
+            successThreshold: 1
+            tcpSocket:
+              port: 8080
+            timeoutSeconds: 1
+          resources: {}
+  ---
+  apiVersion: v1
+  kind: Service
+  metadata:
     annotations:
       serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+    name: foo-predictor
+    namespace: default
   spec:
-    scaleTargetRef:
-      kind: Deployment
-      name: foo-predictor
-      apiVersion: apps/v1
-    minReplicas: 1
-    maxReplicas: 4
-    metrics:
-    - type: Resource
-      resource:
-        name: cpu
-        target:
-          type: Utilization
-          averageUtilization: 60
+    ports:
+    - name: foo-predictor
+      port: 80
+      protocol: TCP
+      targetPort: 8080
+    selector:
+      app: isvc.foo-predictor
+  ---
+  apiVersion: autoscaling/v2
+  kind: HorizontalPodAutoscaler
+  metadata:
+    annotations:
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+    name: foo-predictor
+    namespace: default
+  spec:
     behavior:
       scaleDown:
         stabilizationWindowSeconds: 600
+    maxReplicas: 4
+    metrics:
+    - resource:
+        name: cpu
+        target:
+          averageUtilization: 60
+          type: Utilization
+      type: Resource
+    minReplicas: 1
+    scaleTargetRef:
+      apiVersion: apps/v1
+      kind: Deployment
+      name: foo-predictor

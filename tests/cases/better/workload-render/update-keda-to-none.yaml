@@ -1,3 +1,75 @@
 reason: |
   W28: the autoscaler of the former class is deleted.
-expected: ''
+expected: |
+  apiVersion: apps/v1
+  kind: Deployment
+  metadata:
+    annotations:
+      serving.kserve.io/autoscalerClass: none
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+    name: foo-predictor
+    namespace: default
+  spec:
+    progressDeadlineSeconds: 600
+    replicas: 2
+    revisionHistoryLimit: 10
+    selector:
+      matchLabels:
+        app: isvc.foo-predictor
+    strategy:
+      rollingUpdate:
+        maxSurge: 25%
+        maxUnavailable: 25%
+      type: RollingUpdate
+    template:
+      metadata:
+        annotations:
+          serving.kserve.io/autoscalerClass: none
+          serving.kserve.io/deploymentMode: Standard
+        labels:
+          app: isvc.foo-predictor
+          component: predictor
+          serving.kserve.io/inferenceservice: foo
+        name: foo-predictor
+        namespace: default
+      spec:
+        containers:
+        - env:
+          - name: INFERENCE_SERVICE_NAME
+            value: foo
+          image: example/server:1
+          imagePullPolicy: IfNotPresent
+          name: kserve-container
+          readinessProbe:
+            failureThreshold: 3
+            periodSeconds: 10
+            successThreshold: 1
+            tcpSocket:
+              port: 8080
+            timeoutSeconds: 1
+          resources: {}
+  ---
+  apiVersion: v1
+  kind: Service
+  metadata:
+    annotations:
+      serving.kserve.io/autoscalerClass: none
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+    name: foo-predictor
+    namespace: default
+  spec:
+    ports:
+    - name: foo-predictor
+      port: 80
+      protocol: TCP
+      targetPort: 8080
+    selector:
+      app: isvc.foo-predictor

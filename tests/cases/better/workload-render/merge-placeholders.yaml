@@ -1,0 +1,118 @@
+reason: |
+  W7: a placeholder may contain quotes.
+expected: |
+  apiVersion: apps/v1
+  kind: Deployment
+  metadata:
+    annotations:
+      internal.serving.kserve.io/storage-initializer-sourceuri: s3://bucket/model
+      note: hi
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+      team: crm
+    name: foo-predictor
+    namespace: default
+  spec:
+    progressDeadlineSeconds: 600
+    revisionHistoryLimit: 10
+    selector:
+      matchLabels:
+        app: isvc.foo-predictor
+    strategy:
+      rollingUpdate:
+        maxSurge: 25%
+        maxUnavailable: 25%
+      type: RollingUpdate
+    template:
+      metadata:
+        annotations:
+          internal.serving.kserve.io/storage-initializer-sourceuri: s3://bucket/model
+          note: hi
+          serving.kserve.io/deploymentMode: Standard
+        labels:
+          app: isvc.foo-predictor
+          component: predictor
+          serving.kserve.io/inferenceservice: foo
+          team: crm
+        name: foo-predictor
+        namespace: default
+      spec:
+        containers:
+        - args:
+          - --n=foo
+          - --ns=default
+          - --l=crm
+          - --a=hi
+          - --m=
+          - --own=foo
+          env:
+          - name: X
+            value: foo
+          - name: INFERENCE_SERVICE_NAME
+            value: foo
+          image: example/server:1
+          imagePullPolicy: IfNotPresent
+          name: kserve-container
+          readinessProbe:
+            failureThreshold: 3
+            periodSeconds: 10
+            successThreshold: 1
+            tcpSocket:
+              port: 8080
+            timeoutSeconds: 1
+  ---
+  apiVersion: v1
+  kind: Service
+  metadata:
+    annotations:
+      internal.serving.kserve.io/storage-initializer-sourceuri: s3://bucket/model
+      note: hi
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+      team: crm
+    name: foo-predictor
+    namespace: default
+  spec:
+    ports:
+    - name: foo-predictor
+      port: 80
+      protocol: TCP
+      targetPort: 8080
+    selector:
+      app: isvc.foo-predictor
+  ---
+  apiVersion: autoscaling/v2
+  kind: HorizontalPodAutoscaler
+  metadata:
+    annotations:
+      internal.serving.kserve.io/storage-initializer-sourceuri: s3://bucket/model
+      note: hi
+      serving.kserve.io/deploymentMode: Standard
+    labels:
+      app: isvc.foo-predictor
+      component: predictor
+      serving.kserve.io/inferenceservice: foo
+      team: crm
+    name: foo-predictor
+    namespace: default
+  spec:
+    behavior: {}
+    maxReplicas: 1
+    metrics:
+    - resource:
+        name: cpu
+        target:
+          averageUtilization: 80
+          type: Utilization
+      type: Resource
+    minReplicas: 1
+    scaleTargetRef:
+      apiVersion: apps/v1
+      kind: Deployment
+      name: foo-predictor

@@ -97,6 +97,8 @@ spec:
                       type: string
                   type: object
                 type: array
+              supportsMultiModelDownload:
+                type: boolean
               workloadType:
                 enum:
                 - initContainer

@@ -9,7 +9,13 @@ from typing import Any, NamedTuple
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli.output import printer_columns
-from ingressctl.plan.describe import ready_state, rollout_state, route_rows, tag_routes
+from ingressctl.plan.describe import (
+    load_failures,
+    ready_state,
+    rollout_state,
+    route_rows,
+    tag_routes,
+)
 from ingressctl.plan.describe.inspector import Description, FieldManager
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -54,7 +60,9 @@ def format_headline(description: Description) -> str:
         )
         return f"{description.ref} is not ready: {detail or 'no reason reported'}"
     if description.node.state.status == "True":
-        return f"{description.ref} is ready"
+        failure = load_failures.find_load_failure(description.obj)
+        but = f", but its latest model is not: {failure.text}" if failure else ""
+        return f"{description.ref} is ready{but}"
     return f"{description.ref} does not report readiness; no problems found"
 
 

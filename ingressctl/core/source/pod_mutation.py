@@ -9,7 +9,11 @@ from typing import Protocol
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import Resource
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.permissions import Feature
 from ingressctl.core.world import World
+
+PODS: Feature = "pods"
+"""The feature of an installation that serves the pod webhook."""
 
 Fetched = Mapping[Ref, Raw | None]
 """Objects that were read on demand for one pod. None means that the object does not exist."""

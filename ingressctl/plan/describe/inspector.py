@@ -26,6 +26,7 @@ from ingressctl.plan import registry
 from ingressctl.plan.apply.safe_pruning import list_read_scopes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import (
+    load_failures,
     owner_chain,
     ready_state,
     rollout_state,
@@ -260,11 +261,15 @@ def _find_cause(
 ) -> RootCause | None:
     """Return the root cause if the object is not ready.
 
-    A failed descendant takes precedence, then a reconcile or check error, then a pending object.
+    A model that failed to load takes precedence, then a failed descendant, then a reconcile or
+    check error, then a pending object.
     """
     found = owner_chain.find_root_cause(node)
     if found is None and (node.state.status == "True" or result is None):
         return None
+    if load_failure := load_failures.find_load_failure(node.obj or {}):
+        hint = _suggest_next_step(found) if found else ""
+        return RootCause(node.ref, load_failure.reason, load_failure.message, hint)
     failed = found is not None and found.state.status == "False" and found.ref != node.ref
     if found is not None and (failed or is_partial):
         return _to_cause(found)

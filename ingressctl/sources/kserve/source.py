@@ -6,23 +6,37 @@ from typing import Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw
-from ingressctl.core.kinds import CONFIG_MAP, Resource
+from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, Resource
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Cell, Column, build_status_cell
 from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
+from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.canary_edits import actions
-from ingressctl.sources.kserve.checks import runner
+from ingressctl.sources.kserve.checks import replacement, runner
 from ingressctl.sources.kserve.common import additional_hosts
 from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
 from ingressctl.sources.kserve.inferenceservice import claims, inference_paths, reconcile, views
+from ingressctl.sources.kserve.pods import ca_bundle, download_failures, mutator, names
 
 _GROUP = "serving.kserve.io"
 _SERVICES = Resource(*inferenceservices.KIND, "inferenceservices", ("v1beta1",))
 _GRAPHS = Resource(*inferencegraphs.KIND, "inferencegraphs", ("v1alpha1",))
+_COLLECTORS = Resource(*COLLECTOR, "opentelemetrycollectors", ("v1beta1",))
+
+_POD_PERMISSIONS = (
+    *(PolicyRule("", item.plural, ("get",), (PODS,)) for item in mutator.MUTATOR.fetches),
+    PolicyRule("", "configmaps", ("create", "patch"), (PODS,), names=(ca_bundle.COPY,)),
+    permissions.allow_read(Resource(*POD, "pods", ("v1",)), PODS, WORKLOADS),
+    permissions.allow_read(_COLLECTORS, PODS, WORKLOADS),
+    permissions.allow_write(_COLLECTORS, PODS, WORKLOADS),
+    # For removing KServe's finalizer.
+    PolicyRule(_GROUP, _SERVICES.plural, ("patch",), (PODS, WORKLOADS, WRITES)),
+)
 
 
 def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
@@ -46,7 +60,7 @@ def _list_canary_services(obj: Raw, reads: Reads) -> set[str]:
 INFERENCE_SERVICE = Source(
     resource=_SERVICES,
     reconcile=reconcile.reconcile,
-    permissions=permissions.allow_reconcile(_SERVICES),
+    permissions=(*permissions.allow_reconcile(_SERVICES), *_POD_PERMISSIONS),
     short_names=("isvc",),
     related=(
         Resource(_GROUP, "ServingRuntime", "servingruntimes", ("v1alpha1",)),
@@ -65,10 +79,14 @@ INFERENCE_SERVICE = Source(
             namespaced=False,
         ),
     ),
+    watch_labels={POD: names.SERVICE_LABEL},
+    cache_transforms={POD: download_failures.trim_pod},
+    unsupported=replacement.KSERVE_ONLY,
+    pod_mutator=mutator.MUTATOR,
     claimant=claims.CLAIMANT,
     list_canary_services=_list_canary_services,
     find_current_hosts=additional_hosts.find_current_hosts,
-    checks=(runner.check,),
+    checks=(runner.check, replacement.check),
     check_manifest=runner.check_fields,
     admission=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
     find_spec_errors=admission.find_service_errors,

@@ -20,6 +20,7 @@ class Spec(StrictModel):
 
     container: Container
     supportedUriFormats: list[SupportedUriFormat]
+    supportsMultiModelDownload: bool | None = None
     workloadType: Literal["initContainer", "localModelDownloadJob"] | None = None
 
 

@@ -13,6 +13,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import passes
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
+from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
@@ -45,11 +46,21 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = ("serving.knative.dev", "Service")
+KSERVE_FINALIZER = "inferenceservice.finalizers"
+"""Blocks the deletion of a service that KServe has seen. ingressctl never adds it."""
 DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
+    outcome = _reconcile(obj, reads, now)
+    replaces_kserve = "workloads" in reads.settings.write and not reads.settings.beside_kserve
+    if replaces_kserve and obj["metadata"].get("deletionTimestamp"):
+        return replace(outcome, finalizers=Finalizers(remove=(KSERVE_FINALIZER,)))
+    return outcome
+
+
+def _reconcile(obj: Raw, reads: Reads, now: datetime) -> Outcome:
     try:
         service = views.get_view(obj, reads.world)
         config = configuration.load(reads)

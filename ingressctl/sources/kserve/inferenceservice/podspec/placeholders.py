@@ -7,6 +7,7 @@ quotes. A compatibility switch renders each string separately.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -15,6 +16,8 @@ from ingressctl.api.refs import MAPPINGS, Raw
 
 _STRINGS = frozenset({"Name", "Namespace"})
 _MAPS = frozenset({"Labels", "Annotations"})
+
+_ESCAPED_QUOTE = re.compile(r'\{\{[^{}]*\\"')
 
 _GO_ORDER = ("name", "image", "command", "args", "workingDir", "ports", "envFrom", "env")
 
@@ -29,6 +32,8 @@ def render(container: Raw, values: Values, *, per_string: bool) -> Raw:
         filled: Raw = _render_strings(container, values)
         return filled
     source = _encode_like_go(container)
+    if _ESCAPED_QUOTE.search(source):
+        raise gotemplate.TemplateError(r'template: container-tmpl:1: unexpected "\\\\" in operand')
     try:
         parsed: Raw = json.loads(_render_text(source, values))
     except gotemplate.UnknownFieldError as error:

@@ -13,6 +13,7 @@ from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations
+from ingressctl.core.kinds import POD
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import (
@@ -26,9 +27,10 @@ from ingressctl.sources.kserve.pods import strategic_merge
 NOT_INHERITED = frozenset(
     (
         "name minReplicas maxReplicas scaleTarget scaleMetric scaleMetricType autoScaling "
-        "deploymentStrategy logger batcher"
+        "deploymentStrategy"
     ).split()
 )
+AGENT_FIELDS = ("logger", "batcher")
 
 
 def select_runtime(
@@ -56,8 +58,10 @@ def select_runtime(
 
 def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
     kept = {key: value for key, value in base.items() if key not in NOT_INHERITED}
-    if _has_own_model(overrides) or not reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
-        kept.pop("storageUris", None)
+    if POD in reads.settings.absent:  # without the pod webhook, no agent is injected
+        kept = drop_agent(kept)
+    if reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
+        kept = _drop_replaced_models(kept, overrides)
     if reads.differs(Switch.REPLACE_PROBE_HANDLER) and kept.get("model") and overrides.get("model"):
         kept["model"] = strategic_merge.drop_replaced_probe_handlers(
             kept["model"], overrides["model"]
@@ -67,9 +71,20 @@ def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
     return strategic_merge.overlay(kept, overrides)
 
 
-def _has_own_model(overrides: Raw) -> bool:
+def drop_agent(predictor: Raw) -> dict[str, Any]:
+    """Return the predictor without its logger and batcher."""
+    return {key: value for key, value in predictor.items() if key not in AGENT_FIELDS}
+
+
+def _drop_replaced_models(base: dict[str, Any], overrides: Raw) -> dict[str, Any]:
+    """Let a canary's storageUri replace the stable's storageUris, and the other way round."""
     model = overrides.get("model") or {}
-    return bool(model.get("storageUri")) or strategic_merge.has_storage_path(model)
+    if model.get("storageUri") or strategic_merge.has_storage_path(model):
+        return {key: value for key, value in base.items() if key != "storageUris"}
+    if overrides.get("storageUris") and base.get("model"):
+        kept = {key: value for key, value in base["model"].items() if key != "storageUri"}
+        return {**base, "model": kept}
+    return base
 
 
 def _drop_runtime(model: Raw) -> dict[str, Any]:

@@ -12,6 +12,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source import scaling
+from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import configuration, visibility
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
@@ -156,6 +157,8 @@ def add_canary(
     )
     if reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
         work = model_mounts.add_storage_uris(scope, work)
+    else:  # KServe injects a canary's agent, but its Service bypasses it
+        work = replace(work, raw=canaries.drop_agent(work.raw))
     _add_standard_objects(
         scope, result, work, fixed=reads.differs(Switch.FIXED_KEDA_CANARY_REPLICAS)
     )

@@ -35,7 +35,7 @@ def list_stale(
         if _is_workload(obj)
         and ref_of(obj).name not in kept
         and _can_prune(obj, scope)
-        and _can_prune_autoscaler(ref_of(obj), desired, scope)
+        and _can_prune_autoscaler(obj, desired, scope)
     ]
     return tuple(sorted(found))
 
@@ -69,16 +69,18 @@ def _can_prune(obj: Raw, scope: ServiceScope) -> bool:
     )
 
 
-def _can_prune_autoscaler(ref: Ref, desired: Collection[Ref], scope: ServiceScope) -> bool:
+def _can_prune_autoscaler(obj: Raw, desired: Collection[Ref], scope: ServiceScope) -> bool:
     """Check the switches for pruning autoscalers. Other kinds always pass.
 
     KServe leaves a removed canary's autoscaler behind. After a class change it also leaves the old
     autoscaler, unless that is an HPA that no ScaledObject replaces.
     """
+    ref = ref_of(obj)
     if ref[:2] not in scaling.KINDS:
         return True
     if all(other.name != ref.name for other in desired):
-        return scope.reads.differs(Switch.PRUNE_CANARY_AUTOSCALERS)
+        is_predictor = labels_of(obj).get(COMPONENT_LABEL, "predictor") == "predictor"
+        return not is_predictor or scope.reads.differs(Switch.PRUNE_CANARY_AUTOSCALERS)
     replaced = ref._replace(group=SCALED_OBJECT[0], kind=SCALED_OBJECT[1]) in desired
     return scope.reads.differs(Switch.PRUNE_REPLACED_AUTOSCALERS) or (
         ref[:2] == HPA and not replaced

@@ -65,7 +65,7 @@ class IstioAdapter:
                     )
                 )
             ),
-            findings=(*public.findings, *_report_exposed_hosts(ingress, names, reads)),
+            findings=tuple(_report_exposed_hosts(ingress, names, reads)),
         )
 
     def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:

@@ -147,7 +147,7 @@ def _parse_legacy_keys(
 def _build_gateway(key: str, entry: _Entry) -> ConfiguredGateway:
     if not (entry.namespace and entry.name):
         raise _invalid(key, "needs the namespace and name of a Gateway")
-    if problem := dns.fqdn_fault(entry.service):
+    if problem := dns.fqdn_fault(entry.service.lower()):
         raise _invalid(key, f"needs a service such as NAME.NAMESPACE.svc.cluster.local: {problem}")
     selector = entry.label_selector.compile() if entry.label_selector else None
     return ConfiguredGateway(f"{entry.namespace}/{entry.name}", entry.service, selector)

@@ -10,7 +10,6 @@ from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Reads
 
 
@@ -22,7 +21,6 @@ class Credential:
     copy_name: str
     wildcard_hosts: tuple[str, ...] = ()
     """The names in a wildcard certificate, which one Gateway serves for all KIngresses."""
-    finding: Finding | None = None
 
     def locate(self, namespace: str) -> Ref:
         """Return the Secret that a gateway in `namespace` reads: the original or a copy."""
@@ -48,12 +46,9 @@ def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reads: Reads
     try:
         hosts = _read_hosts(secret, reads)
     except certificates.CertificateError as error:
-        if not _is_copied(exclusive, namespaces, reads):
-            raise _invalid(ref, error) from None
-        # Refusing it would protect nothing. This also lets redacted dumps be previewed.
-        name = f"{ref.namespace}/{ref.name}"
-        finding = Finding.of("IC4502", ingress.owner.ref, secret=name, problem=str(error))
-        return Credential(secret, exclusive.copy_name, finding=finding)
+        if _is_copied(exclusive, namespaces, reads):
+            return exclusive  # refusing it protects nothing, and a dump may have been redacted
+        raise _invalid(ref, error) from None
     if not hosts[0].startswith("*."):
         return exclusive
     return Credential(secret, f"{ref.namespace}--{ref.name}-wildcard", hosts)

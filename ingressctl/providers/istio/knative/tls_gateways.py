@@ -17,7 +17,6 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import TranslationError, read_config
-from ingressctl.core.outcome import Finding
 from ingressctl.core.shared_objects import SharedObject
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import emit
@@ -36,7 +35,6 @@ class TlsGateways:
     owned: list[Raw] = field(default_factory=list)
     wildcards: list[Raw] = field(default_factory=list)
     copies: dict[Ref, SharedObject] = field(default_factory=dict)
-    findings: list[Finding] = field(default_factory=list)
 
     @property
     def gateways(self) -> list[Raw]:
@@ -70,7 +68,7 @@ def build_public(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGat
     exclusive = [
         (one, loaded[one.secret]) for one in entries if not loaded[one.secret].wildcard_hosts
     ]
-    result = TlsGateways(findings=[item.finding for item in loaded.values() if item.finding])
+    result = TlsGateways()
     for service in _get_services(config.external, reads):
         servers = _build_tls_servers(ingress, EXTERNAL, exclusive, service, result)
         if servers := servers + _build_http_servers(ingress, reads):

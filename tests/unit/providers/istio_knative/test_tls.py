@@ -104,11 +104,11 @@ def test_a_broken_rotation_is_not_copied():
         translate(SECURE, *deploy(secret(), SECURE), with_data(crt="YQ=="))
 
 
-def test_a_broken_secret_that_is_already_in_use_is_only_reported():
+def test_a_broken_secret_that_is_already_in_use_does_not_freeze_the_routes():
     broken = with_data(crt="YQ==")
     (copy,) = list_written(translate(SECURE, secret()), "Secret")
     translation = translate(SECURE, broken, {**copy, "data": broken["data"]})
-    assert [finding.code for finding in translation.findings] == ["IC4502"]
+    assert (443, HOST, "iris-u1") in list_servers(translation)
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,1 @@
+"""Let Knative's activator and autoscaler address a revision's pods through an Istio mesh."""

@@ -924,13 +924,6 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "add a local gateway to config-istio, or turn on istio-skip-unbound-rules",
     ),
     FindingDefinition(
-        "IC4502",
-        "warning",
-        "unreadable certificate in use",
-        "the gateway already uses a copy of Secret {secret}, which is invalid: {problem}",
-        "replace the certificate and key, unless they were redacted from this input",
-    ),
-    FindingDefinition(
         "IC4201",
         "error",
         "host served for another owner",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
 
@@ -144,6 +144,10 @@ def _drop_public_groups(route: Route) -> Route:
     )
 
 
+ReportRejection = Callable[[Ref, str], Mapping[str, Any]]
+"""Return the owner's status, given a rejected object and the API server's message."""
+
+
 class Outcome(Value, frozen=True):
     """The result of one reconcile.
 
@@ -177,6 +181,8 @@ class Outcome(Value, frozen=True):
     probes: tuple[ProbeRequest, ...] = ()
     shared: SharedChanges = SharedChanges()
     finalizers: Finalizers = Finalizers()
+    report_rejection: ReportRejection | None = None
+    """Replaces the default report, in `answers_for`, of a write that the API server rejects."""
 
 
 def unreadable(fault: FieldTypeError, keep: Keep) -> Outcome:

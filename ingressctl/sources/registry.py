@@ -12,12 +12,14 @@ from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
 from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.kserve import source as kserve
+from ingressctl.sources.pod_addressability import source as pod_addressability
 
 SOURCES: tuple[Source, ...] = (
     kserve.INFERENCE_SERVICE,
     kserve.INFERENCE_GRAPH,
     knative.SERVICE,
     kingress.INGRESS,
+    pod_addressability.SERVERLESS_SERVICE,
 )
 """All sources, in the order in which a simulation reconciles them."""
 

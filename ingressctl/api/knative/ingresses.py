@@ -206,13 +206,7 @@ def get_generation(obj: Raw) -> int:
 
 def parse(obj: Raw) -> KIngress:
     """Return the view of a KIngress. Raises IngressTypeError."""
-    try:
-        spec = msgspec.convert(_normalize(obj.get("spec") or {}), Spec)
-    except msgspec.ValidationError as error:
-        problem, _, path = str(error).partition(" - at `$")
-        raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
-    spec = msgspec.structs.replace(spec, rules=tuple(map(_default_percents, spec.rules)))
-    owner = owner_of(obj)
+    spec, owner = _parse_spec(obj), owner_of(obj)
     return KIngress(
         owner,
         labels_of(obj),
@@ -226,6 +220,14 @@ def parse(obj: Raw) -> KIngress:
     )
 
 
+def parse_rules(obj: Raw) -> tuple[Rule, ...]:
+    """Return the rules of a KIngress, or none if it is malformed."""
+    try:
+        return _parse_spec(obj).rules
+    except IngressTypeError:
+        return ()
+
+
 def compute_hash(spec: Spec, ref: Ref) -> str:
     """Return Knative's digest of a spec: SHA-256 of its Go JSON, namespace and name."""
     text = msgspec.json.encode(spec, order="deterministic").replace(b'{"hosts":[],', b"{")
@@ -237,6 +239,15 @@ def compute_hash(spec: Spec, ref: Ref) -> str:
 def is_probe_path(path: Path) -> bool:
     """Return whether a path matches only probes."""
     return HASH_HEADER in path.headers
+
+
+def _parse_spec(obj: Raw) -> Spec:
+    try:
+        spec = msgspec.convert(_normalize(obj.get("spec") or {}), Spec)
+    except msgspec.ValidationError as error:
+        problem, _, path = str(error).partition(" - at `$")
+        raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
+    return msgspec.structs.replace(spec, rules=tuple(map(_default_percents, spec.rules)))
 
 
 def _normalize(value: Any) -> Any:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
 from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
@@ -113,8 +114,14 @@ def _list_accepted(
 ) -> Iterator[RouteRow]:
     for virtual_host in table.hosts:
         for rule in virtual_host.rules:
-            if include(rule.source):
+            if include(rule.source) and not _is_probe_rule(rule):
                 yield from _expand_rule(table.provider, virtual_host, rule, reads)
+
+
+def _is_probe_rule(rule: TableRule) -> bool:
+    """Knative's readiness probes have a copy of every rule, which serves no user request."""
+    headers = (header for item in rule.matches for header in item.match.headers)
+    return any(header.name.lower() == ingresses.HASH_HEADER.lower() for header in headers)
 
 
 def _expand_rule(

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
@@ -76,6 +77,9 @@ def find(
     node: OwnerNode, rows: Iterable[RouteRow], world: World, progress: Progress | None = None
 ) -> tuple[TrafficSplit, ...]:
     """Return the traffic splits of an object or of the Knative Services it owns."""
+    if node.obj is not None and node.ref[:2] == ingresses.KIND:
+        shares = tuple(_list_ingress_shares(node.obj, world))
+        return (TrafficSplit(node.ref, shares),) if shares else ()
     knative_splits = tuple(
         TrafficSplit(item.ref, tuple(_list_knative_shares(item.obj, world)))
         for item in node.walk()
@@ -91,6 +95,17 @@ def find(
         _list_standard_shares(service, tuple(rows), world, progress)
     )
     return (TrafficSplit(node.ref, shares),)
+
+
+def _list_ingress_shares(obj: Raw, world: World) -> Iterator[Share]:
+    """Yield the backends of a KIngress's default path. They are served once it is Ready."""
+    paths = (path for rule in ingresses.parse_rules(obj) for path in rule.paths)
+    default = next((path for path in paths if not (path.path or path.headers)), ingresses.Path())
+    for split in default.splits:
+        name, served = split.service_name, split.percent if ingresses.is_ready(obj) else None
+        revision = world.get(Ref(*REVISION, split.service_namespace, name))
+        state = ready_state.get_state(revision or obj)
+        yield Share(name, split.percent, served, state, variant=name, backend=name)
 
 
 def _list_standard_shares(

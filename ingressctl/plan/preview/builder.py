@@ -228,10 +228,13 @@ class _PreviewRun:
         controller = owner_of(obj)
         stored = {ref_of(item): item for item in self.overlay.base.owned(controller)}
         desired = {ref_of(item): item for item in self.after.world.owned(controller)}
+        managed = {ref for ref, item in (stored | desired).items() if self._is_managed(item, owner)}
+        versions = {ref: (stored.get(ref), desired.get(ref)) for ref in managed}
+        for ref in self.steps[owner].written_shared if owner in self.steps else ():
+            versions[ref] = (self.overlay.base.get(ref), self.after.world.get(ref))
         found = (
-            diff.compare(ref, stored.get(ref), desired.get(ref), everything=self.everything)
-            for ref in sorted({*stored, *desired}, key=_get_sort_key)
-            if self._is_managed(desired.get(ref) or stored.get(ref) or {})
+            diff.compare(ref, *versions[ref], everything=self.everything)
+            for ref in sorted(versions, key=_get_sort_key)
         )
         return tuple(change for change in found if change)
 
@@ -241,11 +244,14 @@ class _PreviewRun:
         for owner in owners:
             obj = self.after.world.get(owner)
             generated = self.after.world.owned(owner_of(obj)) if obj else ()
-            found.update((ref_of(item), item) for item in generated if self._is_managed(item))
+            found.update(
+                (ref_of(item), item) for item in generated if self._is_managed(item, owner)
+            )
         return tuple(found[ref] for ref in sorted(found, key=_get_sort_key))
 
-    def _is_managed(self, obj: Raw) -> bool:
-        part = "routes" if is_routing(obj, self.kinds) else "workloads"
+    def _is_managed(self, obj: Raw, owner: Ref) -> bool:
+        own_kinds = self.steps[owner].outcome.route_kinds if owner in self.steps else ()
+        part = "routes" if is_routing(obj, (*self.kinds, *own_kinds)) else "workloads"
         return part in self.settings.write
 
     def collect_findings(self, owners: Iterable[Ref]) -> tuple[Finding, ...]:

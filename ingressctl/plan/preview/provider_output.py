@@ -83,6 +83,7 @@ def render(
 def _list_managed_objects(result: engine.ReconcileResult, settings: Settings) -> Iterator[Raw]:
     if "routes" in settings.write:
         yield from result.emission.objects
+        yield from (item.body for item in result.outcome.shared.objects)
     if "workloads" in settings.write:
         yield from (child.body for child in result.outcome.children)
 

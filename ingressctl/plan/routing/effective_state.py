@@ -48,7 +48,9 @@ def compute(
     overlaid, rejections = dry_run.apply(overlaid, settings)
     only = frozenset(item.ref for item in overlaid.inputs)
     if not only:
-        return EffectiveState(overlaid.world, rejections)
+        stored = engine.Simulation(overlaid.world, (), 0, overlaid.world)
+        tables = proxy_routes.build_tables(stored, settings, providers)
+        return EffectiveState(overlaid.world, rejections, extra_tables=tables)
     simulation = engine.run(overlaid.world, settings, now=now, providers=providers, only=only)
     return EffectiveState(
         simulation.world,

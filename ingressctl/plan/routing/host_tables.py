@@ -13,14 +13,14 @@ from dataclasses import replace
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import list_route_kinds
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request, Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.checks import rule_coverage
-from ingressctl.plan.routing import references
+from ingressctl.plan.routing import knative_ingresses, references
 from ingressctl.plan.routing.host_index import HostIndex
 from ingressctl.sources.knative import domain_mappings, traffic
 from ingressctl.sources.kserve.common import configuration as config
@@ -64,14 +64,17 @@ class HostTables:
 
     @property
     def has_knative(self) -> bool:
-        """Whether the snapshot contains Knative Services."""
-        return bool(self._knative)
+        """Whether the snapshot contains Knative Services or KIngresses."""
+        return bool(self._knative) or self.reads.holds(KNATIVE_INGRESS)
 
     def get_for_host(self, host: str) -> tuple[Table, ...]:
         """Return one table per provider for a lowercase host without a port."""
         if host not in self._tables:
             knative = (obj for obj in self._list_knative_sources() if ref_of(obj).name in host)
-            knative_routes = tuple(obj for _, obj in _emit_knative_routes(knative, self.reads))
+            knative_routes = (
+                *(obj for _, obj in _emit_knative_routes(knative, self.reads)),
+                *knative_ingresses.emit_missing_objects(host, self.reads),
+            )
             by_host = (
                 self._build_table(name, (*index.find(host).values(), *knative_routes))
                 for name, index in self._indexes.items()
@@ -190,13 +193,15 @@ def check_domain_claims(reads: Reads, host: str) -> Iterator[Finding]:
 def _emit_knative_routes(services: Iterable[Raw], reads: Reads) -> Iterator[tuple[Ref, Raw]]:
     """Yield each Knative Service or DomainMapping with the object net-istio would create.
 
-    Services whose VirtualService already exists are skipped.
+    Services whose KIngress or VirtualService already exists are skipped.
     """
     emitter = reads.providers.get("istio")
     if emitter is None:
         return
     for service in services:
         ref = ref_of(service)
+        if knative_ingresses.find_provider(ref, reads):
+            continue
         build = traffic.build_route if ref[:2] == KNATIVE_SERVICE else domain_mappings.build_route
         try:
             route = build(service, reads=reads)

@@ -6,7 +6,7 @@ where the Knative Service's traffic split selects a revision.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
@@ -22,6 +22,7 @@ from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.sources.knative import traffic
 
@@ -59,9 +60,12 @@ def compute_routes(
     unadmitted = overlaid.world
     overlaid, rejections = dry_run.apply(overlaid, settings)
     settings = replace(settings, fresh=settings.fresh | overlaid.fresh)
-    simulation = engine.run(overlaid.world, settings, now=now, providers=providers)
+    world = knative_ingresses.move_to_provider(overlaid.world, provider, providers)
+    simulation = engine.run(world, settings, now=now, providers=providers)
     errors = [(result.ref, error) for result in simulation.steps for error in result.errors]
-    emissions = _collect_emissions(simulation, settings, providers[provider], providers, errors)
+    reads = Reads(simulation.world, settings, providers=providers)
+    emissions = {result.ref: result.emission for result in simulation.steps}
+    emissions.update(_emit_knative_routes(reads, providers[provider], errors))
     findings = (
         *inputs.check_objects(unadmitted),
         *(finding for result in simulation.steps for finding in result.findings),
@@ -101,39 +105,56 @@ def find_unsupported_features(
 
 
 def build_tables(
-    simulation: engine.Simulation, settings: Settings, providers: Mapping[str, Provider]
-) -> tuple[Table, ...]:
-    """Return the route tables of providers that create no Kubernetes objects."""
-    used = sorted(
-        {result.outcome.provider for result in simulation.steps if result.emission.routes}
-    )
-    reads = Reads(simulation.world, settings, providers=providers)
-    return tuple(_build_table(providers[name], simulation, reads) for name in used)
-
-
-def _build_table(provider: Provider, simulation: engine.Simulation, reads: Reads) -> Table:
-    emissions = _collect_emissions(simulation, reads.settings, provider, reads.providers, [])
-    return provider.read(provider.merge(emissions.values()).objects, reads=reads)
-
-
-def _collect_emissions(
     simulation: engine.Simulation,
     settings: Settings,
-    provider: Provider,
     providers: Mapping[str, Provider],
-    errors: list[tuple[Ref, Fault]],
-) -> dict[Ref, Emission]:
-    """Return the provider's output for every owner, including Knative Services."""
+    followed: Container[Ref] | None = None,
+) -> tuple[Table, ...]:
+    """Return the route tables of providers that create no Kubernetes objects.
+
+    `followed` limits the KIngresses that replace the model of their Knative Service.
+    """
     reads = Reads(simulation.world, settings, providers=providers)
-    found = {result.ref: result.emission for result in simulation.steps if result.emission.routes}
-    return {**found, **dict(_emit_knative_routes(reads, provider, errors))}
+    steps = {result.ref: result for result in simulation.steps}
+    reconciled = ((one.outcome.provider, ref, one.emission) for ref, one in steps.items())
+    by_provider: dict[str, dict[Ref, Emission]] = {}
+    for name, ref, emission in (*reconciled, *knative_ingresses.emit_proxy_routes(reads, steps)):
+        if emission.routes:
+            emissions = by_provider.setdefault(name, {})
+            if not knative_ingresses.is_modelled(ref, reads, followed):
+                emissions[ref] = emission
+    return tuple(
+        _build_table(providers[name], emissions, reads, followed)
+        for name, emissions in sorted(by_provider.items())
+    )
+
+
+def _build_table(
+    provider: Provider,
+    emissions: Mapping[Ref, Emission],
+    reads: Reads,
+    followed: Container[Ref] | None,
+) -> Table:
+    modelled = dict(_emit_knative_routes(reads, provider, [], followed))
+    return provider.read(
+        provider.merge((*emissions.values(), *modelled.values())).objects, reads=reads
+    )
 
 
 def _emit_knative_routes(
-    reads: Reads, provider: Provider, errors: list[tuple[Ref, Fault]]
+    reads: Reads,
+    provider: Provider,
+    errors: list[tuple[Ref, Fault]],
+    followed: Container[Ref] | None = None,
 ) -> Iterator[tuple[Ref, Emission]]:
-    """Yield the routes of every Knative Service that has a revision."""
+    """Yield the routes of every Knative Service that has a revision and no KIngress.
+
+    The provider that --provider selects also routes those whose KIngress another gateway serves.
+    """
     for obj in reads.world.list(KNATIVE_SERVICE):
+        other = knative_ingresses.find_provider(ref_of(obj), reads, followed)
+        if other == provider.name or (other and reads.settings.provider != provider.name):
+            continue
         try:
             route = traffic.build_route(obj, reads=reads)
         except (naming.NameFault, configmaps.ConfigError) as error:

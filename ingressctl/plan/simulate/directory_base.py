@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 
-from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
@@ -41,7 +41,7 @@ def add_generated_routes(
     """
     inputs = {ref_of(obj): obj for obj in written}
     simulation = _simulate(base, inputs, settings, now, providers, whole=whole, is_complete=False)
-    kinds = registry.list_routing_kinds(providers)
+    kinds = _list_route_kinds(simulation, providers)
     routes = (obj for obj in _list_generated(simulation, base, inputs) if is_routing(obj, kinds))
     return base.overlay((*_adopt_routes(simulation, base), *routes)) if simulation.steps else base
 
@@ -70,7 +70,7 @@ def deploy_base(
         for item in overlaid.inputs
         if revision_history.is_canary_step(item.before, item.obj)
     )
-    kinds = registry.list_routing_kinds(providers)
+    kinds = _list_route_kinds(simulation, providers)
     # The simulation never updates workloads that KServe manages, but it creates missing ones.
     outdated = frozenset(
         ref_of(obj)
@@ -117,6 +117,13 @@ def _simulate(
         providers=providers,
         only=None if is_complete else owners,
     )
+
+
+def _list_route_kinds(
+    simulation: engine.Simulation, providers: Mapping[str, Provider]
+) -> tuple[Kind, ...]:
+    translated = {kind for step in simulation.steps for kind in step.outcome.route_kinds}
+    return (*registry.list_routing_kinds(providers), *translated)
 
 
 def _list_generated(

@@ -53,10 +53,13 @@ def build_report(
     base = preview.overlay.base
     fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
     settings = replace(settings, fresh=fresh)
+    # Knative would rewrite the other KIngresses, which only the model of their Services shows.
+    edited = frozenset(section.ref for section in preview.sections if section.own)
 
     def read(simulation: Simulation) -> RoutingState:
-        tables = proxy_routes.build_tables(simulation, settings, providers)
-        return snapshots.read_state(Reads(simulation.world, settings, providers=providers), tables)
+        tables = proxy_routes.build_tables(simulation, settings, providers, edited)
+        current = Reads(simulation.world, settings, providers=providers)
+        return snapshots.read_state(current, tables, edited)
 
     reads = Reads(base, settings, providers=providers)
     before = snapshots.simulate_base(preview, reads, now)

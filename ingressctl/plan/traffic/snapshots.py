@@ -6,7 +6,7 @@ a proxy. These are derived from the base's own specs, or they would all appear t
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -20,23 +20,31 @@ from ingressctl.core.world import Reads, World
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
+from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import admission_review, engine, workload_updates
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.sources.knative import traffic
 
 
-def read_state(reads: Reads, proxy_tables: tuple[Table, ...]) -> RoutingState:
-    """Read all route tables, including the routes that Knative would create."""
-    if not proxy_tables and (routes := tuple(_emit_knative_routes(reads))):
+def read_state(
+    reads: Reads, proxy_tables: tuple[Table, ...], followed: Container[Ref] | None = None
+) -> RoutingState:
+    """Read all route tables, including the routes that Knative would create.
+
+    `followed` limits the KIngresses that replace the model of their Knative Service.
+    """
+    if not proxy_tables and (routes := tuple(_emit_knative_routes(reads, followed))):
         reads = Reads(reads.world.overlay(routes), reads.settings, providers=reads.providers)
     return RoutingState(route_rows.build_tables(reads, proxy_tables), reads)
 
 
-def _emit_knative_routes(reads: Reads) -> Iterator[Raw]:
+def _emit_knative_routes(reads: Reads, followed: Container[Ref] | None) -> Iterator[Raw]:
     """Yield each Knative Service's VirtualService, replacing a stored one that would be stale."""
     if provider := reads.providers.get("istio"):
         for service in reads.world.list(KNATIVE_SERVICE):
+            if knative_ingresses.find_provider(ref_of(service), reads, followed):
+                continue
             with suppress(naming.NameFault, configmaps.ConfigError):
                 if route := traffic.build_route(service, reads=reads):
                     yield from provider.emit((route,), reads=reads).objects

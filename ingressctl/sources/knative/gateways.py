@@ -13,11 +13,12 @@ from typing import Any
 
 import yaml
 
-from ingressctl.api.knative import network_config
+from ingressctl.api.knative import ingresses, network_config
 from ingressctl.api.refs import Ref
 from ingressctl.core.world import Reads
 
-GATEWAY_API_CLASS = "gateway-api.ingress.networking.knative.dev"
+GATEWAY_API_CLASS = ingresses.expand_class("gateway-api")
+ISTIO_CLASS = ingresses.expand_class("istio")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +32,22 @@ class KnativeGateways:
 def find(reads: Reads) -> KnativeGateways:
     """Return the gateways for the ingress class in config-network."""
     network = reads.config(reads.settings.knative_namespace, "config-network", "ingress-class")
-    if network == GATEWAY_API_CLASS:
+    return _find_for_class(network or "", reads)
+
+
+def find_in_use(reads: Reads) -> KnativeGateways:
+    """Return the gateways of the default class, then those of the classes that KIngresses name."""
+    classes = set(map(ingresses.get_class, reads.list(ingresses.KIND)))
+    named = (name for name in (ISTIO_CLASS, GATEWAY_API_CLASS) if name in classes)
+    found = (find(reads), *(_find_for_class(name, reads) for name in named))
+    return KnativeGateways(
+        tuple(dict.fromkeys(gateway for item in found for gateway in item.public)),
+        tuple(dict.fromkeys(gateway for item in found for gateway in item.local)),
+    )
+
+
+def _find_for_class(ingress_class: str, reads: Reads) -> KnativeGateways:
+    if ingress_class == GATEWAY_API_CLASS:
         return _parse_gateway_api_config(
             _read_configmap("config-gateway", reads), reads.settings.cluster_domain
         )

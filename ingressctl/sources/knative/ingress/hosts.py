@@ -35,7 +35,7 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
     ingress_class = ingresses.get_class(obj)
     hosts = dict.fromkeys(
         host
-        for rule in _parse_rules(obj)
+        for rule in ingresses.parse_rules(obj)
         for host in rule.hosts or _ANY_HOST
         if rule.is_local or tenancy.can_claim(host, owner.ref.namespace, reads)
     )
@@ -52,7 +52,7 @@ def list_served_hosts(obj: Raw) -> frozenset[str]:
     """Return the hosts at which a proxy may already serve the KIngress."""
     stored = obj.get("status") or {}
     has_lost = conditions.get_reason(stored, "Ready") == problems.DOMAIN_CONFLICT
-    rules = _parse_rules(obj) if status.was_served(stored) and not has_lost else ()
+    rules = ingresses.parse_rules(obj) if status.was_served(stored) and not has_lost else ()
     return frozenset(host for rule in rules for host in rule.hosts)
 
 
@@ -134,13 +134,6 @@ def _split_rule(rule: Rule, local: frozenset[str]) -> Iterator[Rule]:
         yield replace(rule, hosts=public)
     hidden = tuple(host for host in rule.hosts if host in local)
     yield replace(rule, hosts=hidden, visibility=CLUSTER_LOCAL)
-
-
-def _parse_rules(obj: Raw) -> tuple[Rule, ...]:
-    try:
-        return ingresses.parse(obj).rules
-    except ingresses.IngressTypeError:
-        return ()
 
 
 def _get_claim_key(ingress_class: str, host: str) -> str:

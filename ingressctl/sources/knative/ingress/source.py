@@ -11,7 +11,7 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
-from ingressctl.sources.knative.ingress import hosts, readiness, reconcile
+from ingressctl.sources.knative.ingress import checks, hosts, readiness, reconcile
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
 _SECRETS = Resource(*SECRET, "secrets", ("v1",))
@@ -23,13 +23,10 @@ def _format_class(obj: Raw) -> str:
 
 
 def _format_hosts(obj: Raw) -> str:
-    """Return the public hosts, or the cluster-local ones if there are none."""
-    try:
-        ingress = ingresses.parse(obj)
-    except ingresses.IngressTypeError:
-        return ""
-    public = ingress.list_hosts(ingresses.EXTERNAL)
-    return ",".join(public or ingress.list_hosts(ingresses.CLUSTER_LOCAL))
+    """Return the public hosts, or else the last cluster-local one of each rule, its full name."""
+    rules = ingresses.parse_rules(obj)
+    public = [host for rule in rules if not rule.is_local for host in rule.hosts]
+    return ",".join(dict.fromkeys(public or (host for rule in rules for host in rule.hosts[-1:])))
 
 
 INGRESS = Source(
@@ -45,6 +42,8 @@ INGRESS = Source(
     short_names=("kingress", "king"),
     claimant=hosts.CLAIMANT,
     list_served_hosts=hosts.list_served_hosts,
+    checks=(checks.check_classes,),
+    check_manifest=checks.check_fields,
     columns=(
         "READY",
         "REASON",

@@ -1,0 +1,80 @@
+"""Choose between a stored KIngress and the model of the Knative Service that it belongs to.
+
+The KIngress is what gateways really serve, so it wins. The model remains for Services that have no
+KIngress yet, and for predicting how Knative would rewrite one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping
+from datetime import UTC, datetime
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.world import Reads, World
+from ingressctl.plan.simulate import engine
+
+_ANY_TIME = datetime.fromtimestamp(0, UTC)
+"""The routes of a KIngress do not depend on the time."""
+
+
+def find_provider(source: Ref, reads: Reads, followed: Container[Ref] | None = None) -> str:
+    """Return the provider of a Knative Service's or DomainMapping's KIngress, or "" to model it.
+
+    `followed` limits the KIngresses that count.
+    """
+    ref = Ref(*KNATIVE_INGRESS, source.namespace, source.name)
+    obj = reads.get(ref) if followed is None or ref in followed else None
+    return "" if obj is None else adapters.find_provider(ingresses.get_class(obj), reads)
+
+
+def is_modelled(ingress: Ref, reads: Reads, followed: Container[Ref] | None) -> bool:
+    """Return whether the model of its Knative Service is used in place of a KIngress."""
+    if followed is None or ingress[:2] != KNATIVE_INGRESS or ingress in followed:
+        return False
+    return reads.exists(Ref(*KNATIVE_SERVICE, ingress.namespace, ingress.name))
+
+
+def emit_proxy_routes(reads: Reads, skip: Container[Ref]) -> Iterator[tuple[str, Ref, Emission]]:
+    """Yield the provider and routes of each KIngress whose routes exist only in a proxy."""
+    for obj in reads.list(KNATIVE_INGRESS):
+        name = adapters.find_provider(ingresses.get_class(obj), reads)
+        if name and not reads.providers[name].kinds and ref_of(obj) not in skip:
+            yield name, ref_of(obj), _emit(obj, reads)
+
+
+def emit_missing_objects(host: str, reads: Reads) -> Iterator[Raw]:
+    """Yield the objects of the host's Ready KIngresses if the snapshot lacks them."""
+    for obj in reads.list(KNATIVE_INGRESS):
+        if ingresses.is_ready(obj) and not reads.owned(owner_of(obj)) and _has_host(obj, host):
+            yield from _emit(obj, reads).objects
+
+
+def move_to_provider(world: World, name: str, providers: Mapping[str, Provider]) -> World:
+    """Give one provider the KIngresses of all the others, for commands that choose the gateway."""
+    classes = {key: one.ingress_class for key, one in adapters.list_adapters(providers).items()}
+    moved = [
+        _with_class(obj, classes[name])
+        for obj in world.list(KNATIVE_INGRESS)
+        if name in classes and ingresses.get_class(obj) in classes.values()
+    ]
+    return world.overlay(moved) if moved else world
+
+
+def _with_class(obj: Raw, ingress_class: str) -> Raw:
+    annotations = {**annotations_of(obj), ingresses.CLASS_ANNOTATION: ingress_class}
+    return {**obj, "metadata": {**obj["metadata"], "annotations": annotations}}
+
+
+def _has_host(obj: Raw, host: str) -> bool:
+    return any(host in rule.hosts for rule in ingresses.parse_rules(obj))
+
+
+def _emit(obj: Raw, reads: Reads) -> Emission:
+    reconcile = engine.SOURCES[KNATIVE_INGRESS]
+    return engine.reconcile_one(
+        obj, reconcile, reads.world, reads.settings, now=_ANY_TIME, providers=reads.providers
+    ).emission

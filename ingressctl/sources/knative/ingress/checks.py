@@ -1,0 +1,55 @@
+"""Check KIngresses for mistakes that their reconciler does not see."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats import spelling
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Raw, format_annotation_path, ref_of
+from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas.unknown_fields import FieldTree
+from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext
+
+
+def _build_tree(leaves: str, **children: FieldTree) -> FieldTree:
+    return FieldTree(frozenset((*leaves.split(), *children)), children)
+
+
+_PATH = _build_tree(
+    "appendHeaders path rewriteHost",
+    headers=FieldTree(frozenset(), {}, each=_build_tree("exact")),
+    splits=_build_tree("appendHeaders percent serviceName serviceNamespace servicePort"),
+)
+_FIELDS = unknown_fields.build_object_tree(
+    _build_tree(
+        "httpOption",
+        rules=_build_tree("hosts visibility", http=_build_tree("", paths=_PATH)),
+        tls=_build_tree("hosts secretName secretNamespace"),
+    )
+)
+
+
+def check_fields(obj: Raw) -> Iterator[Finding]:
+    """Report unknown fields. A misspelled `visibility` would make a private host public."""
+    for path, name, known in unknown_fields.find(obj, _FIELDS):
+        guess = f" (did you mean {known}?)" if known else ""
+        yield Finding.of("IC1120", ref_of(obj), path=path, kind="KIngress", name=name, guess=guess)
+
+
+def check_classes(context: CheckContext) -> Iterator[Finding]:
+    """Report the KIngresses that no provider serves and no other adapter has reported on."""
+    known = [one.ingress_class for one in adapters.list_adapters(context.reads.providers).values()]
+    for ref, obj in context.list_objects(ingresses.KIND):
+        name = ingresses.get_class(obj)
+        if name not in known and not obj.get("status"):
+            closest = spelling.suggest(ingresses.expand_class(name), known) if name else ""
+            yield Finding.of(
+                "IC2507",
+                ref,
+                path=format_annotation_path(ingresses.CLASS_ANNOTATION),
+                problem=f"has ingress class {name}" if name else "has no ingress class",
+                classes=closest or f"one of {', '.join(sorted(known))}",
+            )

@@ -381,6 +381,13 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "move the host to a rule with visibility ClusterLocal",
     ),
     FindingDefinition(
+        "IC2507",
+        "warning",
+        "unknown ingress class",
+        "the KIngress {problem}, so ingressctl does not serve it",
+        "set the annotation to {classes}, unless another adapter serves this class",
+    ),
+    FindingDefinition(
         "IC2301",
         "error",
         "cluster-local host on a public gateway",

@@ -23,7 +23,6 @@ DESCENDANT_RESOURCES: tuple[Resource, ...] = (
     Resource(KNATIVE, "Configuration", "configurations", ("v1",)),
     Resource(KNATIVE, "Revision", "revisions", ("v1",)),
     Resource(KNATIVE, "Route", "routes", ("v1",)),
-    Resource(INTERNAL, "Ingress", "ingresses", ("v1alpha1",)),
 )
 
 ALL_RESOURCES: tuple[Resource, ...] = tuple(dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES)))
@@ -49,8 +48,6 @@ SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {
     "cfg": ((KNATIVE, "Configuration"),),
     "config": ((KNATIVE, "Configuration"),),
     "rev": ((KNATIVE, "Revision"),),
-    "king": ((INTERNAL, "Ingress"),),
-    "kingress": ((INTERNAL, "Ingress"),),
 }
 """Short names as the APIs define them (`gw` is Istio's, `gtw` is Gateway API's)."""
 

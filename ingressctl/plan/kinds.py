@@ -26,6 +26,7 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("", "Service", "services", ("v1",)),
     Resource("apps", "Deployment", "deployments", ("v1",)),
     Resource("discovery.k8s.io", "EndpointSlice", "endpointslices", ("v1",)),
+    Resource("networking.k8s.io", "Ingress", "ingresses", ("v1",)),
     *registry.RESOURCES,
     Resource("serving.knative.dev", "DomainMapping", "domainmappings", ("v1beta1", "v1alpha1")),
     Resource(
@@ -55,7 +56,6 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("gateway.networking.x-k8s.io", "XListenerSet", "xlistenersets", ("v1alpha1",)),
     Resource("inference.networking.k8s.io", "InferencePool", "inferencepools", ("v1",)),
     Resource("inference.networking.x-k8s.io", "InferencePool", "inferencepools", ("v1alpha2",)),
-    Resource("networking.k8s.io", "Ingress", "ingresses", ("v1",)),
     Resource("networking.k8s.io", "IngressClass", "ingressclasses", ("v1",), namespaced=False),
     Resource("projectcontour.io", "HTTPProxy", "httpproxies", ("v1",)),
     Resource("autoscaling", "HorizontalPodAutoscaler", "horizontalpodautoscalers", ("v2",)),

@@ -709,6 +709,56 @@ TABLE: tuple[Difference, ...] = (
         "The last good certificate must keep serving.",
     ),
     Difference(
+        (Switch.GATEWAY_API_HTTPS_REDIRECT,),
+        "net-gateway-api ignores httpOption Redirected.",
+        "Public hosts with an HTTPS listener redirect plain HTTP, except for ACME challenges.",
+        "A host that must use HTTPS should not be served in plain text.",
+    ),
+    Difference(
+        (Switch.GATEWAY_API_SYNC_LISTENERS,),
+        "net-gateway-api adds a listener for only the last TLS host of a KIngress, and keeps it "
+        "and its ReferenceGrant after the TLS entry is removed.",
+        "Each TLS host gets a listener. Unused listeners and grants are removed.",
+        "Tag hosts need HTTPS too, and a Gateway has room for only 64 listeners.",
+    ),
+    Difference(
+        (Switch.GATEWAY_API_OMIT_EMPTY_FILTERS,),
+        "net-gateway-api puts a header filter on every backendRef, even an empty one.",
+        "A backendRef has a filter only if it sets headers.",
+        "Some gateways reject empty filters, or any filter on a backendRef.",
+    ),
+    Difference(
+        (Switch.GATEWAY_API_LABEL_GRANTS,),
+        "For a TLS Secret in another namespace, net-gateway-api makes the KIngress the owner of a"
+        " ReferenceGrant there.",
+        "That grant is tracked by labels and deleted by the finalizer.",
+        "The garbage collector deletes an object whose owner is in another namespace.",
+    ),
+    Difference(
+        (Switch.CONTOUR_SAFE_RETRIES,),
+        "net-contour retries twice, even after the backend has received the request.",
+        "Only failed connections and refused streams are retried.",
+        "One request must not run a prediction three times.",
+    ),
+    Difference(
+        (Switch.CONTOUR_PROBE_PATH_BACKENDS,),
+        "net-contour does not wait for the endpoints of a backend whose route has a path.",
+        "It waits for all backends except ACME solvers.",
+        "The first requests to a backend that Envoy has not loaded fail.",
+    ),
+    Difference(
+        (Switch.CONTOUR_ANY_HTTP2_PORT,),
+        "With system-internal-tls, net-contour uses HTTP/2 only if the first port is named http2.",
+        "A port of that name counts in any position.",
+        "gRPC must not depend on the order of a Service's ports.",
+    ),
+    Difference(
+        (Switch.CONTOUR_SPARE_ACME_PATHS,),
+        "With httpOption Redirected, net-contour also redirects ACME HTTP-01 challenges.",
+        "Challenges are served over plain HTTP.",
+        "A certificate must be renewable while HTTPS is broken.",
+    ),
+    Difference(
         (Switch.GRAPH_REJECT_CYCLES,),
         "A cyclic graph is accepted; its first request never ends or crashes the router.",
         "Cycles, including those across graphs, are rejected at admission and router start-up. "
@@ -1074,6 +1124,24 @@ ALWAYS: tuple[Difference, ...] = (
         "selector.",
         "The Service that config-istio names is probed.",
         "An unrelated Service must not decide readiness.",
+    ),
+    Difference(
+        (Switch.GATEWAY_API_UNIQUE_ROUTE_NAMES,),
+        "In net-gateway-api, two rules with the same last host overwrite each other's HTTPRoute.",
+        "The later rule's HTTPRoute gets a number in its name.",
+        "A host can be both public and cluster-local.",
+    ),
+    Difference(
+        (Switch.GATEWAY_API_PROBE_NEW_BACKENDS,),
+        "During an update, net-gateway-api also waits for the old backends and ACME solvers.",
+        "Only the backends that will receive traffic are probed.",
+        "A broken revision must not block its own replacement.",
+    ),
+    Difference(
+        (Switch.CONTOUR_ONE_PROXY_PER_HOST,),
+        "net-contour builds an HTTPProxy again for each rule or short name that repeats a host.",
+        "Each host has one HTTPProxy per class, in which the first rule wins.",
+        "The copies fail to be created or overwrite each other.",
     ),
     Difference(
         (Switch.EXCLUSIVE_OBJECTS,),

@@ -931,6 +931,22 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "add a local gateway to config-istio, or turn on istio-skip-unbound-rules",
     ),
     FindingDefinition(
+    FindingDefinition(
+        "IC4601",
+        "warning",
+        "host has another HTTPS listener",
+        "listener {listener} of the Gateway already has host {host}, so the certificate in "
+        "spec.tls is not used for it",
+        "remove that listener, or the host from spec.tls",
+    ),
+    FindingDefinition(
+        "IC4602",
+        "error",
+        "authorization without TLS",
+        "host {host} has an extension service but no certificate, so Contour rejects its HTTPProxy",
+        "add the host to spec.tls, or remove the extension-service annotation",
+    ),
+    FindingDefinition(
         "IC4201",
         "error",
         "host served for another owner",

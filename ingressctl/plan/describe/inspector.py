@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
@@ -143,7 +144,8 @@ def describe(
 
     `forbidden` lists the kinds that the user may not read. Their absence is not an error.
     """
-    root = owner_chain.find_root(obj, world)
+    # A KIngress is reconciled by itself, although a Knative Service owns it.
+    root = obj if ref_of(obj)[:2] == ingresses.KIND else owner_chain.find_root(obj, world)
     is_live = overlay.is_live(root)
     simulation = engine.run(
         world,
@@ -324,8 +326,23 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
         for entry in holder.get("traffic") or ():
             if entry.get("tag") and entry.get("url"):
                 yield ObjectUrl(str(entry["url"]), f"{name}#{entry['tag']}")
-    if not status.get("url") and ref[:2] != INFERENCE_SERVICE:
+    if ref[:2] == ingresses.KIND:
+        yield from _list_ingress_urls(obj)
+    elif not status.get("url") and ref[:2] != INFERENCE_SERVICE:
         yield from (ObjectUrl(f"http://{row.host}") for row in rows if row.source == ref)
+
+
+def _list_ingress_urls(obj: Raw) -> Iterator[ObjectUrl]:
+    """Yield the public URLs of a KIngress, then the longest host of each cluster-local rule."""
+    try:
+        ingress = ingresses.parse(obj)
+    except ingresses.IngressTypeError:
+        return
+    secure = {host for entry in ingress.tls for host in entry.hosts}
+    for rule in sorted(ingress.rules, key=lambda rule: rule.is_local):
+        for host in sorted(rule.hosts, key=len)[-1:] if rule.is_local else rule.hosts:
+            url = f"{'https' if host in secure else 'http'}://{host}"
+            yield ObjectUrl(url, "in the cluster" if rule.is_local else "")
 
 
 def _list_managers(obj: Raw) -> Iterator[FieldManager]:

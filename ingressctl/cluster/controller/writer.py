@@ -446,12 +446,15 @@ def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
         for finding in result.findings
         if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
     ]
-    new_status = conditions.mark_false(
-        status if status is not None else stored,
-        plan.answers_for,
-        reason=REJECTION_REASONS[causes[0].code],
-        message="; ".join(map(findings.format_message, causes)),
-    )
+    if plan.report_rejection and causes[0].code == "IC7104":
+        new_status = plan.report_rejection(causes[0].refs[0], dict(causes[0].args)["text"])
+    else:
+        new_status = conditions.mark_false(
+            status if status is not None else stored,
+            plan.answers_for,
+            reason=REJECTION_REASONS[causes[0].code],
+            message="; ".join(map(findings.format_message, causes)),
+        )
     new_status = dict(conditions.restore_transition_times(new_status, stored))
     return conditions.stamp_transition_times(
         new_status, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())

@@ -18,7 +18,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, control_annotations, route_status
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import spec_comparison
-from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.outcome import Event, Finding, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.source import scaling
@@ -94,6 +94,7 @@ class WritePlan(Value, frozen=True):
     """Changes to other owners' objects, which follow `stages`."""
     finalizers: Finalizers = Finalizers()
     """The owner's finalizers to add first and to remove last."""
+    report_rejection: ReportRejection | None = None
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""
@@ -165,6 +166,7 @@ def _plan_translated(
         again=result.outcome.again,
         answers_for=result.outcome.answers_for,
         routed=bool(applies),
+        report_rejection=result.outcome.report_rejection,
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime
+from functools import partial
 
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
@@ -58,6 +59,7 @@ class _Reconciler:
             route_kinds=self._adapter.access.owned,
             keep=Keep(everything=True, frozen=True),
             answers_for=status.LOAD_BALANCER_READY,
+            report_rejection=None if self._is_detailed else partial(status.build_write_failed, obj),
         )
 
     def run(self) -> Outcome:

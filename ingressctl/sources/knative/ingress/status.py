@@ -9,7 +9,8 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import conditions
 from ingressctl.core.kingress.adapter import LoadBalancer, Pending, Translation
 from ingressctl.sources.knative.ingress.problems import DOMAIN_CONFLICT, Problem
 
@@ -19,6 +20,7 @@ LOAD_BALANCER_READY = "LoadBalancerReady"
 Status = Mapping[str, Any]
 
 _WAITING = "Waiting for load balancer to be ready"
+_FAILED = ("ReconcileIngressFailed", "Ingress reconciliation failed")
 _CONFLICT = "Ingress rejected: ingress has a conflicting domain with another ingress"
 
 
@@ -72,8 +74,14 @@ def build_rejected(obj: Raw, problem: Problem, *, is_detailed: bool) -> Status:
         failed = _Condition("False", problem.reason, problem.message)
         return _build(obj, failed, _UNKNOWN, failed)
     cause = _Condition("Unknown", problem.reason, problem.message)
-    ready = _Condition("Unknown", "ReconcileIngressFailed", "Ingress reconciliation failed")
-    return _build(obj, cause, _UNKNOWN, ready)
+    return _build(obj, cause, _UNKNOWN, _Condition("Unknown", *_FAILED))
+
+
+def build_write_failed(obj: Raw, rejected: Ref, message: str) -> Status:
+    """Return net-istio's status for an object that the API server rejected."""
+    reason, text = f"Reconcile{rejected.kind}Failed", f"failed to update {rejected.kind}: {message}"
+    configured = _Condition(conditions.get_status(obj.get("status") or {}, CONFIGURED) or "Unknown")
+    return _build(obj, configured, _Condition("False", reason, text), _Condition("False", *_FAILED))
 
 
 def _build(obj: Raw, configured: _Condition, balancer: _Condition, ready: _Condition) -> Status:

@@ -231,6 +231,10 @@ def parse_rules(obj: Raw) -> tuple[Rule, ...]:
 def compute_hash(spec: Spec, ref: Ref) -> str:
     """Return Knative's digest of a spec: SHA-256 of its Go JSON, namespace and name."""
     text = msgspec.json.encode(spec, order="deterministic").replace(b'{"hosts":[],', b"{")
+    for start in (b"[{", b",{"):  # Go writes a split's namespace even if it is empty
+        text = text.replace(
+            start + b'"serviceName"', start + b'"serviceNamespace":"","serviceName"'
+        )
     for char, escape in _GO_ESCAPES:
         text = text.replace(char, escape)
     return hashlib.sha256(text + f"{ref.namespace}{ref.name}".encode()).hexdigest()

@@ -8,6 +8,8 @@ from collections.abc import Iterable
 
 from ingressctl.api.dns import LABEL_LIMIT
 
+CONTOUR_PROBE_DOMAIN = "net-contour.invalid"
+
 _PREFIX_LENGTH = LABEL_LIMIT - 32
 """The characters of a name that remain beside an MD5 digest."""
 

@@ -63,12 +63,13 @@ class Pending(Value, frozen=True):
     """An intermediate step that keeps the KIngress from becoming Ready.
 
     `reason` and `message` override those of the Ready condition. `is_configured` sets the
-    NetworkConfigured condition.
+    NetworkConfigured condition. With `is_failed`, the KIngress is not Ready instead of Unknown.
     """
 
     reason: str = ""
     message: str = ""
     is_configured: bool = False
+    is_failed: bool = False
 
 
 class Translation(Value, frozen=True):

@@ -90,6 +90,8 @@ def enforce_tenant_policy(ingress: KIngress, reads: Reads) -> tuple[KIngress, tu
     """Remove the public hosts and annotations that the namespace may not use."""
     if tenancy.find_policy(ingress.namespace, reads) is None:
         return ingress, ()
+    if _has_only_probe_hosts(ingress):
+        return replace(ingress, annotations=_filter_annotations(ingress, reads)), ()
     public = (rule for rule in ingress.rules if not rule.is_local)
     denied = {
         host: Problem("HostNotAllowed", f"the namespace may not use host {host}", finding)
@@ -109,6 +111,13 @@ def enforce_tenant_policy(ingress: KIngress, reads: Reads) -> tuple[KIngress, tu
     )
     annotations = _filter_annotations(ingress, reads)
     return replace(ingress, rules=rules, tls=tls, annotations=annotations), (*denied.values(),)
+
+
+def _has_only_probe_hosts(ingress: KIngress) -> bool:
+    """Contour's endpoint probes use hosts that name their namespace and never resolve."""
+    suffix = f".{ingress.namespace}.{names.CONTOUR_PROBE_DOMAIN}"
+    parts: tuple[Rule | ingresses.Tls, ...] = (*ingress.rules, *ingress.tls)
+    return all(host.endswith(suffix) for part in parts for host in part.hosts or _ANY_HOST)
 
 
 def _is_allowed(host: str, ingress: KIngress, reads: Reads) -> bool:

@@ -55,6 +55,9 @@ def build_waiting(obj: Raw, pending: Pending | None, detail: str) -> Status:
     )
     if pending is None:
         return _build(obj, _TRUE, waiting, waiting)
+    if pending.is_failed:
+        failed = _Condition("False", pending.reason, pending.message)
+        return _build(obj, _TRUE, failed, failed)
     ready = _Condition("Unknown", pending.reason, pending.message) if pending.reason else waiting
     return _build(obj, _TRUE if pending.is_configured else _UNKNOWN, waiting, ready)
 

@@ -931,7 +931,6 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "add a local gateway to config-istio, or turn on istio-skip-unbound-rules",
     ),
     FindingDefinition(
-    FindingDefinition(
         "IC4601",
         "warning",
         "host has another HTTPS listener",

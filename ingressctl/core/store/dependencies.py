@@ -25,6 +25,9 @@ Labels = tuple[tuple[str, str], ...]
 KindScope = tuple[str, str, str | None]
 """(group, kind, namespace). A namespace of None means all namespaces."""
 
+Selectors = dict[Labels, set[Labels]]
+"""Label selectors by their first label, so that a change is compared with few of them."""
+
 
 class ObjectChange(Value, frozen=True):
     """An object before and after a change. None means that it does not exist.
@@ -45,7 +48,7 @@ class DependencyTracker:
         self._lookups: dict[Dependent, tuple[Lookup, ...]] = {}
         self._dependents: dict[str, dict[Key, dict[Dependent, None]]] = defaultdict(dict)
         """Keyed by a lookup's `what` and `key`. Keys without dependents are removed."""
-        self._selectors: dict[KindScope, set[Labels]] = {}
+        self._selectors: dict[KindScope, Selectors] = {}
         """The label selectors of the recorded list lookups."""
 
     def __len__(self) -> int:
@@ -62,7 +65,8 @@ class DependencyTracker:
         for lookup in new:
             self._dependents[lookup.what].setdefault(lookup.key, {})[dependent] = None
             if lookup.what == "list":
-                self._selectors.setdefault(lookup.key[:3], set()).add(lookup.key[3])
+                selectors = self._selectors.setdefault(lookup.key[:3], {})
+                selectors.setdefault(_get_first_label(lookup), set()).add(lookup.key[3])
 
     def forget(self, dependent: Dependent) -> None:
         """Remove the lookups recorded for `dependent`."""
@@ -108,19 +112,25 @@ class DependencyTracker:
     def _remove_lookup(self, lookup: Lookup) -> None:
         del self._dependents[lookup.what][lookup.key]
         if lookup.what == "list":
-            scope = lookup.key[:3]
-            self._selectors[scope].discard(lookup.key[3])
+            scope, first = lookup.key[:3], _get_first_label(lookup)
+            self._selectors[scope][first].discard(lookup.key[3])
+            if not self._selectors[scope][first]:
+                del self._selectors[scope][first]
             if not self._selectors[scope]:
                 del self._selectors[scope]
 
 
-def _iter_matching_selectors(selectors: Iterable[Labels], change: ObjectChange) -> Iterator[Labels]:
+def _get_first_label(lookup: Lookup) -> Labels:
+    labels: Labels = lookup.key[3]
+    return labels[:1]
+
+
+def _iter_matching_selectors(selectors: Selectors, change: ObjectChange) -> Iterator[Labels]:
     """Yield the selectors that match the object before or after the change."""
-    label_sets = [labels_of(state.decode()).items() for state in (change.old, change.new) if state]
-    for labels in selectors:
-        required = set(labels)
-        if any(required <= items for items in label_sets):
-            yield labels
+    for state in filter(None, (change.old, change.new)):
+        items = labels_of(state.decode()).items()
+        for first in ((), *(((name, str(value)),) for name, value in items)):
+            yield from (labels for labels in selectors.get(first, ()) if set(labels) <= items)
 
 
 def _iter_changed_keys(change: ObjectChange) -> Iterator[str]:

@@ -10,10 +10,11 @@ import bisect
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
 from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
+from ingressctl.core.store.label_index import LabelIndex
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
 from ingressctl.core.world import (
     Claim,
@@ -129,6 +130,7 @@ class ObjectStore(World):
         "_claiming",
         "_held",
         "_hosts",
+        "_labels",
         "_live",
         "_pending",
         "_settings",
@@ -139,6 +141,7 @@ class ObjectStore(World):
     def __init__(self, settings: Settings, claimants: tuple[Claimant, ...] = ()) -> None:
         self._stored = LazyObjectMap()
         self._live = MutableIndex()
+        self._labels = LabelIndex()
         super().__init__(self._stored, self._live)
         self.dependencies = DependencyTracker()
         self.derivations = _TrackedDerivations(self.dependencies)
@@ -155,8 +158,25 @@ class ObjectStore(World):
 
     def preload(self, new: SerializedObject) -> None:
         """Store an object without computing the affected dependents."""
-        self._live.put(self.get_serialized(new.ref), new)
+        old = self.get_serialized(new.ref)
+        self._live.put(old, new)
         self._stored.put(new)
+        if old is not None:
+            self._labels.remove(old)
+        self._labels.add(new)
+
+    def list(
+        self, kind: Kind, namespace: str | None = None, labels: Mapping[str, str] | None = None
+    ) -> tuple[Raw, ...]:
+        """Return the objects of a kind, sorted. The first label is indexed on its first use."""
+        if not labels or namespace is None:
+            return super().list(kind, namespace, labels)
+        label, value = next(iter(labels.items()))
+        if not self._labels.has_label(kind, label):
+            stored = map(self._stored.packed.__getitem__, self.index.list_refs(kind, None))
+            self._labels.add_label(kind, label, stored)
+        found = (self._stored[ref] for ref in self._labels.find(kind, namespace, label, value))
+        return tuple(obj for obj in found if labels.items() <= labels_of(obj).items())
 
     def release_caches(self) -> None:
         """Free the values that were decoded or memoized for the last reconcile only."""
@@ -244,6 +264,7 @@ class ObjectStore(World):
         elif old is not None:
             self._stored.drop(ref)
             self._live.remove(old)
+            self._labels.remove(old)
             flipped = self._find_empty_scopes(ref)
         return ObjectChange(ref, old, new, flipped)
 

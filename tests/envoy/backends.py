@@ -35,10 +35,10 @@ async def route_to(rig, *addresses):
 
 
 @contextlib.asynccontextmanager
-async def serve(handler):
+async def serve(handler, ssl_context=None):
     runner = web.ServerRunner(web.Server(handler, access_log=None), shutdown_timeout=0.1)
     await runner.setup()
-    await web.TCPSite(runner, "127.0.0.1", 0).start()
+    await web.TCPSite(runner, "127.0.0.1", 0, ssl_context=ssl_context).start()
     try:
         yield Address(*runner.addresses[0])
     finally:

@@ -82,14 +82,14 @@ class Gateway:
         self.xds_port, self.port, self.https_port = (claim_port(0) for _ in range(3))
         self.credentials = fleet.issue_certificates()
         self._backend = backend
-        self._options = GatewayOptions(https_port=self.https_port, **options)
+        self.options = GatewayOptions(https_port=self.https_port, **options)
         self.replica = self.admin_socket = None
 
     async def start_replica(self, *objects, routes=(backends.ROUTE,)):
         """Replace the replica with a new one that knows only these objects and routes."""
         if self.replica is not None:
             await self.replica.end()
-        self.replica = fleet.Replica(self.xds_port, self.port, options=self._options)
+        self.replica = fleet.Replica(self.xds_port, self.port, options=self.options)
         self.replica.set_certificates(self.credentials)
         self.replica.put(*fleet.service("m", self._backend), *objects)
         self.replica.set_routes(*routes)
@@ -106,7 +106,11 @@ class Gateway:
             await self.replica.proxies._ensure_server().wait_for_acks()
 
     async def count_draining_chains(self):
-        url = "http://envoy/stats?filter=total_filter_chains_draining|total_listeners_draining"
+        return await self.read_counter("total_filter_chains_draining|total_listeners_draining")
+
+    async def read_counter(self, pattern):
+        """Return the sum of the statistics whose names match."""
+        url = f"http://envoy/stats?filter={pattern}"
         connector = aiohttp.UnixConnector(str(self.admin_socket))
         async with aiohttp.ClientSession(connector=connector) as admin, admin.get(url) as response:
             return sum(int(line.split()[1]) for line in (await response.text()).splitlines())

@@ -70,16 +70,26 @@ def parse_secret(secret: Raw) -> Certificate:
 
     Results are cached by content. Expiry is left to the caller, because it depends on the time.
     """
-    return _parse(_read_field(secret, CHAIN_FIELD), _read_field(secret, KEY_FIELD))
+    return _parse(read_field(secret, CHAIN_FIELD), read_field(secret, KEY_FIELD))
 
 
 def read_dns_names(secret: Raw) -> tuple[str, ...]:
     """Return the names in a Secret's certificate, ignoring its key. Raises CertificateError."""
-    return _load_chain(_read_field(secret, CHAIN_FIELD))[1]
+    return _load_chain(read_field(secret, CHAIN_FIELD))[1]
 
 
-def _read_field(secret: Raw, name: str) -> bytes:
-    """Return a decoded value. `stringData` overrides `data`, as in the API server."""
+def parse_bundle(pem: bytes) -> bytes:
+    """Return a bundle of CA certificates, if all are valid. Raises CertificateError."""
+    from cryptography.hazmat.primitives.serialization import Encoding
+
+    chain, _ = _load_chain(pem)
+    if len(chain) != pem.count(b"-----BEGIN "):
+        raise CertificateError("the bundle contains something other than valid certificates")
+    return b"".join(certificate.public_bytes(Encoding.PEM) for certificate in chain)
+
+
+def read_field(secret: Raw, name: str) -> bytes:
+    """Return a Secret's value, from `stringData` or else `data`. Raises CertificateError."""
     plain, encoded = (_get_text(secret.get(section), name) for section in ("stringData", "data"))
     if not (plain or encoded):
         raise CertificateError(f"{name} is missing or empty")

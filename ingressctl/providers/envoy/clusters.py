@@ -16,7 +16,7 @@ from envoy.extensions.upstreams.http.v3 import http_protocol_options_pb2
 from google.protobuf import any_pb2
 
 from ingressctl.core.model import External
-from ingressctl.providers.envoy import load_balancing, names
+from ingressctl.providers.envoy import load_balancing, names, tls
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import Address
 
@@ -44,9 +44,24 @@ def build_cluster(
     )
     result = _build_base_cluster(upstream.name, protocol)
     load_balancing.configure_cluster(result)
-    result.type = cluster_pb2.Cluster.EDS
-    result.eds_cluster_config.eds_config.CopyFrom(build_ads_source())
+    if upstream.tls:
+        result.transport_socket.CopyFrom(tls.build_upstream_socket(upstream))
+    if upstream.dns:
+        _resolve_by_dns(result, upstream)
+    else:
+        result.type = cluster_pb2.Cluster.EDS
+        result.eds_cluster_config.eds_config.CopyFrom(build_ads_source())
     return result
+
+
+def _resolve_by_dns(cluster: cluster_pb2.Cluster, upstream: names.Upstream) -> None:
+    assert isinstance(upstream.target, External)
+    cluster.type = cluster_pb2.Cluster.LOGICAL_DNS
+    cluster.dns_lookup_family = cluster_pb2.Cluster.V4_PREFERRED
+    # Envoy accepts no other cluster while one is warming, so a slow lookup would stall all changes.
+    cluster.wait_for_warm_on_init.value = False
+    address = Address(upstream.target.host, upstream.port)
+    cluster.load_assignment.CopyFrom(build_endpoints(upstream, (address,)))
 
 
 def is_gateway_hop(upstream: names.Upstream) -> bool:

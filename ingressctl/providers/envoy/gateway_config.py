@@ -7,32 +7,66 @@ from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref
-from ingressctl.core.kinds import SECRET
+from ingressctl.core.kinds import CONFIG_MAP, SECRET
+from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
-from ingressctl.providers.envoy.options import GatewayOptions
+from ingressctl.providers.envoy.knative import config, gateways, trust
+from ingressctl.providers.envoy.options import Authorization, GatewayOptions
 
 KSERVE_CONFIG = "inferenceservice-config"
 
+_DENY_ALL = Authorization(is_grpc=False)
+"""Has no address, so every check fails."""
+
 
 class GatewayConfig:
-    """The gateway's options. An invalid ConfigMap leaves its last valid settings active."""
+    """The gateway's options. An invalid ConfigMap leaves its last valid settings active.
+
+    Knative's ConfigMaps apply only if Kourier's ingress class is enabled.
+    """
 
     def __init__(self, flags: GatewayOptions, settings: Settings) -> None:
         self._flags = flags
         self._settings = settings
+        classes = settings.ingress_classes
+        self._serves_knative = classes is None or gateways.INGRESS_CLASS in classes
         self._certificates: tuple[Ref, ...] = ()
+        self._kourier: config.Data = {}
+        self._trust_bundle = b""
 
     def depends_on(self, ref: Ref) -> bool:
         """Return whether a change to this object can change the options."""
-        return ref == Ref("", "ConfigMap", self._settings.config_namespace, KSERVE_CONFIG)
+        settings = self._settings
+        if ref[:3] == (*CONFIG_MAP, settings.knative_namespace) and self._serves_knative:
+            return True
+        return ref in (
+            Ref(*CONFIG_MAP, settings.config_namespace, KSERVE_CONFIG),
+            Ref(*SECRET, settings.knative_namespace, trust.SECRET_NAME),
+        )
 
     def load(self, world: World) -> GatewayOptions:
         """Return the current options. Reconcilers report the errors in a ConfigMap."""
         reads = Reads(world, self._settings, providers={})
         with suppress(configmaps.ConfigError):
             self._certificates = _read_certificates(reads)
-        return replace(self._flags, certificates=self._certificates)
+        options = replace(self._flags, certificates=self._certificates)
+        if not self._serves_knative:
+            return options
+        self._trust_bundle = trust.read_bundle(reads) or self._trust_bundle
+        options = replace(options, trust_bundle=self._trust_bundle)
+        return self._apply_kourier(options, read_config(config.NAME, reads))
+
+    def _apply_kourier(self, options: GatewayOptions, data: config.Data) -> GatewayOptions:
+        namespace = self._settings.knative_namespace
+        with suppress(configmaps.ConfigError):
+            options, self._kourier = config.apply(options, data, namespace), data
+            return options
+        options = config.apply(options, self._kourier, namespace)
+        if data.get(config.AUTHZ_HOST) and not self._kourier:
+            # A typo must not remove the authorization of routes that Envoy kept over a restart.
+            return replace(options, authorization=_DENY_ALL)
+        return options
 
 
 def _read_certificates(reads: Reads) -> tuple[Ref, ...]:

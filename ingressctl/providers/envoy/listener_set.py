@@ -47,6 +47,11 @@ class ListenerSet:
             self._is_stale, self._server_names = False, {}
             self._plain = dict(self._build_plain_listeners())
             yield from (((names.LISTENER, one.name), one) for one in self._plain.values())
+            bundle = self._options.trust_bundle
+            yield (
+                (names.SECRET, names.TRUST_BUNDLE),
+                tls.build_trust_bundle(bundle) if bundle else None,
+            )
         selection = self.certificates.select_if_changed()
         if selection is not None:
             yield from self._update_secrets(selection)

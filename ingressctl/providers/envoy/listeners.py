@@ -20,13 +20,14 @@ from envoy.config.listener.v3 import listener_components_pb2, listener_pb2
 from envoy.extensions.filters.http.cors.v3 import cors_pb2
 from envoy.extensions.filters.http.lua.v3 import lua_pb2
 from envoy.extensions.filters.http.router.v3 import router_pb2
+from envoy.extensions.filters.listener.proxy_protocol.v3 import proxy_protocol_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as manager,
 )
 from envoy.extensions.http.early_header_mutation.header_mutation.v3 import header_mutation_pb2
 from google.protobuf import any_pb2, message
 
-from ingressctl.providers.envoy import clusters, downstream, names
+from ingressctl.providers.envoy import authorization, clusters, downstream, names
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 ALL_INTERFACES = "::"
@@ -84,6 +85,12 @@ def build_public_listener(
     listener = _build_tcp_listener(names.PUBLIC, address, port, trusted, options)
     if options.trusted_cidrs:
         listener.default_filter_chain.CopyFrom(_build_chain(names.PUBLIC, options))
+    if options.proxy_protocol:
+        # The header is optional because probes and in-cluster clients bypass the load balancer.
+        config = proxy_protocol_pb2.ProxyProtocol(allow_requests_without_proxy_protocol=True)
+        listener.listener_filters.add(
+            name="envoy.filters.listener.proxy_protocol", typed_config=_pack_any(config)
+        )
     return listener
 
 
@@ -129,7 +136,7 @@ def _build_listener(
 def _build_chain(
     name: str, options: GatewayOptions, *, trusted_hops: int = 0
 ) -> listener_components_pb2.FilterChain:
-    http = _build_connection_manager(name)
+    http = _build_connection_manager(name, options)
     http.xff_num_trusted_hops = trusted_hops
     http.http2_protocol_options.initial_stream_window_size.value = options.buffer_mib << 20
     if name == names.LOCAL:
@@ -143,12 +150,12 @@ def _build_chain(
     )
 
 
-def _build_connection_manager(name: str) -> manager.HttpConnectionManager:
+def _build_connection_manager(name: str, options: GatewayOptions) -> manager.HttpConnectionManager:
     http = manager.HttpConnectionManager
     result = http(
         stat_prefix=name,
         scoped_routes=_build_scoped_routes(name),
-        http_filters=_build_http_filters(name),
+        http_filters=_build_http_filters(name, options),
         # Only the public listener faces external clients.
         use_remote_address={"value": name != names.LOCAL},
         skip_xff_append=name == names.LOCAL,
@@ -196,11 +203,13 @@ def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
     )
 
 
-def _build_http_filters(listener: str) -> list[manager.HttpFilter]:
+def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.HttpFilter]:
     scripts = map(_build_lua_filter, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT))
     filters: dict[str, message.Message] = dict(zip(names.FALLBACKS, scripts, strict=True))
     if listener == names.PUBLIC:
         filters[names.CORS_FILTER] = cors_pb2.Cors()
+    if options.authorization:
+        filters[names.AUTHZ_FILTER] = authorization.build_filter(options.authorization)
     filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
     return [
         manager.HttpFilter(name=name, typed_config=_pack_any(config))

@@ -8,22 +8,27 @@ from envoy.type.matcher.v3 import regex_pb2, string_pb2
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
 
 
-def build_route_match(match: Match) -> components.RouteMatch:
-    """Return a matcher that requires the match's path, headers and method."""
-    matcher = _build_path_match(match.path)
+def build_route_match(match: Match, *, by_character: bool = False) -> components.RouteMatch:
+    """Return a matcher that requires the match's path, headers and method.
+
+    With `by_character`, prefix /a also matches /ab.
+    """
+    matcher = _build_path_match(match.path, by_character)
     matcher.headers.extend(_build_header_matcher(header) for header in match.headers)
     if match.method:
         matcher.headers.append(_build_header_matcher(HeaderMatch(":method", "exact", match.method)))
     return matcher
 
 
-def _build_path_match(path: PathMatch | None) -> components.RouteMatch:
+def _build_path_match(path: PathMatch | None, by_character: bool) -> components.RouteMatch:
     if path is None:
         return components.RouteMatch(prefix="/")
     if path.kind == "exact":
         return components.RouteMatch(path=path.value)
     if path.kind == "regex":
         return components.RouteMatch(safe_regex=regex_pb2.RegexMatcher(regex=path.value))
+    if by_character:
+        return components.RouteMatch(prefix=path.value)
     bare = path.value.rstrip("/")
     if not bare:
         return components.RouteMatch(prefix="/")

@@ -6,12 +6,13 @@ each resource came from, and `read` needs no extra state.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from contextlib import suppress
 from typing import NamedTuple
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.model import External, Service, Target
+from ingressctl.core.model import External, HeaderMatch, Service, Target
 
 PUBLIC = "public"
 LOCAL = "local"
@@ -27,6 +28,13 @@ ANY_SERVER_NAME = "*"
 """The server name of the certificate for clients that send an unknown name or none."""
 
 CORS_FILTER = "envoy.filters.http.cors"
+AUTHZ_FILTER = "envoy.filters.http.ext_authz"
+
+TRUST_BUNDLE = "trust-bundle"
+"""The SDS resource with the authorities of TLS backends."""
+
+PLAIN_HTTP = HeaderMatch("x-forwarded-proto", "exact", "http")
+"""Envoy sets this header itself, unless it trusts a load balancer that terminates TLS."""
 
 FALLBACKS = ("ingressctl.any-spelling", "ingressctl.wildcards")
 """Names of the filters that handle a Host with no exactly matching scope."""
@@ -50,37 +58,43 @@ ORDER = (CLUSTER, ENDPOINTS, LISTENER, SCOPE, ROUTES, SECRET)
 """Delivery order of resource types, so that clusters exist before routes refer to them."""
 
 _EXTERNAL = "external"
-_H2 = "h2"
+_DNS = "_dns"
+_UPSTREAM = re.compile(
+    r"(?P<namespace>[^/]*)/(?P<host>[^/@]*):(?P<port>\d+)"
+    r"(?P<h2>/h2)?(?P<tls>/tls)?(?:@(?P<entry>.*))?"
+)
 
 
 class Upstream(NamedTuple):
-    """The identity of a cluster: a target, a port and whether it uses HTTP/2."""
+    """The identity of a cluster. With `dns`, Envoy resolves the external target itself."""
 
     target: Target
     port: int
     h2: bool
+    tls: bool = False
+    dns: bool = False
 
     @property
     def name(self) -> str:
-        """``NAMESPACE/NAME:PORT`` or ``external/HOST:PORT``, with ``/h2`` or ``@GATEWAY``."""
+        """``NAMESPACE/NAME:PORT[/h2][/tls]``, or ``external/HOST:PORT[@GATEWAY]``.
+
+        A target that Envoy resolves has ``_dns`` in place of the namespace.
+        """
+        port = f"{self.port}{'/h2' if self.h2 else ''}{'/tls' if self.tls else ''}"
         if isinstance(self.target, External):
             entry = f"@{self.target.entry}" if self.target.entry else ""
-            return f"{_EXTERNAL}/{self.target.host}:{self.port}{entry}"
-        protocol = f"/{_H2}" if self.h2 else ""
-        return f"{self.target.namespace}/{self.target.name}:{self.port}{protocol}"
+            return f"{_DNS if self.dns else _EXTERNAL}/{self.target.host}:{port}{entry}"
+        return f"{self.target.namespace}/{self.target.name}:{port}"
 
 
 def parse_upstream(name: str) -> Upstream:
     """Parse a cluster name. Raises ValueError if it is not in ingressctl's format."""
-    namespace, _, rest = name.partition("/")
-    host, _, tail = rest.partition(":")
-    if not tail:
+    match = _UPSTREAM.fullmatch(name)
+    if match is None:
         raise ValueError(f"cluster {name!r} is not named NAMESPACE/NAME:PORT")
-    if namespace == _EXTERNAL:
-        port, _, entry = tail.partition("@")
-        return Upstream(External(host, entry), int(port), h2=False)
-    port, _, protocol = tail.partition("/")
-    return Upstream(Service(namespace, host), int(port), h2=protocol == _H2)
+    namespace, host, port, h2, tls, entry = match.groups("")
+    target = External(host, entry) if namespace in (_EXTERNAL, _DNS) else Service(namespace, host)
+    return Upstream(target, int(port), bool(h2), bool(tls), dns=namespace == _DNS)
 
 
 def parse_upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:

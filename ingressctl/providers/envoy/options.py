@@ -8,6 +8,19 @@ from ingressctl.api.refs import Ref
 
 
 @dataclass(frozen=True, slots=True)
+class Authorization:
+    """An external service that must approve each request. `address` is its host and port."""
+
+    address: tuple[str, int] = ("", 0)
+    is_grpc: bool = True
+    allow_on_failure: bool = False
+    timeout_milliseconds: int = 2000
+    max_body_bytes: int = 8192
+    body_as_bytes: bool = False
+    path_prefix: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class GatewayOptions:
     """Listener and connection pool settings. A timeout of 0 is disabled."""
 
@@ -50,6 +63,14 @@ class GatewayOptions:
 
     cipher_suites: tuple[str, ...] = ()
     """The cipher suites for TLS 1.2. Empty means Envoy's defaults."""
+
+    proxy_protocol: bool = False
+    """Whether the public listeners accept a PROXY protocol header."""
+
+    authorization: Authorization | None = None
+
+    trust_bundle: bytes = b""
+    """The PEM certificates of the authorities that issue the certificates of TLS backends."""
 
 
 DEFAULTS = GatewayOptions()

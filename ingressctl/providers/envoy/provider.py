@@ -28,6 +28,7 @@ from ingressctl.core.ports import (
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.envoy import certificate_selection, host_bindings
+from ingressctl.providers.envoy.knative.adapter import KourierAdapter
 
 
 def _import_lazily(name: str) -> Any:
@@ -39,6 +40,7 @@ class Envoy:
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
+    knative = KourierAdapter()
     traits = Traits(
         extra_reads=(("discovery.k8s.io", "EndpointSlice"),),
         in_cluster_split="gateway",

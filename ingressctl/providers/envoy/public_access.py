@@ -15,9 +15,6 @@ from ingressctl.providers.envoy.host_bindings import HostBinding
 
 REDIRECT_RULE = "https-redirect"
 
-PLAIN_HTTP = HeaderMatch("x-forwarded-proto", "exact", "http")
-"""Envoy sets this header itself, unless it trusts a load balancer that terminates TLS."""
-
 _ACME = HeaderMatch(":path", "prefix", f"{ACME_PATH}/")
 
 _MAX_PROGRAM_SIZE = 100
@@ -33,7 +30,7 @@ def build_redirects(binding: HostBinding, port: int) -> Iterator[components.Rout
     # A 301 turns a POST into a GET, but it is what Knative specifies.
     code = "MOVED_PERMANENTLY" if binding.is_kingress else "PERMANENT_REDIRECT"
     for path in dict.fromkeys(paths) if binding.host.origin == "shared" else (None,):
-        match = matches.build_route_match(Match(path, (PLAIN_HTTP, _ACME)))
+        match = matches.build_route_match(Match(path, (names.PLAIN_HTTP, _ACME)))
         match.headers[-1].invert_match = True
         yield components.Route(
             name=names.format_route(binding.route.owner.ref, REDIRECT_RULE),

@@ -15,7 +15,6 @@ from envoy.config.route.v3 import route_pb2, scoped_route_pb2
 from google.protobuf import any_pb2, duration_pb2
 
 from ingressctl.api.formats import durations
-from ingressctl.api.refs import Ref
 from ingressctl.core.model import (
     External,
     Match,
@@ -26,7 +25,14 @@ from ingressctl.core.model import (
     SetHeaders,
     Split,
 )
-from ingressctl.providers.envoy import load_balancing, matches, names, public_access, rewrites
+from ingressctl.providers.envoy import (
+    authorization,
+    load_balancing,
+    matches,
+    names,
+    public_access,
+    rewrites,
+)
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import BackendResolver
@@ -64,7 +70,11 @@ def build_route_configuration(
             routes = _build_routes(binding, resolver)
             if host_key.listener == names.PUBLIC:
                 routes = _apply_public_access(routes, binding, options)
-            host.routes.extend(routes)
+            host.routes.extend(
+                authorization.add_exemptions(routes) if options.authorization else routes
+            )
+        if options.authorization:
+            authorization.describe_host(host, bindings[0])
         _complete_virtual_host(host, bindings)
     return configuration
 
@@ -114,16 +124,16 @@ def _is_catch_all(match: components.RouteMatch) -> bool:
 
 
 def _build_routes(binding: HostBinding, resolver: BackendResolver) -> Iterator[components.Route]:
-    source = binding.route.owner.ref
     for rule in binding.group.rules:
         for match in rule.matches:
-            yield _build_route(rule, match, source, resolver)
+            yield _build_route(rule, match, binding, resolver)
 
 
 def _build_route(
-    rule: Rule, match: Match, source: Ref, resolver: BackendResolver
+    rule: Rule, match: Match, binding: HostBinding, resolver: BackendResolver
 ) -> components.Route:
-    name, matcher = names.format_route(source, rule.name), matches.build_route_match(match)
+    name = names.format_route(binding.route.owner.ref, rule.name)
+    matcher = matches.build_route_match(match, by_character=binding.is_kingress)
     redirect = rule.filter(Redirect)
     if redirect is not None:
         return components.Route(name=name, match=matcher, redirect=_build_redirect(redirect))
@@ -219,13 +229,19 @@ def _build_cluster_weight(
     return components.WeightedCluster.ClusterWeight(
         name=resolve_upstream(split, rule, resolver).name,
         weight={"value": 1 if split.weight is None else split.weight},
-        request_headers_to_add=[_build_header_option(name, value) for name, value in split.headers],
+        request_headers_to_add=[
+            _build_header_option(name, value) for name, value in split.headers if not _is_host(name)
+        ],
+        host_rewrite_literal=next((value for name, value in split.headers if _is_host(name)), None),
     )
 
 
 def resolve_upstream(split: Split, rule: Rule, resolver: BackendResolver) -> names.Upstream:
-    """Return a backend's cluster, using HTTP/2 for an h2c port or a gRPC-only rule."""
+    """Return a backend's cluster. By default an h2c port or a gRPC-only rule uses HTTP/2."""
     target = split.target
+    if split.protocol and not (isinstance(target, External) and target.entry):
+        h2, tls = split.protocol in ("h2c", "h2"), split.protocol in ("https", "h2")
+        return names.Upstream(target, split.port, h2, tls, dns=isinstance(target, External))
     if isinstance(target, External):
         return names.Upstream(target, split.port, h2=False)
     return names.Upstream(target, split.port, _is_grpc(rule) or resolver.h2(target, split.port))

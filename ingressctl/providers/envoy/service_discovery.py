@@ -17,6 +17,9 @@ SERVICE_NAME = "kubernetes.io/service-name"
 KNATIVE_H2C_PORT = 81
 ENDPOINT_SLICE = ("discovery.k8s.io", "EndpointSlice")
 
+UNDECLARED_PORT = 0
+"""Stands for a port that the Service does not have. Kourier connects to port 80 of its pods."""
+
 
 class Address(NamedTuple):
     """An endpoint's IP address and port."""
@@ -110,7 +113,7 @@ class EndpointSliceResolver:
         )
         refs = sorted(self._slices.get(target, ()))
         slices = [obj for ref in refs if (obj := self.world.get(ref)) is not None]
-        for is_eligible in (_is_ready, _is_draining):
+        for is_eligible in (is_ready, _is_draining):
             found = (
                 address
                 for obj in slices
@@ -138,7 +141,7 @@ def is_h2(port: Mapping[str, Any]) -> bool:
     return "grpc" in name or "h2c" in name or name.partition("-")[0] == "http2"
 
 
-def _is_ready(conditions: Mapping[str, Any]) -> bool:
+def is_ready(conditions: Mapping[str, Any]) -> bool:
     """Return whether an endpoint is ready, treating an unset condition as ready."""
     return conditions.get("ready") is not False
 
@@ -168,7 +171,9 @@ def _find_slice_port(obj: Raw, service_port: Mapping[str, Any] | None, port: int
     """Match a slice port by name, then by number, and fall back to its only port."""
     ports = tuple(obj.get("ports") or ())
     name = str((service_port or {}).get("name") or "")
-    target = (service_port or {}).get("targetPort") or port
+    target = (service_port or {}).get("targetPort") or port or 80
+    if not ports:  # the slice covers all ports
+        return target if isinstance(target, int) else 0
     for item in ports:
         if str(item.get("name") or "") == name and (name or service_port is not None):
             return int(item.get("port") or 0)

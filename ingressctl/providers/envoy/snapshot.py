@@ -14,7 +14,14 @@ from google.protobuf.message import Message
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
 from ingressctl.core.world import World
-from ingressctl.providers.envoy import clusters, host_bindings, listeners, names, routes
+from ingressctl.providers.envoy import (
+    authorization,
+    clusters,
+    host_bindings,
+    listeners,
+    names,
+    routes,
+)
 from ingressctl.providers.envoy.certificate_selection import CertificateSelector, find_route_secret
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.listener_set import ListenerSet
@@ -31,6 +38,10 @@ Resources = dict[Key, bytes]
 
 Hosts = tuple[tuple[str, tuple[HostBinding, ...]], ...]
 """The hosts of one route configuration, each with its admitted bindings."""
+
+
+_AUTHORIZATION = HostKey("", names.AUTHZ_FILTER)
+"""Stands in for a host, so that the cluster of the authorization service counts as used."""
 
 
 def build_resources(
@@ -75,8 +86,14 @@ class SnapshotBuilder:
         """Switch to new options, read Secrets from `world`, and return the changed resources."""
         before, self.options = self.options, options
         self._listeners.configure(options, world)
-        affects_routes = before.redirect_port != options.redirect_port
-        return self.update({}, stale=tuple(self.bindings) if affects_routes else ())
+        if before == options:
+            return self.update({})
+        has_local = (names.LISTENER, names.LOCAL) in self.resources
+        local = self._commit(self._build_local_listener() if has_local else {})
+        upstreams = dict(self._update_ref_counts(_AUTHORIZATION, _list_authorizers(options)))
+        is_stale = _get_route_options(before) != _get_route_options(options)
+        stale = tuple(self.bindings) if is_stale else ()
+        return {**local, **self.update({}, stale=stale, recheck=upstreams)}
 
     def update(
         self,
@@ -269,7 +286,7 @@ class SnapshotBuilder:
             return
         if cluster not in self.resources:
             yield cluster, _serialize(clusters.build_cluster(upstream, self.options))
-        if clusters.is_gateway_hop(upstream):
+        if upstream.dns or clusters.is_gateway_hop(upstream):
             return
         addresses = self.facts.addresses(upstream.target, upstream.port)
         if self._addresses.get(upstream) != addresses:
@@ -292,7 +309,11 @@ class SnapshotBuilder:
         if not needed:
             yield key, None
         elif key not in self.resources:
-            yield key, _serialize(listeners.build_internal_listener(self.options))
+            yield from self._build_local_listener().items()
+
+    def _build_local_listener(self) -> Changes:
+        listener = listeners.build_internal_listener(self.options)
+        return {(names.LISTENER, names.LOCAL): _serialize(listener)}
 
     def _commit(self, changes: Mapping[Key, bytes | None]) -> Changes:
         """Apply the changes and return those that had an effect."""
@@ -303,6 +324,16 @@ class SnapshotBuilder:
             else:
                 self.resources[key] = new
         return effective
+
+
+def _get_route_options(options: GatewayOptions) -> tuple[int, bool]:
+    """Return what route configurations take from the options."""
+    return options.redirect_port, options.authorization is not None
+
+
+def _list_authorizers(options: GatewayOptions) -> tuple[names.Upstream, ...]:
+    config = options.authorization
+    return (authorization.get_upstream(config),) if config and all(config.address) else ()
 
 
 def _collapse_wildcards(touched: Iterable[HostKey]) -> Iterable[HostKey]:

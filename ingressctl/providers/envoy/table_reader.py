@@ -174,6 +174,8 @@ def _read_splits(route: components.Route) -> Iterator[Split]:
         return
     for item in action.weighted_clusters.clusters:
         headers = tuple(_read_header_pairs(item.request_headers_to_add))
+        if item.host_rewrite_literal:
+            headers += (("Host", item.host_rewrite_literal),)
         yield _read_split(item.name, item.weight.value, headers, next(roles))
 
 

@@ -1,4 +1,4 @@
-"""Build the HTTPS listeners and the certificates that they fetch over SDS.
+"""Build the HTTPS listeners and the certificates that they fetch over SDS, and TLS to backends.
 
 Each server name has its own filter chain and its own SDS resource. Envoy drains only the chains
 that change, so adding a name disturbs no connection. Replacing a certificate, even with that of
@@ -17,6 +17,7 @@ from envoy.extensions.transport_sockets.tls.v3 import secret_pb2, tls_pb2
 from google.protobuf.message import Message
 
 from ingressctl.api.formats.certificates import Certificate
+from ingressctl.core.model import Service
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.host_bindings import HostKey
 from ingressctl.providers.envoy.options import GatewayOptions
@@ -56,6 +57,31 @@ def build_secret(name: str, certificate: Certificate) -> secret_pb2.Secret:
     secret.tls_certificate.certificate_chain.inline_bytes = certificate.chain_pem
     secret.tls_certificate.private_key.inline_bytes = certificate.key_pem
     return secret
+
+
+def build_trust_bundle(pem: bytes) -> secret_pb2.Secret:
+    """Return the SDS resource with the authorities of TLS backends."""
+    context = {"trusted_ca": {"inline_bytes": pem}}
+    return secret_pb2.Secret(name=names.TRUST_BUNDLE, validation_context=context)
+
+
+def build_upstream_socket(upstream: names.Upstream) -> base_pb2.TransportSocket:
+    """Connect over TLS 1.3 to Knative's activator, or to a revision in the Service's namespace."""
+    context = tls_pb2.UpstreamTlsContext()
+    common = context.common_tls_context
+    common.alpn_protocols.extend(["h2"] if upstream.h2 else [])
+    common.tls_params.tls_minimum_protocol_version = common.tls_params.TLSv1_3
+    common.tls_params.tls_maximum_protocol_version = common.tls_params.TLSv1_3
+    validation = common.combined_validation_context
+    validation.validation_context_sds_secret_config.CopyFrom(_build_sds_config(names.TRUST_BUNDLE))
+    identities = ["kn-routing"]
+    if isinstance(upstream.target, Service):
+        identities.append(f"kn-user-{upstream.target.namespace}")
+    for identity in identities:
+        validation.default_validation_context.match_typed_subject_alt_names.add(
+            san_type="DNS", matcher={"exact": identity}
+        )
+    return _build_socket(context)
 
 
 def _build_server_context(key: HostKey, options: GatewayOptions) -> tls_pb2.DownstreamTlsContext:

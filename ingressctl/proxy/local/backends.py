@@ -105,14 +105,14 @@ def list_echo_identities(
     upstreams: Iterable[names.Upstream], facts: LocalFacts
 ) -> Iterator[EchoIdentity]:
     """Yield the identity of each echo server that the upstreams need."""
-    for target, port, h2 in upstreams:
+    for target, port, h2, *_ in upstreams:
         if isinstance(target, Service) and facts.needs_echo_server(target, port):
             yield EchoIdentity(target.name, target.namespace, port, h2)
 
 
 def list_unused(upstreams: Iterable[names.Upstream], facts: LocalFacts) -> Iterator[str]:
     """Yield ``SERVICE[.NAMESPACE]`` for each --backend that no route targets."""
-    services = [target for target, _, _ in upstreams if isinstance(target, Service)]
+    services = [target for target, *_ in upstreams if isinstance(target, Service)]
     for backend in facts.backends:
         if not any(backend.matches(service) for service in services):
             yield f"{backend.name}.{backend.namespace}" if backend.namespace else backend.name
@@ -120,6 +120,6 @@ def list_unused(upstreams: Iterable[names.Upstream], facts: LocalFacts) -> Itera
 
 def list_unserved(upstreams: Iterable[names.Upstream], facts: LocalFacts) -> Iterator[str]:
     """Yield ``SERVICE.NAMESPACE:PORT`` for each target that has no address."""
-    for target, port, _ in upstreams:
+    for target, port, *_ in upstreams:
         if isinstance(target, Service) and not facts.addresses(target, port):
             yield f"{target.name}.{target.namespace}:{port}"

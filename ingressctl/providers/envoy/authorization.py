@@ -1,0 +1,97 @@
+"""Check requests with an external authorization service.
+
+The filter is on for every route unless the route turns it off, so a request whose route is found
+late, such as one with an upper-case Host, cannot bypass it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import timedelta
+
+from envoy.config.route.v3 import route_components_pb2 as components
+from envoy.extensions.filters.http.ext_authz.v3 import ext_authz_pb2
+
+from ingressctl.api.knative import ingresses
+from ingressctl.core.model import ACME_PATH, External, HeaderMatch, Match
+from ingressctl.providers.envoy import matches, names
+from ingressctl.providers.envoy.host_bindings import HostBinding
+from ingressctl.providers.envoy.options import Authorization
+
+_CLIENT = {"key": "client", "value": "kourier"}
+"""Existing authorization services recognize the gateway by this header."""
+
+_PROBE = Match(headers=(HeaderMatch("K-Network-Probe", "exact", "probe"),))
+
+
+def get_upstream(config: Authorization) -> names.Upstream:
+    """Return the cluster of the authorization service."""
+    host, port = config.address
+    return names.Upstream(External(host), port, config.is_grpc, dns=True)
+
+
+def build_filter(config: Authorization) -> ext_authz_pb2.ExtAuthz:
+    """Return the HTTP filter."""
+    result = ext_authz_pb2.ExtAuthz(
+        transport_api_version="V3", failure_mode_allow=config.allow_on_failure
+    )
+    if config.max_body_bytes:
+        result.with_request_body.max_request_bytes = config.max_body_bytes
+        result.with_request_body.allow_partial_message = True
+        result.with_request_body.pack_as_bytes = config.body_as_bytes and config.is_grpc
+    host, port = config.address
+    authority = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+    cluster, timeout = (
+        get_upstream(config).name,
+        timedelta(milliseconds=config.timeout_milliseconds),
+    )
+    if config.is_grpc:
+        grpc = result.grpc_service
+        grpc.envoy_grpc.cluster_name, grpc.envoy_grpc.authority = cluster, authority
+        grpc.timeout.FromTimedelta(timeout)
+        grpc.initial_metadata.add(**_CLIENT)
+    else:
+        http = result.http_service
+        http.server_uri.cluster, http.server_uri.uri = cluster, f"http://{authority}"
+        http.server_uri.timeout.FromTimedelta(timeout)
+        http.path_prefix = config.path_prefix
+        http.authorization_request.headers_to_add.add(**_CLIENT)
+    return result
+
+
+def describe_host(host: components.VirtualHost, binding: HostBinding) -> None:
+    """Pass the host's visibility to a gRPC authorization service."""
+    visibility = ingresses.CLUSTER_LOCAL if binding.host.reach == "local" else ingresses.EXTERNAL
+    context = {_CLIENT["key"]: _CLIENT["value"], "visibility": visibility}
+    config = ext_authz_pb2.ExtAuthzPerRoute(check_settings={"context_extensions": context})
+    host.typed_per_filter_config[names.AUTHZ_FILTER].Pack(config, deterministic=True)
+
+
+def add_exemptions(routes: Iterable[components.Route]) -> Iterator[components.Route]:
+    """Exempt ACME challenges and readiness probes, which have no credentials."""
+    for route in routes:
+        if probe := _build_probe_response(route):
+            yield _exempt(probe)
+        yield _exempt(route) if route.match.prefix.startswith(f"{ACME_PATH}/") else route
+
+
+def _build_probe_response(route: components.Route) -> components.Route | None:
+    """Answer a probe in Envoy. Forwarding it would let any client pose as the prober."""
+    options = route.request_headers_to_add
+    version = [option for option in options if option.header.key == ingresses.HASH_HEADER]
+    if not version:
+        return None
+    response = components.Route(
+        name=f"{route.name}-response",
+        match=route.match,
+        direct_response={"status": 200},
+        response_headers_to_add=version,
+    )
+    response.match.headers.extend(matches.build_route_match(_PROBE).headers)
+    return response
+
+
+def _exempt(route: components.Route) -> components.Route:
+    config = ext_authz_pb2.ExtAuthzPerRoute(disabled=True)
+    route.typed_per_filter_config[names.AUTHZ_FILTER].Pack(config, deterministic=True)
+    return route

@@ -1,0 +1,1 @@
+"""KIngress support of the envoy provider, which replaces Kourier."""

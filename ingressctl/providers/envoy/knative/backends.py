@@ -1,0 +1,85 @@
+"""Resolve the backends of a KIngress to targets, ports and protocols."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Raw, Ref, is_alias
+from ingressctl.api.switches import Switch
+from ingressctl.core.kingress import routes
+from ingressctl.core.kingress.adapter import TranslationError
+from ingressctl.core.model import External, Split
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.envoy import service_discovery
+from ingressctl.providers.envoy.knative import gateways, trust
+
+DISABLE_HTTP2 = "kourier.knative.dev/disable-http2"
+
+
+def resolve(
+    split: Split, source: ingresses.Split, path: ingresses.Path, ingress: KIngress, reads: Reads
+) -> Split:
+    """Complete the `split` that was built from `source`. Raises TranslationError."""
+    ref = routes.get_service_ref(source)
+    service = reads.get(ref)
+    # A rewritten request returns to the gateway, whose internal port has no TLS.
+    uses_tls = trust.is_enabled(reads) and not path.rewrite_host
+    if service is None:
+        return replace(split, protocol="https" if uses_tls else "")
+    spec = service.get("spec") or {}
+    ports = spec.get("ports") or ()
+    selected = next((port for port in ports if port.get("port") == split.port), None)
+    if is_alias(service):
+        split = replace(split, target=_build_external(ref, spec, path, reads))
+    elif selected is None:
+        split = _handle_missing_port(split, ref, reads)
+    is_disabled = ingress.annotations.get(DISABLE_HTTP2, "").lower() == "true"
+    if not is_disabled and _uses_http2(selected, ports, uses_tls, reads):
+        return replace(split, protocol="h2" if uses_tls else "h2c")
+    return replace(split, protocol="https" if uses_tls else "http")
+
+
+def _build_external(ref: Ref, spec: Raw, path: ingresses.Path, reads: Reads) -> External:
+    """Return the target of an ExternalName Service. A hop to this gateway stays inside Envoy."""
+    host = str(spec.get("externalName") or "")
+    if not host:
+        raise TranslationError("ServiceInvalid", f"{ref} has no spec.externalName")
+    gateway = gateways.get_local(reads.settings)
+    is_hop = path.rewrite_host and host.removesuffix(".") == gateway.host
+    return External(host, gateway.entry.name if is_hop else "")
+
+
+def _handle_missing_port(split: Split, ref: Ref, reads: Reads) -> Split:
+    if not reads.differs(Switch.KOURIER_REQUIRE_SERVICE_PORT):
+        return replace(split, port=service_discovery.UNDECLARED_PORT)
+    raise TranslationError("ServicePortNotFound", f"{ref} has no port {split.port}")
+
+
+def _uses_http2(selected: Raw | None, ports: Sequence[Raw], uses_tls: bool, reads: Reads) -> bool:
+    """Knative names a revision's TLS port https, so only its other port shows the protocol."""
+    if uses_tls or not reads.differs(Switch.KOURIER_SELECTED_PORT_PROTOCOL):
+        return any(port.get("name") in ("http2", "h2c") for port in ports)
+    return selected is not None and service_discovery.is_h2(selected)
+
+
+def find_unavailable(ingress: KIngress, reads: Reads) -> Iterator[Ref]:
+    """Yield the Services that must get an endpoint before the routes may change."""
+    splits = tuple(ingress.iter_splits())
+    if reads.differs(Switch.KOURIER_KEEP_SERVING):
+        splits = () if ingress.is_ready else tuple(split for split in splits if split.percent)
+    for ref in dict.fromkeys(map(routes.get_service_ref, splits)):
+        service = reads.get(ref)
+        if service is None or not (is_alias(service) or _has_endpoints(ref, reads)):
+            yield ref
+
+
+def _has_endpoints(service: Ref, reads: Reads) -> bool:
+    labels = {service_discovery.SERVICE_NAME: service.name}
+    return any(
+        endpoint.get("addresses") and service_discovery.is_ready(endpoint.get("conditions") or {})
+        for obj in reads.list(service_discovery.ENDPOINT_SLICE, service.namespace, labels)
+        for endpoint in obj.get("endpoints") or ()
+    )

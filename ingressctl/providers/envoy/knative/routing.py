@@ -1,0 +1,94 @@
+"""Translate a KIngress into the route that Envoy serves.
+
+As in Kourier, the rules that name a host are merged, longer paths come first, and the internal port
+serves public hosts too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.switches import Switch
+from ingressctl.core.kingress import routes
+from ingressctl.core.model import Entry, Group, Host, Redirect, Route, Rule
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.envoy.knative import backends, gateways
+from ingressctl.providers.envoy.names import PLAIN_HTTP
+
+
+def build_route(ingress: KIngress, reads: Reads) -> Route:
+    """Return the route, including its probe rules. Raises TranslationError."""
+    ingress = ingress.with_probe_paths()
+    public, local = (
+        gateways.get_public(reads.settings).entry,
+        gateways.get_local(reads.settings).entry,
+    )
+    route = routes.build_route(ingress, public=(public,), local=(local,), reads=reads)
+    groups = [
+        _resolve_backends(group, rule, ingress, reads)
+        for group, rule in zip(route.groups, ingress.rules, strict=True)
+    ]
+    redirects = is_redirected(ingress, reads)
+    if redirects and not reads.differs(Switch.KOURIER_PUBLIC_REDIRECT_ONLY):
+        groups = [_redirect_all(group) if public in group.entries else group for group in groups]
+        redirects = False
+    external = [group for group in groups if public in group.entries]
+    merged = (*_merge_by_host(external, public), *_merge_by_host(groups, local))
+    # Envoy has no use for metadata, and Knative's rollout annotation is large.
+    return replace(route, groups=merged, https_redirect=redirects, labels=(), annotations=())
+
+
+def is_redirected(ingress: KIngress, reads: Reads) -> bool:
+    """Return whether the gateway redirects plain HTTP requests for the public hosts."""
+    return ingress.is_redirected and not reads.settings.ignore_http_option
+
+
+def _resolve_backends(
+    group: Group, source: ingresses.Rule, ingress: KIngress, reads: Reads
+) -> Group:
+    rules = []
+    for rule, path in zip(group.rules, source.paths, strict=True):
+        pairs = zip(rule.splits, path.splits, strict=True)
+        splits = tuple(backends.resolve(*pair, path, ingress, reads) for pair in pairs)
+        rules.append(replace(rule, splits=splits))
+    return replace(group, rules=tuple(rules))
+
+
+def _redirect_all(group: Group) -> Group:
+    """Put a redirect in front of every rule, so that it applies on both ports."""
+    rules: list[Rule] = []
+    for rule in group.rules:
+        matches = tuple(replace(one, headers=(*one.headers, PLAIN_HTTP)) for one in rule.matches)
+        rules += (Rule(f"{rule.name}-redirect", (), matches, (Redirect("https"),)), rule)
+    return replace(group, rules=tuple(rules))
+
+
+def _merge_by_host(groups: Sequence[Group], entry: Entry) -> Iterator[Group]:
+    """Yield one group for each set of hosts that the same rules name."""
+    by_host: dict[str, dict[int, Host]] = {}
+    for index, group in enumerate(groups):
+        for host in group.hosts:
+            by_host.setdefault(host.name.lower(), {})[index] = host
+    by_indexes: dict[tuple[int, ...], list[Host]] = {}
+    for found in by_host.values():
+        host = min(found.values(), key=lambda one: one.reach != "local")
+        by_indexes.setdefault(tuple(found), []).append(host)
+    for indexes, hosts in by_indexes.items():
+        rules = _merge_rules([groups[index] for index in indexes])
+        yield Group(tuple(hosts), (entry,), tuple(sorted(rules, key=_measure_path, reverse=True)))
+
+
+def _merge_rules(groups: Sequence[Group]) -> Sequence[Rule]:
+    if len(groups) == 1:
+        return groups[0].rules
+    return [
+        replace(rule, name=rule.name + group.suffix) for group in groups for rule in group.rules
+    ]
+
+
+def _measure_path(rule: Rule) -> int:
+    path = rule.matches[0].path
+    return len(path.value if path else "/")

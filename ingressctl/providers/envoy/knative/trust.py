@@ -1,0 +1,40 @@
+"""The certificate authorities for Knative's system-internal-tls, from gateway to revisions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from ingressctl.api.formats import certificates
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import CONFIG_MAP, SECRET
+from ingressctl.core.kingress.adapter import read_config
+from ingressctl.core.world import Reads
+
+SECRET_NAME = "routing-serving-certs"
+BUNDLE_LABEL = "networking.knative.dev/trust-bundle"
+
+
+def is_enabled(reads: Reads) -> bool:
+    """Return whether config-network asks for TLS between the gateway and its backends."""
+    data = read_config("config-network", reads)
+    if mode := data.get("system-internal-tls"):
+        return mode.lower() == "enabled"
+    return data.get("internal-encryption", "").lower() == "true"
+
+
+def read_bundle(reads: Reads) -> bytes:
+    """Return the trusted certificates as PEM. A source with an invalid one is left out."""
+    key = ("knative-trust-bundle", reads.settings.knative_namespace)
+    return reads.derived(key, lambda inner: b"".join(_iter_bundles(inner)))
+
+
+def _iter_bundles(reads: Reads) -> Iterator[bytes]:
+    namespace = reads.settings.knative_namespace
+    secret = reads.get(Ref(*SECRET, namespace, SECRET_NAME)) or {}
+    with suppress(certificates.CertificateError):
+        yield certificates.parse_bundle(certificates.read_field(secret, "ca.crt"))
+    for obj in reads.list(CONFIG_MAP, namespace, {BUNDLE_LABEL: "true"}):
+        for _, text in sorted((obj.get("data") or {}).items()):
+            with suppress(certificates.CertificateError):
+                yield certificates.parse_bundle(str(text).encode())

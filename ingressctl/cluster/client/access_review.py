@@ -53,8 +53,12 @@ async def _review_all(
         for start in range(0, len(required), BATCH_SIZE):
             batch = required[start : start + BATCH_SIZE]
             reviews = (_is_allowed(client, subject, access) for access in batch)
-            allowed = await asyncio.gather(*reviews)
-            denied += (access for access, ok in zip(batch, allowed, strict=True) if not ok)
+            results = await asyncio.gather(*reviews, return_exceptions=True)
+            for access, result in zip(batch, results, strict=True):
+                if isinstance(result, BaseException):
+                    raise result
+                if not result:
+                    denied.append(access)
     return tuple(denied)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 import subprocess
@@ -14,14 +15,17 @@ import pytest
 import yaml
 
 from e2e import charts
+from e2e.bed import bed as beds
 from e2e.bed import helm
 from e2e.bed.bed import Bed
 from e2e.bed.kubectl import KubectlError
 from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.core.source.permissions import WRITES
+from ingressctl.plan.installation import controllers
+from tests.cli import cli_runner
 
 DOCS = Path(__file__).resolve().parents[1] / "docs"
-PARTS = ()
-"""Nothing here is of a kind that CRDs bring."""
+PARTS = (beds.CRDS,)
 
 each_set = pytest.mark.parametrize("values", charts.SETS.values(), ids=charts.SETS)
 
@@ -68,24 +72,43 @@ def test_the_api_server_takes_every_object(cluster: Bed, values: Mapping[str, An
     assert len(try_out(cluster, objects).split()) == len(objects)
 
 
-def installs() -> list[list[str]]:
-    """Return the flags of each documented `helm install`."""
-    pages = (DOCS / "installation.md", DOCS / "migrating-from-kserve.md")
-    lines = "".join(page.read_text("utf-8") for page in pages).replace("\\\n", " ").splitlines()
-    told = [shlex.split(line) for line in lines if line.strip().startswith("$ helm install ")]
-    return [words[words.index("--create-namespace") + 1 :] for words in told]
+def list_migration_flags() -> list[list[str]]:
+    """Return the flags of each `helm install` of the migration guide."""
+    lines = (DOCS / "migrating-from-kserve.md").read_text("utf-8").replace("\\\n", " ").splitlines()
+    commands = [shlex.split(line) for line in lines if line.strip().startswith("$ helm install ")]
+    return [words[words.index("--create-namespace") + 1 :] for words in commands]
 
 
-@pytest.mark.parametrize("flags", installs(), ids=["alone", "beside KServe"])
-def test_the_api_server_accepts_the_documented_installations(
-    cluster: Bed, flags: list[str]
-) -> None:
+@pytest.mark.parametrize("flags", list_migration_flags())
+def test_the_migration_guide_starts_with_a_dry_run(cluster: Bed, flags: list[str]) -> None:
     objects = helm.template({}, *flags, namespace=charts.NAMESPACE)
     assert len(try_out(cluster, objects).split()) == len(objects)
-    deployment = charts.find_object(objects, "Deployment", "ingressctl")
-    (controller,) = deployment["spec"]["template"]["spec"]["containers"]
-    assert ("--dry-run" in controller["args"]) == ("dryRun=true" in flags)
-    assert ("--beside=kserve" in controller["args"]) == ("beside=" not in flags)
+    controller = controllers.parse(charts.find_object(objects, "Deployment", "ingressctl"))
+    assert controller.beside_kserve
+    assert WRITES not in controller.features
+
+
+def test_the_runtimes_pass_check(tmp_path: Path) -> None:
+    objects = charts.render(charts.SETS["standalone"])
+    kept = [obj for obj in objects if obj["kind"] in ("ClusterServingRuntime", "ConfigMap")]
+    for name in ("sklearn", "xgboost", "huggingface"):
+        spec = {"predictor": {name: {"storageUri": "s3://models/m"}}}
+        kind = {"apiVersion": "serving.kserve.io/v1beta1", "kind": "InferenceService"}
+        kept.append({**kind, "metadata": {"name": name, "namespace": "team-a"}, "spec": spec})
+    (tmp_path / "all.yaml").write_text(yaml.safe_dump_all(kept))
+    flags = ("-f", tmp_path, "--against=none", "--write=routes,workloads", "--fail-on=warning")
+    done = cli_runner.run("preview", *flags, "-o=yaml", "--exit-zero")
+    for server in ("sklearnserver", "xgbserver", "huggingfaceserver"):
+        assert f"image: kserve/{server}:" in done.out
+    assert cli_runner.run("check", *flags).code == 0
+
+
+def test_extra_configuration_is_merged_over_the_generated_keys() -> None:
+    extra = {"agent": {"memoryLimit": "2Gi"}, "security": {"autoMountServiceAccountToken": False}}
+    values = {**charts.SETS["standalone"], "configuration": {"create": True, "extra": extra}}
+    data = charts.find_object(charts.render(values), "ConfigMap", "inferenceservice-config")["data"]
+    assert set(json.loads(data["agent"])) == {"image", "memoryLimit"}
+    assert json.loads(data["security"]) == extra["security"]
 
 
 def test_the_own_configuration_is_one_that_can_be_used() -> None:
@@ -144,7 +167,7 @@ def ports_of(obj: Mapping[str, Any]) -> Iterator[str]:
 
 
 def test_every_port_of_a_pod_is_admitted_and_no_other() -> None:
-    for values in ({}, {"providers": ["envoy"], "gateway": {"enabled": True}}):
+    for values in ({}, charts.SETS["standalone"], charts.SETS["knative"]):
         objects = charts.render(values)
         policies = [obj for obj in objects if obj["kind"] == "NetworkPolicy"]
         admitted = sorted(name for obj in policies for name in ports_of(obj))
@@ -202,6 +225,11 @@ def test_the_program_takes_the_arguments(name: str) -> None:
     assert "no kubeconfig found at /nonexistent" in ended.stderr
 
 
+def build_template_values(definition: str) -> dict[str, Any]:
+    files = {"provider.yaml": definition, "read.yaml.j2": ""}
+    return {"providers": ["mine"], "templateProviders": {"mine": {"files": files}}}
+
+
 @pytest.mark.parametrize(
     ("values", "said"),
     [
@@ -210,6 +238,14 @@ def test_the_program_takes_the_arguments(name: str) -> None:
         ({"leaderElection": False}, "set replicas to 1"),
         ({"write": ["workloads"]}, "leave workloads out"),
         ({"configuration": {"create": True}}, "set configuration.create to false"),
+        ({"providers": ["nginx"]}, 'unknown provider "nginx"; choose from contour, envoy'),
+        ({"runtimes": {"create": True}}, "set runtimes.create to false"),
+        ({"tls": {"enabled": True}}, "needs a gateway of this release"),
+        ({"gatewayResource": {"create": True}}, "needs provider istio or gateway_api"),
+        ({"knative": {"ingressClasses": ["kourier"]}}, "kourier needs envoy among providers"),
+        (build_template_values("name: other"), "must have `name: mine`"),
+        (build_template_values("name: mine"), "must list the generated resources"),
+        (build_template_values("name: ["), "provider.yaml is invalid"),
         ({"provders": ["istio"]}, "provders"),
     ],
     ids=lambda item: item if isinstance(item, str) else "",

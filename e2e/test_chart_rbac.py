@@ -13,8 +13,7 @@ import yaml
 
 from e2e import charts
 from e2e.bed.bed import Bed
-from ingressctl.core.settings import Settings
-from ingressctl.plan import rbac
+from ingressctl.plan.installation import access, controllers
 
 PARTS = ()
 """Nothing here is of a kind that CRDs bring."""
@@ -69,39 +68,14 @@ def rules(cluster: Bed, account: Path, namespace: str) -> Held:
 
 
 def table(values: Mapping[str, Any], namespace: str) -> Held:
-    """What the table of rights says of the same account."""
-    features = rbac.select_features(
-        providers=values.get("providers", ["istio"]),
-        write=frozenset(values.get("write", ["routes"])),
-        knative=values.get("knative", {}).get("enabled", True),
-        dry_run=values.get("dryRun", False),
-        leader=values.get("leaderElection", True),
-    )
-    within = values.get("namespaces")
-    places = {"own": charts.NAMESPACE, "config": "kserve", "knative": Settings().knative_namespace}
+    """Return what `check` requires of the controller, given only its Deployment."""
+    deployment = charts.find_object(charts.render(values), "Deployment", "ingressctl")
+    required = access.list_required(controllers.parse(deployment), charts.PROVIDERS.values())
     return frozenset(
-        (rule.group, rule.resource, verb, name)
-        for role in rbac.filter_roles(rbac.list_roles(charts.PROVIDERS.values()), features)
-        for rule in role.rules
-        if holds(role, rule, places, within, namespace, values)
-        for verb in rule.verbs
-        for name in rule.names or ("",)
+        (item.group, item.resource, item.verb, item.name)
+        for item in required
+        if item.namespace in ("", namespace)
     )
-
-
-def holds(
-    role: rbac.Role,
-    rule: rbac.PolicyRule,
-    places: Mapping[str, str],
-    within: list[str] | None,
-    namespace: str,
-    values: Mapping[str, Any],
-) -> bool:
-    if role.scope != "everywhere":
-        return places[role.scope] == namespace
-    if within is None:
-        return True
-    return namespace in within if rule.namespaced else values.get("clusterScopedReads", True)
 
 
 @pytest.mark.parametrize(
@@ -111,6 +85,9 @@ def holds(
         ("shipped", charts.NAMESPACE),
         ("shipped", "kserve"),
         ("envoy", charts.NAMESPACE),
+        ("standalone", charts.NAMESPACE),
+        ("standalone", "team-a"),
+        ("knative", "team-a"),
         ("workloads", "team-a"),
         ("workloads without knative", "knative-serving"),
         ("dry run", "team-a"),
@@ -124,4 +101,7 @@ def holds(
 )
 def test_the_account_may_what_the_table_says(cluster: Bed, name: str, namespace: str) -> None:
     """Asked of the API server's own authorizer, with the account's token."""
-    assert may(cluster, charts.SETS[name], namespace) == table(charts.SETS[name], namespace)
+    held = may(cluster, charts.SETS[name], namespace)
+    # The role for the release's own webhook configurations is not in the table.
+    own = {rule for rule in held if rule[0] == "admissionregistration.k8s.io" and rule[3]}
+    assert held - own == table(charts.SETS[name], namespace)

@@ -1,12 +1,13 @@
-"""A virtual environment with the kserve package, created on first use.
+"""A virtual environment with KServe's packages and scikit-learn, created on first use.
 
 It is separate because kserve needs a different protobuf version than this project. It is kept in
-the e2e cache directory, with a stamp file that lists its requirements.
+the e2e cache directory, under a digest of its requirements.
 """
 
 from __future__ import annotations
 
 import fcntl
+import hashlib
 import shutil
 import subprocess
 import sys
@@ -17,24 +18,23 @@ from e2e.bed import go_build, prerequisites, timing
 from e2e.bed.prerequisites import UnavailableError
 
 # Version 37 of the Kubernetes client checks its arguments, and refuses what KServeClient passes.
-REQUIREMENTS = ("kserve==0.21.0", "kubernetes<37")
+REQUIREMENTS = ("kserve==0.21.0", "kserve-storage==0.21.0", "kubernetes<37", "scikit-learn>=1.5,<2")
 TIMEOUT_SECONDS = 900
 
 
 def ensure_python() -> Path:
     """Return the environment's interpreter, creating it if needed. Raises UnavailableError."""
-    home = (
-        go_build.get_cache_dir() / f"kserve-python{sys.version_info.major}.{sys.version_info.minor}"
-    )
+    digest = hashlib.sha256(str((sys.version_info[:2], REQUIREMENTS)).encode()).hexdigest()
+    home = go_build.get_cache_dir() / f"kserve-{digest[:16]}"
     stamp = home / ".installed"
     go_build.get_cache_dir().mkdir(parents=True, exist_ok=True)
     with (go_build.get_cache_dir() / "kserve.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not stamp.exists() or stamp.read_text() != str(REQUIREMENTS):
+        if not stamp.exists():
             with timing.measure("install kserve"):
                 shutil.rmtree(home, ignore_errors=True)
                 _create_venv(home)
-            stamp.write_text(str(REQUIREMENTS))
+            stamp.touch()
     return home / "bin" / "python"
 
 

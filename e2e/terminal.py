@@ -1,0 +1,83 @@
+"""Run the commands of docs/installation.md against a test cluster, as a user would."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+from e2e.bed import go_build, programs
+from e2e.bed.bed import Bed
+
+ROOT = Path(__file__).resolve().parents[1]
+PAGE = ROOT / "docs" / "installation.md"
+TIMEOUT_SECONDS = 180
+
+# Pods share the host's files, so a volume at /tmp could hide this checkout.
+HELM = """
+case $1 in install|upgrade)
+    set -- "$@" --post-renderer=sed '--post-renderer-args=s|/tmp\\b|/var/tmp|g'
+esac
+"""
+
+
+def read_block(heading: str, language: str = "console") -> str:
+    """Return the first code block of a language below a heading."""
+    section = re.split(rf"^#+ {re.escape(heading)}\n", PAGE.read_text("utf-8"), flags=re.MULTILINE)[
+        1
+    ]
+    return section.split(f"```{language}\n")[1].split("```")[0]
+
+
+def read_commands(heading: str) -> tuple[str, str]:
+    """Return the script and the documented output of a section's first console block."""
+    lines = read_block(heading).replace("\\\n", "").splitlines()
+    script = "\n".join(line.removeprefix("$ ") for line in lines if line.startswith("$ "))
+    return script, "\n".join(line for line in lines if not line.startswith("$ "))
+
+
+class Terminal:
+    """A shell with kubectl, helm and ingressctl, in a directory that looks like a checkout."""
+
+    def __init__(self, bed: Bed) -> None:
+        self.folder = bed.folder / "terminal"
+        (self.folder / "bin").mkdir(parents=True)
+        for name in ("crds", "templates"):
+            (self.folder / name).symlink_to(ROOT / name)
+        self._add_command("kubectl", go_build.ensure_built(programs.KUBECTL))
+        self._add_command("helm", go_build.ensure_built(programs.HELM), prelude=HELM)
+        self._add_command("ingressctl", sys.executable, "-m", "ingressctl")
+        self._environment = {
+            "PATH": os.pathsep.join([str(self.folder / "bin"), os.environ["PATH"]]),
+            "HOME": str(self.folder),
+            "KUBECONFIG": str(bed.kubeconfig),
+        }
+
+    def run(self, script: str) -> str:
+        """Run a script and return its output. Fails the test if any command fails."""
+        result = subprocess.run(
+            ["bash", "-euo", "pipefail", "-c", script],
+            cwd=self.folder,
+            env=self._environment,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_SECONDS,
+            check=False,
+        )
+        assert result.returncode == 0, f"{script}\n{result.stdout}{result.stderr}"
+        return result.stdout
+
+    def check(self, *flags: str) -> list[dict[str, Any]]:
+        """Return the findings of `ingressctl check`."""
+        output = self.run(shlex.join(["ingressctl", "check", "-ojson", "--exit-zero", *flags]))
+        return list(json.loads(output)["findings"])
+
+    def _add_command(self, name: str, *argv: str | Path, prelude: str = "") -> None:
+        path = self.folder / "bin" / name
+        path.write_text(f'#!/bin/sh\n{prelude}exec {shlex.join(map(str, argv))} "$@"\n')
+        path.chmod(0o755)

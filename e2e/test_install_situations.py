@@ -1,0 +1,141 @@
+"""The other documented installations work on a cluster that has Istio."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from e2e import charts, terminal
+from e2e.addons import chart, istio, manifests
+from e2e.bed import bed as beds
+from e2e.bed import poll
+from e2e.terminal import Terminal
+
+PARTS = (beds.CRDS, beds.CONTROLLERS)
+MODEL = """
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris, namespace: default}
+spec:
+  predictor:
+    containers: [{name: kserve-container, image: echo}]
+"""
+PROXY_CRD = """
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: proxies.gateway.example.org}
+spec:
+  group: gateway.example.org
+  scope: Namespaced
+  names: {kind: Proxy, plural: proxies}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+"""
+TEMPLATES = {
+    "provider.yaml": """
+name: my-gateway
+unit: host
+kinds: [{group: gateway.example.org, kind: Proxy, version: v1}]
+""",
+    "proxy.yaml.j2": """
+apiVersion: gateway.example.org/v1
+kind: Proxy
+metadata: {name: "{{ route.name }}-{{ group.index }}-{{ host.index }}"}
+spec: {host: "{{ host.name }}"}
+""",
+    "read.yaml.j2": "",
+}
+
+
+@pytest.fixture(scope="module")
+def address(bed, pods):
+    return istio.install(bed)
+
+
+@pytest.fixture(scope="module")
+def shell(bed, pods):
+    charts.require_helm()
+    return Terminal(bed)
+
+
+@pytest.fixture
+def install(bed, shell):
+    """Provide a function that runs a section's `helm install`, with one replica."""
+
+    def run(heading, flags=""):
+        command = terminal.read_commands(heading)[0].splitlines()[-1]
+        shell.run(f"{command} --set replicas=1,gateway.replicas=1 {flags}")
+        manifests.wait_for_deployments(bed, charts.NAMESPACE)
+
+    yield run
+    chart.check_controllers(bed)
+    shell.run("""
+        kubectl delete isvc --all --cascade=foreground
+        helm uninstall ingressctl -n ingressctl --wait --cascade=foreground
+    """)
+
+
+def test_on_istio(bed, shell, install, address):
+    install("On Istio")
+    bed.apply(MODEL)
+    secret = "-n istio-system secret ingressctl-ingressctl-self-signed"
+    echoed = shell.run(f"""
+        kubectl wait isvc/iris --for=condition=Ready --timeout=2m >&2
+        kubectl get {secret} -o=jsonpath='{{.data.tls\\.crt}}' | base64 -d > gateway.crt
+        curl -fsS --cacert gateway.crt --connect-to ::{address}: https://iris-default.example.com/
+    """)
+    assert json.loads(echoed)["host"] == "iris-default.example.com"
+    assert shell.check() == []
+
+
+def test_on_a_gateway_api_implementation(bed, shell, install, address):
+    """The test cluster's istiod deploys no proxy for a Gateway, so only its verdict is checked."""
+    install("On a Gateway API implementation")
+    bed.apply(MODEL)
+    shell.run("kubectl wait isvc/iris --for=condition=Ready --timeout=2m")
+    attached = "-o=jsonpath={.status.listeners[*].attachedRoutes}"
+    poll.until(
+        "both listeners have the routes",
+        lambda: bed.kubectl("get", "gtw", "ingressctl", "-n", charts.NAMESPACE, attached) == "2 2",
+        seconds=60,
+        interval=poll.KUBECTL_INTERVAL,
+    )
+
+
+def test_beside_kserve(shell, install):
+    shell.run("kubectl create namespace kserve; kubectl create namespace knative-serving")
+    install("Beside KServe", "--set dryRun=false,webhook.enabled=true")
+    codes = [finding["code"] for finding in shell.check()]
+    assert codes == ["IC5704", "IC5710"], "only KServe itself is missing"
+
+
+def test_as_the_network_layer_of_knative(bed, shell, install):
+    bed.apply(
+        json.dumps(
+            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "knative-serving"}}
+        )
+    )
+    install("As Knative's network layer", "--set gateway.drain.delaySeconds=0")
+    manifests.expose(bed, charts.NAMESPACE, "ingressctl-gateway")
+    assert shell.check() == []
+
+
+def test_a_template_provider_for_a_new_kind(bed, shell, install):
+    bed.apply(PROXY_CRD)
+    values = {
+        "providers": ["my-gateway"],
+        "provider": "my-gateway",
+        "templateProviders": {"my-gateway": {"files": TEMPLATES}},
+        "gatewayResource": {"create": False},
+        "tls": {"enabled": False},
+    }
+    (shell.folder / "provider.json").write_text(json.dumps(values))
+    install("On Istio", "-f provider.json")
+    bed.apply(MODEL)
+    shell.run("kubectl wait isvc/iris --for=condition=Ready --timeout=2m")
+    hosts = bed.kubectl("get", "proxies", "-o=jsonpath={.items[*].spec.host}")
+    assert "iris-default.example.com" in hosts.split()

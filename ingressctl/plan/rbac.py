@@ -29,6 +29,7 @@ from ingressctl.core.source.permissions import (
     Feature,
     PolicyRule,
 )
+from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds
 from ingressctl.sources import registry
@@ -259,7 +260,7 @@ def select_features(
     ingress_classes: Collection[str] = (),
 ) -> frozenset[Feature]:
     """Return the features that the given `run` settings enable."""
-    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, "pods": pods}
+    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, PODS: pods}
     chosen |= {KINGRESS: bool(ingress_classes)}
     chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
     enabled = (feature for feature, is_on in chosen.items() if is_on)

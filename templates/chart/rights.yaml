@@ -41,6 +41,43 @@ roles:
     - apiGroups: [events.k8s.io]
       resources: [events]
       verbs: [create]
+  - when: [pods]
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [serviceaccounts]
+      verbs: [get]
+    - apiGroups: ['']
+      resources: [secrets]
+      verbs: [get]
+    - apiGroups: ['']
+      resources: [configmaps]
+      verbs: [get]
+    - apiGroups: ['']
+      resources: [configmaps]
+      resourceNames: [global-ca-bundle]
+      verbs: [create, patch]
+  - when: [pods, workloads]
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [pods]
+      verbs: [get, list, watch]
+    - apiGroups: [opentelemetry.io]
+      resources: [opentelemetrycollectors]
+      verbs: [get, list, watch]
+  - when: [writes, pods, workloads]
+    namespaced: true
+    rules:
+    - apiGroups: [opentelemetry.io]
+      resources: [opentelemetrycollectors]
+      verbs: [create, patch, delete]
+  - when: [pods, workloads, writes]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices]
+      verbs: [patch]
   - when: [kingress]
     namespaced: true
     rules:
@@ -65,6 +102,24 @@ roles:
     - apiGroups: [networking.internal.knative.dev]
       resources: [ingresses]
       verbs: [patch]
+  - when: ['kingress:istio']
+    namespaced: true
+    rules:
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [serverlessservices]
+      verbs: [get, list, watch]
+    - apiGroups: [networking.istio.io]
+      resources: [destinationrules]
+      verbs: [get, list, watch]
+  - when: [writes, 'kingress:istio']
+    namespaced: true
+    rules:
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [serverlessservices/finalizers]
+      verbs: [update]
+    - apiGroups: [networking.istio.io]
+      resources: [destinationrules]
+      verbs: [create, patch, delete]
   - when: []
     namespaced: false
     rules:

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from ingressctl.api.refs import display_kind
 from ingressctl.cli import (
     diagnostics,
     ingress_classes,
@@ -30,6 +29,7 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Kind
 from ingressctl.plan import rbac
 from ingressctl.plan.simulate import engine
+from ingressctl.sources import registry as source_registry
 
 if TYPE_CHECKING:
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
@@ -331,7 +331,7 @@ def _list_available_sources(settings: Settings, *, knative: bool) -> Mapping[Kin
 
 def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kind, Reconcile]:
     """Return the sources that --controllers enables."""
-    known = {_get_controller_name(kind): kind for kind in sources}
+    known = set(map(_get_controller_name, sources))
     names = [part.strip().lower() for part in text.split(",") if part.strip()]
     for name in names:
         if name.lstrip("-") not in known:
@@ -343,12 +343,15 @@ def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kin
     enabled -= {name[1:] for name in names if name.startswith("-")}
     if not enabled:
         raise CommandError.of("--controllers disables every controller", "enable at least one kind")
-    return {known[name]: sources[known[name]] for name in sorted(enabled)}
+    kinds = sorted(sources, key=_get_controller_name)
+    return {kind: sources[kind] for kind in kinds if _get_controller_name(kind) in enabled}
 
 
 def _get_controller_name(kind: Kind) -> str:
-    """Return a kind's name for --controllers, prefixing Knative's ambiguous kinds."""
-    return (f"knative{kind[1]}" if kind in engine.SECOND_HOPS else display_kind(*kind)).lower()
+    """Return a kind's name for --controllers. The kinds of one feature share its name."""
+    if feature := source_registry.OPTIONAL.get(kind):
+        return feature.partition(":")[0]
+    return f"knative{kind[1]}".lower() if kind in engine.SECOND_HOPS else kind[1].lower()
 
 
 def _check_prometheus_url(url: str) -> str:

@@ -25,6 +25,7 @@ VALUES = {
     "webhook": {"enabled": True},
 }
 FLAGS = (
+    "--config-namespace=kserve",
     "--write=routes,workloads",
     "--providers=gateway_api",
     f"--webhook-configuration={NAME}",

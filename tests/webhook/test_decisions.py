@@ -115,13 +115,21 @@ def config_map(**data):
 
 
 def review_config(obj, old=None):
-    return decisions.review_config_map(obj, old=old, settings=Settings())
+    return decisions.review_config_map(obj, old, Reads(World.of([]), Settings(), providers={}))
 
 
 def test_a_config_map_that_the_controller_would_refuse_is_denied():
     assert not review_config(config_map()).errors
     assert list_paths(review_config(config_map(deploy="{"), config_map()).errors) == ["data.deploy"]
     assert review_config(builders.config(domainTemplate="{{ .Name")).errors
+
+
+def test_the_keys_of_the_pod_webhook_are_validated_and_misspellings_warn():
+    broken = config_map(storageInitializer='{"memoryLimit": "much"}')
+    assert list_paths(review_config(broken).errors) == ["data.storageInitializer"]
+    misspelled = review_config(builders.config(ingresDomain="example.org"))
+    assert not misspelled.errors
+    assert [finding.code for finding in misspelled.warnings] == ["IC1103"]
 
 
 def test_a_broken_config_map_can_be_repaired_one_key_at_a_time():

@@ -51,6 +51,10 @@ class _Object(msgspec.Struct, rename="camel"):
     metadata: _Metadata
 
 
+class _ConfigMap(_Object):
+    data: dict[str, str] | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class AdmissionRequest:
     """A request to create `obj`, or to update `old` to it."""
@@ -91,8 +95,9 @@ def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
 
 def _complete_object(obj: Any, field: str, namespace: str) -> Raw:
     """Fill in the namespace, and a stand-in for a name that the API server generates later."""
+    model = _ConfigMap if obj and obj.get("kind") == "ConfigMap" else _Object
     try:
-        metadata = msgspec.convert(obj, _Object).metadata
+        metadata = msgspec.convert(obj, model).metadata
     except msgspec.ValidationError as error:
         raise MalformedReviewError(f"request.{field}: {error}") from None
     added = {"namespace": namespace} if namespace else {}

@@ -41,7 +41,7 @@ class ResourceWebhooks:
         obj, old = request.obj, request.old
         if self._cache.settings.beside_kserve or not self._is_managed(obj, old):
             return AdmissionResponse()
-        decision = self._review(obj, old)
+        decision = decisions.review_object(obj, old, self._read_cache())
         patch = () if decision.errors else tuple(json_patch.diff(obj, decision.stored))
         return AdmissionResponse(patch=patch)
 
@@ -49,19 +49,17 @@ class ResourceWebhooks:
         """Deny an object for its new violations, and warn about the other findings."""
         obj, old = request.obj, request.old
         if ref_of(obj) == self._config and not _is_terminating(old):
-            settings = self._cache.settings
-            return _to_response(decisions.review_config_map(obj, old=old, settings=settings))
+            return _to_response(decisions.review_config_map(obj, old, self._read_cache()))
         if not self._is_managed(obj, old):
             return AdmissionResponse()
         if self._cache.misconfigured:
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
-        return _to_response(self._review(obj, old))
+        return _to_response(decisions.review_object(obj, old, self._read_cache()))
 
-    def _review(self, obj: Raw, old: Raw | None) -> decisions.Decision:
+    def _read_cache(self) -> Reads:
         self._cache.store.release_caches()
-        reads = Reads(self._cache.store, self._cache.settings, providers=self._providers)
-        return decisions.review_object(obj, old, reads)
+        return Reads(self._cache.store, self._cache.settings, providers=self._providers)
 
     def _is_managed(self, obj: Raw, old: Raw | None) -> bool:
         ref = ref_of(obj)

@@ -19,7 +19,6 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
-from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads
 from ingressctl.plan import cache_filter
 from ingressctl.plan.simulate import admission_review
@@ -107,25 +106,34 @@ def _get_field(obj: Raw, path: str) -> Any:
     return value
 
 
-def review_config_map(obj: Raw, *, old: Raw | None, settings: Settings) -> Decision:
-    """Deny an inferenceservice-config that the controller would refuse to load.
+def review_config_map(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
+    """Validate inferenceservice-config.
 
     Fixing one error can reveal another, so no error in an unchanged key denies the update.
     """
-    violations = _find_config_errors(obj, settings)
-    if old is None or not violations:
-        return Decision(obj, violations)
-    known = _find_config_errors(old, settings)
-    existing = tuple(
-        finding
-        for finding in violations
-        if finding in known or (known and _is_key_unchanged(finding, obj, old))
-    )
-    return Decision(obj, _exclude(violations, existing), existing)
+    found = _check_config_map(obj, reads)
+    violations = _select_errors(found)
+    existing: tuple[Finding, ...] = ()
+    if old is not None and violations and (known := _select_errors(_check_config_map(old, reads))):
+        existing = tuple(
+            finding
+            for finding in violations
+            if finding in known or _is_key_unchanged(finding, obj, old)
+        )
+    return Decision(obj, _exclude(violations, existing), existing, _exclude(found, violations))
 
 
-def _find_config_errors(obj: Raw, settings: Settings) -> tuple[Finding, ...]:
-    return cache_filter.filter_object(obj, None, settings).refused
+def _check_config_map(obj: Raw, reads: Reads) -> tuple[Finding, ...]:
+    """Return why the controller would refuse to load the ConfigMap, and the sources' findings."""
+    found = [*cache_filter.filter_object(obj, None, reads.settings).refused]
+    for source in registry.SOURCES:
+        if source.check_configuration is not None:
+            found += source.check_configuration(obj, reads)
+    return tuple(dict.fromkeys(found))
+
+
+def _select_errors(found: Iterable[Finding]) -> tuple[Finding, ...]:
+    return tuple(finding for finding in found if findings.get_level(finding) == "error")
 
 
 def _is_key_unchanged(finding: Finding, new: Raw, old: Raw) -> bool:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.kserve import config_checks, inferencegraphs
-from ingressctl.api.kserve.config_checks import ConfigNotice
+from ingressctl.api.kserve import config_checks, inferencegraphs, pod_config
+from ingressctl.api.kserve.config_checks import ConfigNotice, InvalidKey
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.outcome import Finding
+from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
@@ -27,7 +29,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
     kserve_ref = Ref(*CONFIG_MAP, context.settings.config_namespace, configuration.NAME)
     stored = context.world.get(kserve_ref)
     if stored is not None:
-        yield from _check_kserve_config(kserve_ref, stored, context)
+        yield from check_kserve_config(stored, context.reads)
     for name in KNATIVE_CONFIG_MAPS:
         obj = context.world.get(Ref(*CONFIG_MAP, context.settings.knative_namespace, name))
         if obj is not None:
@@ -37,15 +39,25 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield from (_to_finding(ref_of(obj), notice) for notice in notices)
 
 
-def _check_kserve_config(ref: Ref, obj: Raw, context: KServeContext) -> Iterator[Finding]:
-    optional = context.reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
-    graphs = context.world.holds(inferencegraphs.KIND)
-    for error in config_checks.find_errors(
-        _get_data(obj), gateway_optional=optional, graphs=graphs
-    ):
+def check_kserve_config(obj: Raw, reads: Reads) -> Iterator[Finding]:
+    """Report the invalid and the ineffective settings in inferenceservice-config."""
+    ref, data = ref_of(obj), _get_data(obj)
+    optional = reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+    graphs = reads.world.holds(inferencegraphs.KIND)
+    errors = config_checks.find_errors(data, gateway_optional=optional, graphs=graphs)
+    for error in (*errors, *_find_pod_key_errors(data)):
         yield configuration.build_invalid_key_finding(ref, error)
-    for notice in config_checks.find_notices(_get_data(obj), annotations=annotations_of(obj)):
+    for notice in config_checks.find_notices(data, annotations=annotations_of(obj)):
         yield _to_finding(ref, notice)
+
+
+def _find_pod_key_errors(data: Mapping[str, str]) -> Iterator[InvalidKey]:
+    """Yield the keys for which the pod webhook would refuse new pods."""
+    for model, key in pod_config.KEYS.items():
+        try:
+            pod_config.parse(model, data.get(key))
+        except ConfigError as error:
+            yield InvalidKey(key, str(error))
 
 
 def _get_data(obj: Raw) -> Mapping[str, str]:

@@ -18,5 +18,5 @@ cluster:
   apiVersions: [v1alpha1]
   resources: [clusterservingruntimes]
   operations: [CREATE, UPDATE]
-podLabels: {}
+podLabels: {inferenceservice: serving.kserve.io/inferenceservice}
 {{- end -}}

@@ -149,7 +149,8 @@ def report_forbidden(denied: Iterable[AccessDenial], printer: Printer) -> None:
         fallback = _describe_fallback(item)
         text = f"no permission to {item.verb} {name} {where} ({fallback}): {item.reason}"
         remedy = f"request {item.verb} permission on {name} {where}"
-        if item.fallback_namespace or item.verb == "watch":
+        is_optional = item.resource.identity in registry.OPTIONAL
+        if item.fallback_namespace or item.verb == "watch" or is_optional:
             printer.print_notices([Diagnostic(text, remedy, Origin("cluster"))])
         else:
             printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} cluster: {text} ({remedy})")

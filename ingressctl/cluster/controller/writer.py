@@ -26,7 +26,6 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 from ingressctl.plan import kinds, rbac
-from ingressctl.plan.apply.planner import Apply, Edit, WritePlan
 from ingressctl.plan.apply.safe_pruning import Delete
 from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
 from ingressctl.plan.apply.write_conflicts import (
@@ -35,6 +34,7 @@ from ingressctl.plan.apply.write_conflicts import (
     build_cleanup_patch,
     build_merge_patch,
 )
+from ingressctl.plan.apply.write_plan import Apply, Edit, WritePlan
 from ingressctl.plan.simulate import sync_and_prune, workload_updates
 
 MAX_CONCURRENT_WRITES = 32

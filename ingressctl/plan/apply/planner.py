@@ -18,16 +18,16 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, control_annotations, route_status
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import spec_comparison
-from ingressctl.core.outcome import Event, Finding, ReportRejection
+from ingressctl.core.outcome import Event, Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.source import scaling
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import replace
 from ingressctl.core.world import World
-from ingressctl.plan.apply import propagation, safe_pruning
+from ingressctl.plan.apply import propagation, safe_pruning, shared_writes
 from ingressctl.plan.apply.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
-from ingressctl.plan.apply.safe_pruning import Delete, PruneSet
-from ingressctl.plan.simulate import workload_updates
+from ingressctl.plan.apply.safe_pruning import PruneSet
+from ingressctl.plan.apply.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
+from ingressctl.plan.apply.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")
@@ -37,80 +37,6 @@ SETTLED = conditions.TRAFFIC_SETTLED
 
 HANDOVER_REQUEUE_SECONDS = 10.0
 """The requeue interval during a traffic handover, which may end by timeout alone."""
-
-
-class Apply(Value, frozen=True):
-    """A server-side apply. `uid` is the existing object's UID, or "" to create it.
-
-    `stored` is the current object, if known, and `whole` the complete expected result. `version` is
-    a resourceVersion precondition, or "" for none.
-    """
-
-    ref: Ref
-    body: Raw
-    uid: str = ""
-    stored: Raw | None = None
-    whole: Raw | None = None
-    version: str = ""
-    is_shared: bool = False
-    """Whether other owners apply the same object, so that their writes are no conflict."""
-
-    @property
-    def changes_ports(self) -> bool:
-        """Whether this changes the ports of an existing Service, which routes refer to."""
-        return self.stored is not None and workload_updates.changes_ports(self.stored, self.body)
-
-
-class Edit(Value, frozen=True):
-    """A change to the spec of another owner's object, valid only while `stored` is current."""
-
-    stored: Raw
-    spec: Mapping[str, Any]
-
-
-class WritePlan(Value, frozen=True):
-    """The writes for one owner: `stages` in order, then `status`, then `deletes`.
-
-    `waiting` lists deferred deletions, and `again` is the requeue delay in seconds. `held` means
-    that the first Ready is waiting for gateways, `routed` that routes are written, and `passing`
-    that only gateway-reported conditions change. `answers_for` is the condition to set to False if
-    a write is rejected. With `beside_kserve`, only the route part of `status` is written, as status
-    annotations.
-    """
-
-    stages: tuple[tuple[Apply, ...], ...] = ()
-    status: Mapping[str, Any] | None = None
-    deletes: tuple[Delete, ...] = ()
-    events: tuple[Event, ...] = ()
-    findings: tuple[Finding, ...] = ()
-    waiting: tuple[Ref, ...] = ()
-    again: float | None = None
-    answers_for: str = ""
-    held: bool = False
-    routed: bool = False
-    passing: bool = False
-    beside_kserve: bool = False
-    edits: tuple[Edit, ...] = ()
-    """Changes to other owners' objects, which follow `stages`."""
-    finalizers: Finalizers = Finalizers()
-    """The owner's finalizers to add first and to remove last."""
-    report_rejection: ReportRejection | None = None
-
-    def without_status(self) -> WritePlan:
-        """Return the plan without status and Events, for a caller that will requeue soon."""
-        return replace(self, status=None, events=())
-
-    @property
-    def is_empty(self) -> bool:
-        """Whether there is nothing to write."""
-        writes = (
-            self.stages,
-            self.edits,
-            self.deletes,
-            self.finalizers.add,
-            self.finalizers.remove,
-        )
-        return self.status is None and not any(writes)
 
 
 def build_plan(
@@ -134,7 +60,7 @@ def build_plan(
         )
     else:
         plan = _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
-    return _add_shared_writes(plan, obj, step, world, context)
+    return shared_writes.add_to_plan(plan, obj, step, world, context)
 
 
 def _plan_translated(
@@ -152,7 +78,7 @@ def _plan_translated(
     applies = [
         apply
         for apply in _list_applies(result, desired, world, has_external_weights=False)
-        if apply.ref not in paused and not _is_unsafe_create(apply, context)
+        if apply.ref not in paused and not apply.is_unsafe_create(context)
     ]
     status = _build_status(
         obj, result.status, (), context, now, is_pruning=False, restart_wait=False
@@ -178,44 +104,6 @@ def _order_creates_first(
     first = tuple(apply for apply in applies if is_private or not apply.uid)
     second = tuple(apply for apply in applies if apply.uid and not is_private)
     return tuple(filter(None, (first, second)))
-
-
-def _add_shared_writes(
-    plan: WritePlan, obj: Raw, result: ReconcileResult, world: World, context: ApplyContext
-) -> WritePlan:
-    """Add the writes to shared objects, which join the first stage, and the finalizers."""
-    finalizers = result.outcome.finalizers
-    if result.shared.is_empty and not (finalizers.add or finalizers.remove):
-        return plan
-    applies = tuple(_list_shared_applies(result, world, context))
-    edited = {ref_of(item) for item in result.outcome.shared.edits}
-    edits = tuple(
-        Edit(stored, item["spec"])
-        for item in result.shared.changed
-        if ref_of(item) in edited and (stored := world.get(ref_of(item))) and not is_paused(stored)
-    )
-    is_complete = not safe_pruning.has_incomplete_input(result, context)
-    deletes = safe_pruning.list_deletes(result.shared.deleted if is_complete else (), world)
-    first, *later = plan.stages or ((),)
-    return replace(
-        plan,
-        stages=tuple(filter(None, ((*applies, *first), *later))),
-        edits=edits,
-        deletes=(*plan.deletes, *deletes),
-        finalizers=finalizers.select_changes(obj, can_remove=is_complete),
-    )
-
-
-def _list_shared_applies(
-    result: ReconcileResult, world: World, context: ApplyContext
-) -> Iterator[Apply]:
-    desired = {ref_of(item.body): item.body for item in result.outcome.shared.objects}
-    for ref in map(ref_of, (*result.shared.created, *result.shared.changed)):
-        stored = world.get(ref)
-        if ref in desired and not is_paused(stored):
-            apply = Apply(ref, desired[ref], uid_of(stored or {}), stored, is_shared=True)
-            if not _is_unsafe_create(apply, context):
-                yield apply
 
 
 def _plan_beside_kserve(
@@ -268,7 +156,7 @@ def _plan(
         for apply in _list_applies(
             result, desired, world, has_external_weights=control_annotations.is_external(obj)
         )
-        if apply.ref not in paused_refs and not _is_unsafe_create(apply, context)
+        if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
     ]
     routed = _has_route_writes(result, applies)
     prune_set = PruneSet(obj, result, world, settings, kinds)
@@ -334,11 +222,6 @@ def _is_up_to_date(obj: Raw, result: ReconcileResult) -> bool:
     stored = obj.get("status") or {}
     same = result.settlement.is_empty and result.status == stored
     return same and conditions.get_status(stored, SETTLED) != "False"
-
-
-def _is_unsafe_create(apply: Apply, context: ApplyContext) -> bool:
-    """Return whether a create could overwrite an object missing from an incomplete list."""
-    return not apply.uid and context.is_incomplete(apply.ref[:3])
 
 
 def _report_paused(ref: Ref) -> Finding:

@@ -114,14 +114,13 @@ def _list_accepted(
 ) -> Iterator[RouteRow]:
     for virtual_host in table.hosts:
         for rule in virtual_host.rules:
-            if include(rule.source) and not _is_probe_rule(rule):
+            if include(rule.source) and not any(map(is_knative_probe, rule.matches)):
                 yield from _expand_rule(table.provider, virtual_host, rule, reads)
 
 
-def _is_probe_rule(rule: TableRule) -> bool:
+def is_knative_probe(match: TableMatch) -> bool:
     """Knative's readiness probes have a copy of every rule, which serves no user request."""
-    headers = (header for item in rule.matches for header in item.match.headers)
-    return any(header.name.lower() == ingresses.HASH_HEADER.lower() for header in headers)
+    return any(item.name.lower() == ingresses.HASH_HEADER.lower() for item in match.match.headers)
 
 
 def _expand_rule(

@@ -12,7 +12,7 @@ from itertools import combinations, islice
 from ingressctl.api.formats import re2
 from ingressctl.core.model import HeaderMatch, Match
 from ingressctl.core.table import Request, TableMatch, mismatch
-from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES
+from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES, is_knative_probe
 from ingressctl.plan.traffic import regex_samples
 from ingressctl.plan.traffic.path_index import PathIndex
 
@@ -29,6 +29,7 @@ Condition = tuple[tuple[str, str], ...]
 @lru_cache(maxsize=256)
 def list_probes(matches: tuple[TableMatch, ...]) -> tuple[Request, ...]:
     """Return requests without a host that exercise the matches and their overlaps."""
+    matches = tuple(match for match in matches if not is_knative_probe(match))
     index = PathIndex((match,) for match in matches)
     paths = dict.fromkeys(("/", *(path for match in matches for path in _list_paths(match))))
     if any(map(_list_paths, matches)):

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw
+from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column
@@ -16,6 +17,8 @@ from ingressctl.sources.knative.ingress import checks, hosts, readiness, reconci
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
 _SECRETS = Resource(*SECRET, "secrets", ("v1",))
 _ENDPOINT_SLICES = Resource(*readiness.ENDPOINT_SLICE, "endpointslices", ("v1",))
+_CERTIFICATE_KEYS = frozenset({"tls.crt", "ca.crt"})
+_KEPT_METADATA = frozenset({"name", "namespace", "uid", "resourceVersion", "labels"})
 
 
 def _format_class(obj: Raw) -> str:
@@ -29,6 +32,14 @@ def _format_hosts(obj: Raw) -> str:
     return ",".join(dict.fromkeys(public or (host for rule in rules for host in rule.hosts[-1:])))
 
 
+def _trim_secret(obj: Raw) -> Raw:
+    """Keep the data only of certificates. Other Secrets are sensitive, and some are large."""
+    if not _CERTIFICATE_KEYS.isdisjoint(obj.get("data") or ()):
+        return managed_fields.compact(obj)
+    meta = {key: value for key, value in obj["metadata"].items() if key in _KEPT_METADATA}
+    return {"apiVersion": obj["apiVersion"], "kind": obj["kind"], "metadata": meta}
+
+
 INGRESS = Source(
     resource=_RESOURCE,
     reconcile=reconcile.reconcile,
@@ -39,6 +50,7 @@ INGRESS = Source(
         permissions.allow_read(_ENDPOINT_SLICES, KINGRESS),
     ),
     feature=KINGRESS,
+    cache_transforms={SECRET: _trim_secret},
     short_names=("kingress", "king"),
     claimant=hosts.CLAIMANT,
     list_served_hosts=hosts.list_served_hosts,

@@ -1,0 +1,55 @@
+"""Plan the writes to objects that an owner does not control, and the finalizers that guard them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, ref_of, uid_of
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.values import replace
+from ingressctl.core.world import World
+from ingressctl.plan.apply import safe_pruning
+from ingressctl.plan.apply.propagation import ApplyContext
+from ingressctl.plan.apply.write_plan import Apply, Edit, WritePlan
+from ingressctl.plan.simulate.engine import ReconcileResult
+
+
+def add_to_plan(
+    plan: WritePlan, obj: Raw, result: ReconcileResult, world: World, context: ApplyContext
+) -> WritePlan:
+    """Return the plan with the shared objects in its first stage.
+
+    While a list is incomplete, nothing is deleted and no finalizer is released.
+    """
+    finalizers = result.outcome.finalizers
+    if result.shared.is_empty and not (finalizers.add or finalizers.remove):
+        return plan
+    applies = tuple(_list_shared_applies(result, world, context))
+    edited = {ref_of(item) for item in result.outcome.shared.edits}
+    edits = tuple(
+        Edit(stored, item["spec"])
+        for item in result.shared.changed
+        if ref_of(item) in edited and (stored := world.get(ref_of(item))) and not is_paused(stored)
+    )
+    is_complete = not safe_pruning.has_incomplete_input(result, context)
+    deletes = safe_pruning.list_deletes(result.shared.deleted if is_complete else (), world)
+    first, *later = plan.stages or ((),)
+    return replace(
+        plan,
+        stages=tuple(filter(None, ((*applies, *first), *later))),
+        edits=edits,
+        deletes=(*plan.deletes, *deletes),
+        finalizers=finalizers.select_changes(obj, can_remove=is_complete),
+    )
+
+
+def _list_shared_applies(
+    result: ReconcileResult, world: World, context: ApplyContext
+) -> Iterator[Apply]:
+    desired = {ref_of(item.body): item.body for item in result.outcome.shared.objects}
+    for ref in map(ref_of, (*result.shared.created, *result.shared.changed)):
+        stored = world.get(ref)
+        if ref in desired and not is_paused(stored):
+            apply = Apply(ref, desired[ref], uid_of(stored or {}), stored, is_shared=True)
+            if not apply.is_unsafe_create(context):
+                yield apply

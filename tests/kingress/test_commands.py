@@ -1,0 +1,97 @@
+"""KIngresses on the command line."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+
+from tests.cli.cli_runner import run
+from tests.kingress import builders
+from tests.kingress.builders import kingress, local_rule, rule, split
+from tests.tls import Authority
+
+CLASSES = ("istio", "gateway-api", "contour", "kourier")
+URL = "http://web.team-a.example.com/"
+
+
+@pytest.fixture
+def write(tmp_path):
+    def write_folder(name, *objects):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "objects.yaml").write_text(yaml.safe_dump_all(objects))
+        return str(tmp_path / name)
+
+    return write_folder
+
+
+def build_split(percent, ingress_class="istio", **spec):
+    splits = [split("web-1", 100 - percent), split("web-2", percent)]
+    rules = local_rule(splits=splits), rule("web.team-a.example.com", splits=splits)
+    return kingress("web", *rules, ingress_class=ingress_class, **spec)
+
+
+def build_stale_service():
+    """Return a Knative Service whose status disagrees with its KIngress."""
+    traffic = [{"revisionName": "web-0", "percent": 100}]
+    service = builders.build("serving.knative.dev/v1", "Service", "web", spec={"traffic": traffic})
+    domains = {"example.com": ""}
+    return service, builders.build(
+        "v1", "ConfigMap", "config-domain", "knative-serving", data=domains
+    )
+
+
+@pytest.mark.parametrize("ingress_class", CLASSES)
+def test_explain_follows_the_kingress_instead_of_the_service(write, ingress_class):
+    folder = write("base", build_split(30, ingress_class), *build_stale_service())
+    output = run("explain", URL, "--against", folder).out
+    assert "30 %  web-2" in output
+    assert "web-0" not in output
+    local = run("explain", "http://web.team-a.svc.cluster.local/", "--against", folder).out
+    assert "Reachable only inside the cluster" in local
+
+
+@pytest.mark.parametrize("ingress_class", CLASSES)
+def test_preview_reports_the_traffic_change(write, ingress_class):
+    base = write("base", build_split(10, ingress_class), *build_stale_service())
+    changed = write("new", build_split(50, ingress_class))
+    output = run("preview", "-f", changed, "--against", base, "-o", "traffic").out
+    assert "web-2.team-a:80 10% -> 50%" in output
+    assert "K-Network-Hash" not in output
+
+
+def test_preview_shows_copied_secrets_without_their_data(write):
+    secret = Authority().issue_secret("team-a", "web-tls", "web.team-a.example.com")
+    obj = build_split(10, tls=builders.tls("web.team-a.example.com"))
+    base = write("base", secret, *builders.istio_gateways())
+    output = run("preview", "-f", write("new", obj), "--against", base).out
+    assert "created Secret istio-system/web-" in output
+    assert "created Gateway team-a/web-" in output
+    assert secret["data"]["tls.key"][:60] not in output
+
+
+def test_check_reports_invalid_specs_misspelled_fields_and_unknown_classes(write):
+    typo = kingress("typo", {"visiblity": "ClusterLocal", **rule("typo.example.com")})
+    objects = kingress("empty", {"hosts": ["a.b"]}), typo, kingress("other", ingress_class="kourir")
+    output = run("check", "-f", write("input", *objects), "--against", "none").out
+    assert output.count("spec.rules[0].http: is required") == 1
+    assert "did you mean visibility?" in output
+    assert "set the annotation to kourier.ingress.networking.knative.dev" in output
+
+
+def test_get_and_describe_show_hosts_and_splits(write):
+    source = "-n", "team-a", "-f", write("input", build_split(30)), "--against", "none"
+    assert "istio   web.team-a.example.com" in run("get", "kingress", "-o", "wide", *source).out
+    assert "K-Network-Hash" not in run("get", "routes", *source).out
+    assert "30%   30% % web-2" in run("describe", "kingress/web", *source).out
+
+
+@pytest.mark.parametrize(
+    ("flags", "text"),
+    [
+        (("--knative-ingress-class", "nginx"), "unknown ingress class 'nginx'"),
+        (("--knative-ingress-class", "istio", "--no-knative"), "conflicts with --no-knative"),
+        (("--controllers", "kingress"), "there is no controller for 'kingress'"),
+    ],
+)
+def test_run_rejects_flags_that_cannot_work(flags, text, tmp_path):
+    assert text in run("run", *flags, "--kubeconfig", str(tmp_path / "missing")).err

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+import urllib.request
 from collections.abc import Mapping
 from typing import Any
 
-from e2e import charts
+from e2e import charts, controllers
 from e2e.addons import manifests
 from e2e.bed.bed import Bed
 
@@ -19,7 +20,18 @@ def install(bed: Bed, values: Mapping[str, Any]) -> None:
     manifests.wait_for_deployments(bed, charts.NAMESPACE)
 
 
-def read_controller_logs(bed: Bed) -> str:
-    """Return the output of all controller pods, including deleted ones."""
-    paths = sorted((bed.logs / "pods").glob(f"{charts.NAMESPACE}-*-controller.log"))
-    return "".join(path.read_text() for path in paths)
+def check_controllers(bed: Bed) -> None:
+    """Fail if a controller pod restarted, logged a traceback or was denied a request."""
+    selector = "--selector=app.kubernetes.io/component=controller"
+    pods = json.loads(bed.kubectl("get", "pods", "-n", charts.NAMESPACE, selector, "-o=json"))
+    assert pods["items"], "no controller pod is running"
+    for pod in pods["items"]:
+        name, status = pod["metadata"]["name"], pod["status"]
+        path = bed.logs / "pods" / f"{charts.NAMESPACE}-{name}-controller.log"
+        assert not status["containerStatuses"][0]["restartCount"], f"{name} restarted; see {path}"
+        assert "Traceback" not in path.read_text(), f"{name} logged a traceback; see {path}"
+        with urllib.request.urlopen(
+            f"http://{status['podIP']}:9090/metrics", timeout=30
+        ) as metrics:
+            denied = controllers.DENIED_REQUESTS.search(metrics.read().decode())
+        assert not denied, f"the chart's roles lack a permission: {denied[0]}; see {path}"

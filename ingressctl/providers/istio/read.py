@@ -11,7 +11,7 @@ route table. A VirtualService's hosts are first narrowed to those of each server
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Literal, NamedTuple
 
@@ -23,6 +23,7 @@ from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, Virtual
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
+from ingressctl.providers.istio.knative import aliases
 from ingressctl.providers.istio.workloads import Workload
 
 VIRTUAL_SERVICE = ("networking.istio.io", "VirtualService")
@@ -58,9 +59,7 @@ MESH_PORT = GatewayPort(MESH, 0, "")
 def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
     """Build a table from the VirtualServices among `objects`."""
     builder = _TableBuilder(reads, entries={MESH_PORT: {MESH: None}})
-    known = tuple(
-        f"{ref.namespace}/{ref.name}" for ref in map(ref_of, reads.list(gateways.GATEWAY))
-    )
+    known = tuple(dict.fromkeys(_get_entry(obj, reads) for obj in reads.list(gateways.GATEWAY)))
     bound: dict[str, list[Raw]] = {
         f"{ref.namespace}/{ref.name}": []
         for ref in map(ref_of, sorted(reads.list(gateways.GATEWAY), key=_rank_by_age))
@@ -86,6 +85,12 @@ def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
         if not _is_superseded(*key, builder)
     )
     return Table("istio", hosts, tuple(builder.refusals), tuple(builder.findings), known)
+
+
+def _get_entry(gateway: Raw, reads: Reads) -> str:
+    """Return the name under which a Gateway's servers appear in the table."""
+    ref = ref_of(gateway)
+    return aliases.find_configured_gateway(gateway, reads) or f"{ref.namespace}/{ref.name}"
 
 
 def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
@@ -117,19 +122,26 @@ def _add_gateway(entry: str, members: list[Raw], builder: _TableBuilder) -> None
         builder.findings[Finding.of("IC5002", missing, gateway=entry)] = None
     servers = tuple(gateways.parse_servers(gateway)) if gateway else gateways.ASSUMED_SERVERS
     selector = ((gateway or {}).get("spec") or {}).get("selector") or {}
-    proxy = workloads.find(selector if members else {}, builder.reads)
+    proxy = _find_proxy(selector if members else {}, builder.reads)
     visible = [obj for obj in members if _admit(obj, entry, servers, proxy, builder)]
     visible.sort(key=lambda obj: _rank_by_export(obj, proxy))
     pods = gateways.format_selector(gateway or {}) or entry
+    shown = _get_entry(gateway, builder.reads) if gateway else entry
     for server in sorted(servers, key=lambda item: (item.section, item.scheme, item.port)):
         port = GatewayPort(pods, server.port, server.scheme)
-        builder.entries.setdefault(port, {})[entry] = None
+        builder.entries.setdefault(port, {})[shown] = None
         bindings = [item for obj in visible for item in _bind(obj, entry, server, proxy, builder)]
         if server.redirects:  # applies even without a VirtualService
             bindings += [(host, []) for scope, host in server.hosts if scope == "*"]
             builder.redirects.update({(port, host): entry for host, _ in bindings})
         for host, rules in bindings:
             builder.rules.setdefault((port, host), []).extend(rules)
+
+
+def _find_proxy(selector: Mapping[str, str], reads: Reads) -> Workload:
+    """Look up the pods once for all Gateways that select them, such as one for each KIngress."""
+    key = ("istio-proxy", *sorted(selector.items()))
+    return reads.derived(key, lambda inner: workloads.find(selector, inner))
 
 
 def _admit(

@@ -65,7 +65,7 @@ class IstioAdapter:
                     )
                 )
             ),
-            findings=tuple(_report_exposed_hosts(ingress, names, reads)),
+            findings=(*_report_exposed_hosts(ingress, names, reads), *_report_wildcards(ingress)),
         )
 
     def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
@@ -135,3 +135,16 @@ def _report_exposed_hosts(ingress: KIngress, names: GatewayNames, reads: Reads) 
     if not (hosts and names[EXTERNAL] and ingress.list_hosts(EXTERNAL)):
         return []
     return [Finding.of("IC4501", ingress.owner.ref, host=hosts[-1], difference=switch)]
+
+
+def _report_wildcards(ingress: KIngress) -> Iterator[Finding]:
+    """Report the hosts that no authority prefix can match. A rule without hosts means any."""
+    for host in (host for rule in ingress.rules for host in rule.hosts or ("*",) if "*" in host):
+        yield Finding.of(
+            "IC4001",
+            ingress.owner.ref,
+            path="spec.rules",
+            provider="istio",
+            what=f"wildcard host {host} of a KIngress",
+            remedy="list each host in the rule",
+        )

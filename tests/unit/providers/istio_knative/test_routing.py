@@ -60,6 +60,12 @@ def test_net_istio_exposes_them_which_is_reported():
     assert [finding.code for finding in translation.findings] == ["IC4501"]
 
 
+@pytest.mark.parametrize("hosts", [[], ["*.example.com"]])
+def test_wildcard_rules_are_reported(hosts):
+    (finding,) = translate(kingress({**rule(HOST), "hosts": hosts})).findings
+    assert finding.code == "IC4001"
+
+
 def test_without_gateways_only_the_mesh_is_configured():
     obj = kingress(httpOption="Redirected", tls=builders.tls_for())
     translation = translate(obj, builders.config_istio(external=[], local=[]))
@@ -72,10 +78,21 @@ def test_a_redirect_spares_acme_challenges(compat, expected):
     public = rule(HOST, path("solver", path=CHALLENGE), path())
     obj = kingress(rule(LOCAL_HOST), public, httpOption="Redirected")
     translation = translate(obj, compat=compat)
-    own = builders.format_name(translation.objects[0])
-    assert send(translation, own, HOST + CHALLENGE) == expected
-    assert send(translation, own, HOST) == 301
+    assert send(translation, PUBLIC, HOST + CHALLENGE) == expected
+    assert send(translation, PUBLIC, HOST) == 301
     assert send(translation, LOCAL, LOCAL_HOST) == "iris-00001"
+
+
+@pytest.mark.parametrize("names", [[HOST], ["*.shop.example.com"]])
+def test_generated_gateways_appear_as_part_of_the_configured_ones(names):
+    obj = kingress(tls=builders.tls_for() + builders.tls_for(LOCAL_HOST, "local"))
+    secrets = builders.secret(*names), builders.secret(LOCAL_HOST, name="local", uid="u2")
+    enabled = builders.config_map("config-network", {"cluster-local-domain-tls": "Enabled"})
+    translation = translate(obj, *secrets, enabled)
+    assert set(builders.read_table(translation).entries) == {PUBLIC, LOCAL, "mesh"}
+    assert send(translation, PUBLIC, HOST, scheme="https", port=443) == "iris-00001"
+    assert send(translation, LOCAL, LOCAL_HOST, scheme="https", port=8444) == "iris-00001"
+    assert send(translation, PUBLIC, LOCAL_HOST, scheme="https", port=8444) == 404
 
 
 def test_each_gateway_is_probed_on_the_service_port_of_its_server():

@@ -1,0 +1,33 @@
+"""Relate the Gateways that were generated for KIngresses to the configured ones.
+
+A generated Gateway only adds servers to a configured gateway's pods. Route tables therefore show it
+under that gateway's name, which also tells whether it is public.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, controller_ref
+from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
+from ingressctl.core.world import Reads
+from ingressctl.providers.istio import gateways
+from ingressctl.providers.istio.knative import config, tls_gateways
+
+
+def find_configured_gateway(gateway: Raw, reads: Reads) -> str:
+    """Return the configured Gateway that a generated one extends, or "" for any other."""
+    controller = controller_ref(gateway)
+    if controller is None or controller[:2] not in (KNATIVE_INGRESS, SECRET):
+        return ""
+    try:
+        configured = config.load(reads)
+    except ConfigError:
+        return ""
+    ports = {server.port for server in gateways.list_servers(gateway)}
+    is_local = ports == {tls_gateways.HTTPS_PORTS[CLUSTER_LOCAL]}
+    selector = gateways.format_selector(gateway)
+    for candidate in configured.local if is_local else configured.external:
+        if gateways.format_selector(reads.get(candidate.service) or {}) == selector:
+            return candidate.name
+    return ""

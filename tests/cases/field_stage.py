@@ -36,6 +36,7 @@ from tests.cases import (
 )
 from tests.cases.case_loader import CaseRun
 from tests.cases.field_state import State
+from tests.cases.kingress import field as kingress_field
 from tests.cases.router import field as router_field
 
 BLOCK = re.compile(r"```yaml\n(?P<body>.*?)```", re.DOTALL)
@@ -88,6 +89,8 @@ def _evaluate_provider(run: CaseRun, block: Mapping[str, Any], settings: Setting
     workloads = asserts or named or "error" in run.expect  # an error may come from any step
     settle = functools.partial(field_state.converge, workloads=workloads)
     world = World.of(load_input(run, block))
+    if "kingress" in (run.case.get("needs") or ()):
+        world, settings = kingress_field.prepare(world, settings), replace(settings, assume="ready")
     state = settle("input", world, settings)
     failures = _check_initial_state(run, block, state)
     failures += _check_state(block, state)
@@ -206,7 +209,9 @@ def _check_state(entry: Mapping[str, Any], state: State) -> list[str]:
     if "preview" in entry:
         failures += preview_checks.evaluate(entry["preview"], state)
     if "traffic" in entry:
-        failures += traffic.evaluate(entry["traffic"], state.after, state.settings)
+        failures += traffic.evaluate(
+            entry["traffic"], state.after, state.settings, carried=state.list_proxy_tables()
+        )
     return failures
 
 

@@ -18,9 +18,14 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import values
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.outcome import Outcome
+from ingressctl.core.passes import weights
 from ingressctl.core.settings import Settings
+from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
@@ -72,6 +77,18 @@ class State:
         }
         return tuple(obj for obj in self.after if ref_of(obj) in desired)
 
+    def list_proxy_tables(self) -> tuple[Table, ...]:
+        """Return the route tables of KIngresses that only a proxy serves."""
+        if not self.after.holds(KNATIVE_INGRESS):
+            return ()
+        return proxy_routes.build_tables(self.cascade, self.settings, registry.load_providers())
+
+    def count_rejections(self) -> int:
+        """Count the rules whose weights are all zero, for which Envoy rejects all routes."""
+        routes = (route for step in self.cascade.steps for route in step.emission.routes)
+        rules = (rule for route in routes for group in route.groups for rule in group.rules)
+        return sum(weights.total_weight(rule) == 0 for rule in rules)
+
     def measure(self, word: str, of: str) -> Any:
         """Return a measurement by name. Raise LookupError if it is unsupported."""
         if of and word != "writes":
@@ -81,6 +98,7 @@ class State:
             "errors": len(self.faults),
             "events": self.events,
             "seconds": self.seconds,
+            "rejections": self.count_rejections(),
         }
         if word not in measures:
             raise LookupError(f"measure {word} is not supported")
@@ -92,6 +110,7 @@ def converge(name: str, world: World, settings: Settings, *, workloads: bool) ->
     sources = {
         ISVC: reconcile_with_workloads if workloads else kserve.reconcile_routes,
         GRAPH: graph.reconcile,
+        KNATIVE_INGRESS: engine.SOURCES[KNATIVE_INGRESS],
     }
     if workloads:
         settings = replace(settings, write=frozenset({"routes", "workloads"}))
@@ -114,7 +133,9 @@ def converge(name: str, world: World, settings: Settings, *, workloads: bool) ->
         state.faults.append(NOT_CONVERGED)
     state.after = world
     state.cascade = engine.Simulation(world, tuple(steps.values()), number, before)
-    state.faults += [error.message for step in steps.values() for error in step.errors]
+    # The errors of a KIngress are its conditions, which cases check in the status.
+    others = (step for step in steps.values() if step.ref[:2] != KNATIVE_INGRESS)
+    state.faults += [error.message for step in others for error in step.errors]
     state.seconds = time.process_time() - start
     return state
 

@@ -12,13 +12,15 @@ from dataclasses import replace
 from typing import Any, Literal
 
 from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.table import Hop, Request
+from ingressctl.core.table import Hop, Request, Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Attempt, Branch, iter_leaves
+from ingressctl.providers.contour import config as contour_config
 from ingressctl.sources.knative import gateways
 
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
@@ -43,6 +45,7 @@ def evaluate(
     settings: Settings,
     *,
     providers: tuple[str, ...] = (),
+    carried: tuple[Table, ...] = (),
 ) -> list[str]:
     """Return the failures of a `traffic` list against the reconciled snapshot.
 
@@ -62,14 +65,12 @@ def evaluate(
             for scheme, port in _list_listeners(via, world)
         )
         traces = [
-            tracer.explain(variant, world, settings, via=via, providers=selected)
+            tracer.explain(variant, world, settings, via=via, providers=selected, carried=carried)
             for variant in variants
         ]
         found = next((trace for trace in traces if not trace.missed), traces[0])
         where = f"{entry['via']}: {request.method} {request.host}{request.path}"
-        failures += [
-            f"{where}: {UNSUPPORTED_KEYS[key]}" for key in ("start", "stub") if key in entry
-        ]
+        failures += [f"{where}: {text}" for text in _check_conditions(entry, found.attempts)]
         if not found.attempts:
             failures.append(f"{where}: unknown entry point")
             continue
@@ -77,6 +78,19 @@ def evaluate(
             f"{where}: {failure}" for failure in _check_attempt(entry["expect"], found.attempts[0])
         ]
     return failures
+
+
+def _check_conditions(entry: Mapping[str, Any], attempts: tuple[Attempt, ...]) -> Iterator[str]:
+    """A slow backend is the only stub that a trace can judge: no hop may time out before it."""
+    stub = entry.get("stub") or {}
+    if "start" in entry:
+        yield UNSUPPORTED_KEYS["start"]
+    if set(stub) - {"delaySeconds"}:
+        yield UNSUPPORTED_KEYS["stub"]
+    limits = (limit for one in attempts for leaf in iter_leaves(one) for limit in leaf.timeouts)
+    for limit in limits:
+        if limit.seconds and limit.seconds < stub.get("delaySeconds", 0):
+            yield f"{limit.where} times out after {limit.text}"
 
 
 def _list_listeners(via: str, world: World) -> list[tuple[Literal["http", "https"], int]]:
@@ -104,10 +118,17 @@ def _select_providers(names: tuple[str, ...]) -> Mapping[str, Provider]:
 
 def _resolve_gateway(text: str, reads: Reads) -> str:
     if text == "external":
-        return f"gateway {gateways.find(reads).public[0][0]}"
+        return _find_public_gateway(reads)
     if text.partition(" ")[0] not in ("gateway", "ingress"):
         raise ValueError(f"unknown traffic entry point {text!r}")
     return text
+
+
+def _find_public_gateway(reads: Reads) -> str:
+    """Return the public entry point of the class that the KIngresses use, or of the default one."""
+    if reads.holds(HTTP_PROXY):
+        return f"ingress {contour_config.load(reads).public.ingress_class}"
+    return f"gateway {gateways.find_in_use(reads).public[-1][0]}"
 
 
 def parse_request(spec: Mapping[str, Any]) -> Request:

@@ -49,6 +49,15 @@ def _normalize_cluster(body: dict[str, Any]) -> dict[str, Any]:
 def _iter_hosts_and_routes(table: dict[str, Any]) -> Iterator[NamedResource]:
     for virtual_host in table.get("virtualHosts") or ():
         hosts = tuple(map(str, virtual_host.get("domains") or ()))
+        virtual_host["routes"] = [
+            one for one in virtual_host.get("routes") or () if not _is_probe(one)
+        ]
         yield "VirtualHost", (str(virtual_host.get("name")), *hosts), virtual_host
         for route in virtual_host.get("routes") or ():
             yield "Route", (str(route.get("name")), str(virtual_host.get("name")), *hosts), route
+
+
+def _is_probe(route: dict[str, Any]) -> bool:
+    """Cases describe the routes for user requests, without their copies for Knative's probes."""
+    headers = (route.get("match") or {}).get("headers") or ()
+    return any(header["name"].lower() == "k-network-hash" for header in headers)

@@ -85,6 +85,7 @@ async def test_ready_waits_for_every_pod_and_names_the_one_that_fails(cluster):
     async with cluster.run():
         await cluster.wait_for(f"pod gateway-b (127.0.0.1:{lagging.port}) answered 401 for http://")
         assert get_ready(cluster.get())[:2] == ("Unknown", "Uninitialized")
+        assert "1/2 gateway pods are ready" in get_ready(cluster.get())[2]
         assert "gateway-a" not in get_ready(cluster.get())[2]
         lagging.respond = cluster.respond
         await cluster.wait_until_ready()
@@ -189,3 +190,14 @@ async def test_a_foreign_virtual_service_is_not_overwritten(cluster):
     async with cluster.run():
         await cluster.wait_for("False ObjectNotOwned")
     assert cluster.server.get("VirtualService", "web-ingress")["spec"] == spec
+
+
+async def test_a_deletion_finishes_after_istio_is_uninstalled(cluster):
+    cluster.server.put(kingress(meta={"finalizers": [ingresses.FINALIZER]}))
+    async with cluster.run():
+        await cluster.wait_until_ready()
+        istio = "networking.istio.io"
+        cluster.server.take((istio, "gateways"), (istio, "virtualservices"))
+        await wait_until_stable(lambda: cluster.server.work)
+        cluster.server.delete(KINGRESS, "web")
+        await eventually("the deletion", lambda: cluster.get() is None)

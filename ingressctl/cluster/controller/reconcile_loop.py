@@ -335,6 +335,11 @@ class Controller:
             unacknowledged=self._publisher.find_unacknowledged(result),
             held=self._publisher.find_draining(result),
             probed=self._prober.get_result(result.ref),
+            removed=frozenset(
+                scope
+                for scope in self.cache.incomplete
+                if self.cache.states[scope[:2], scope[2] or ""] == "absent"
+            ),
         )
 
     def _finish_reconcile(

@@ -39,6 +39,8 @@ class ApplyContext(Value, frozen=True):
     unacknowledged: frozenset[Ref] = frozenset()
     held: frozenset[tuple[str, str]] = frozenset()
     probed: ProbeResult | None = None
+    removed: frozenset[KindScope] = frozenset()
+    """The part of `incomplete` whose CRD was removed, so that no such object can exist."""
 
     def is_incomplete(self, space: KindScope) -> bool:
         """Return whether a kind's list is incomplete in a namespace (None means any)."""

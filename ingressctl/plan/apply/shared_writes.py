@@ -31,7 +31,8 @@ def add_to_plan(
         for item in result.shared.changed
         if ref_of(item) in edited and (stored := world.get(ref_of(item))) and not is_paused(stored)
     )
-    is_complete = not safe_pruning.has_incomplete_input(result, context)
+    existing = replace(context, incomplete=context.incomplete - context.removed)
+    is_complete = not safe_pruning.has_incomplete_input(result, existing)
     deletes = safe_pruning.list_deletes(result.shared.deleted if is_complete else (), world)
     first, *later = plan.stages or ((),)
     return replace(

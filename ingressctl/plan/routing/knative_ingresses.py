@@ -15,6 +15,7 @@ from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.ports import Emission, Provider
 from ingressctl.core.world import Reads, World
+from ingressctl.plan.manifests import overlay
 from ingressctl.plan.simulate import engine
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
@@ -47,9 +48,13 @@ def emit_proxy_routes(reads: Reads, skip: Container[Ref]) -> Iterator[tuple[str,
 
 
 def emit_missing_objects(host: str, reads: Reads) -> Iterator[Raw]:
-    """Yield the objects of the host's Ready KIngresses if the snapshot lacks them."""
+    """Yield the objects of the host's KIngresses if the snapshot lacks them.
+
+    A KIngress from a cluster counts only if it is Ready, which shows that the objects exist.
+    """
     for obj in reads.list(KNATIVE_INGRESS):
-        if ingresses.is_ready(obj) and not reads.owned(owner_of(obj)) and _has_host(obj, host):
+        is_served = ingresses.is_ready(obj) or not overlay.is_live(obj)
+        if is_served and not reads.owned(owner_of(obj)) and _has_host(obj, host):
             yield from _emit(obj, reads).objects
 
 

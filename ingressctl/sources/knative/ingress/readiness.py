@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from functools import partial
+from itertools import islice
 from typing import NamedTuple, Protocol
 
 from ingressctl.api.knative.ingresses import KIngress, Path
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kingress.adapter import Probe
-from ingressctl.core.probes import ProbeRequest, ProbeResults
+from ingressctl.core.probes import ProbeRequest, ProbeResult, ProbeResults
 from ingressctl.core.values import Value
 from ingressctl.core.world import Reads
 
@@ -64,7 +65,7 @@ class ProbedGateways:
             for request, result in self._results.items()
             if (request.key, request.version) == (key, version)
         ]
-        return bool(results) and all(result and result.passed for result in results)
+        return bool(results) and all(map(_is_passed, results))
 
     def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
         """Return the state of the probes. A gateway without a ready pod is not ready."""
@@ -76,7 +77,7 @@ class ProbedGateways:
             if not pods:
                 empty[_describe_empty_gateway(probe)] = None
         results = {request: self._results.get(request) for request in requests}
-        is_ready = not empty and all(result and result.passed for result in results.values())
+        is_ready = not empty and all(map(_is_passed, results.values()))
         return Readiness(is_ready, "; ".join((*empty, *_describe_failures(results))), (*requests,))
 
 
@@ -151,17 +152,19 @@ def _describe_empty_gateway(probe: Probe) -> str:
 
 
 def _describe_failures(results: ProbeResults) -> Iterator[str]:
-    """Yield the first failure of each pod."""
-    by_pod: dict[tuple[str, str], str] = {}
+    """Yield how many pods are done, then the first failure of a few others."""
+    failures: dict[tuple[str, str], str] = {}
     for request, result in results.items():
         if result is not None and not result.passed:
             url = f"{request.scheme}://{request.host}{request.path}"
             text = f"{request.pod} ({request.endpoint}) {result.answer} for {url}"
-            by_pod.setdefault((request.pod, request.address), text)
-    yield from _truncate(by_pod)
+            failures.setdefault((request.pod, request.address), text)
+    if failures:
+        pods = {(request.pod, request.address) for request in results}
+        waiting = {(one.pod, one.address) for one in results if not _is_passed(results[one])}
+        yield f"{len(pods - waiting)}/{len(pods)} gateway pods are ready"
+        yield from islice(failures.values(), MAX_REPORTED_PODS)
 
 
-def _truncate(by_pod: Mapping[tuple[str, str], str]) -> Iterator[str]:
-    yield from list(by_pod.values())[:MAX_REPORTED_PODS]
-    if len(by_pod) > MAX_REPORTED_PODS:
-        yield f"{len(by_pod) - MAX_REPORTED_PODS} more failed"
+def _is_passed(result: ProbeResult | None) -> bool:
+    return result is not None and result.passed

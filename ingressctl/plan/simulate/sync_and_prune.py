@@ -120,7 +120,12 @@ def is_exposed(obj: Raw, cluster_domain: str) -> bool:
 def list_public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
     """Return a route's hosts, excluding in-cluster names and their short forms."""
     all_hosts = list_hosts(obj)
-    internal = (host for host in all_hosts if host.endswith(f".svc.{cluster_domain}"))
+    internal = [host for host in all_hosts if host.endswith(f".svc.{cluster_domain}")]
+    if obj.get("kind") == "HTTPProxy":  # each short form has an object of its own
+        names = (host.partition(".")[0] for host in all_hosts)
+        internal += (
+            naming.internal_host(name, ref_of(obj).namespace, cluster_domain) for name in names
+        )
     return set(all_hosts).difference(
         *(naming.with_short_forms(host, cluster_domain) for host in internal)
     )

@@ -34,3 +34,9 @@ def omit_empty(**fields: object) -> dict[str, Any]:
 def build_headers_policy(headers: Iterable[tuple[str, str]]) -> dict[str, Any]:
     """Return a policy that sets the headers. It is empty if there are none."""
     return omit_empty(set=[{"name": name, "value": value} for name, value in sorted(headers)])
+
+
+def read_headers(parent: Raw) -> tuple[tuple[str, str], ...]:
+    """Return the request headers that a route or service sets."""
+    headers = (parent.get("requestHeadersPolicy") or {}).get("set") or ()
+    return tuple((str(item.get("name")), str(item.get("value"))) for item in headers)

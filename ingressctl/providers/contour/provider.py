@@ -26,6 +26,7 @@ from ingressctl.core.ports import (
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.contour import emit, lowering, read, status
+from ingressctl.providers.contour.knative.adapter import ContourAdapter
 
 
 class Contour:
@@ -49,6 +50,8 @@ class Contour:
         "external-target",
         "mesh",
     }
+
+    knative = ContourAdapter()
 
     _limits = Limits(name, capabilities)
 

@@ -10,7 +10,6 @@ from ingressctl.core import naming, service_protocols, values
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import (
     Filter,
-    Pairs,
     PathMatch,
     Redirect,
     RewriteHost,
@@ -22,6 +21,7 @@ from ingressctl.core.model import (
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.core.world import Reads
 from ingressctl.providers.contour import conditions
+from ingressctl.providers.contour.http_proxy import read_headers
 
 _ACTIONS = ("services", "requestRedirectPolicy", "directResponsePolicy")
 _NOT_EVALUATED = ("internalRedirectPolicy", "ipAllowPolicy", "ipDenyPolicy", "rateLimitPolicy")
@@ -74,7 +74,7 @@ def _is_missing(backend: Raw, route: Raw, namespace: str, reads: Reads) -> bool:
 def _is_placeholder(backend: Raw, route: Raw, namespace: str, reads: Reads) -> bool:
     """Return whether Knative creates the Service, as an alias of its local gateway."""
     host = naming.internal_host(str(backend.get("name")), namespace, reads.settings.cluster_domain)
-    return ("Host", host) in _read_headers(route) and reads.holds(KNATIVE_SERVICE, namespace)
+    return ("Host", host) in read_headers(route) and reads.holds(KNATIVE_SERVICE, namespace)
 
 
 def _read_splits(backends: Sequence[Raw], namespace: str) -> tuple[Split, ...]:
@@ -85,20 +85,15 @@ def _read_splits(backends: Sequence[Raw], namespace: str) -> tuple[Split, ...]:
 
 def _read_split(backend: Raw, namespace: str, weight: int | None) -> Split:
     target = Service(namespace, str(backend.get("name")))
-    return Split(target, int(backend.get("port") or 0), weight, _read_headers(backend))
+    return Split(target, int(backend.get("port") or 0), weight, read_headers(backend))
 
 
 def _read_mirror(backend: Raw, namespace: str) -> tuple[Split, float]:
     return _read_split(backend, namespace, None), min(backend.get("weight") or 100, 100) / 100
 
 
-def _read_headers(parent: Raw) -> Pairs:
-    headers = (parent.get("requestHeadersPolicy") or {}).get("set") or ()
-    return tuple((str(item.get("name")), str(item.get("value"))) for item in headers)
-
-
 def _read_header_filters(parent: Raw) -> Iterator[Filter]:
-    headers = _read_headers(parent)
+    headers = read_headers(parent)
     yield from (RewriteHost(value) for name, value in headers if name.lower() == "host")
     others = tuple(pair for pair in headers if pair[0].lower() != "host")
     removed = tuple((parent.get("requestHeadersPolicy") or {}).get("remove") or ())

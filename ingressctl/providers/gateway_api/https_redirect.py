@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ingressctl.api.refs import Ref
-from ingressctl.core import derived_rules, emitting
+from ingressctl.core import derived_rules
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.model import ANY, Entry, Group, Match, Redirect, Route, Rule
 from ingressctl.core.outcome import Finding
@@ -52,7 +52,9 @@ def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
             groups.append(group)
             continue
         ports = {entry: _find_group_ports(entry, group, route, reads) for entry in group.entries}
-        findings += [_report(route, group, entry) for entry in ports if not ports[entry].https]
+        hosts = [host.name for host in group.hosts]
+        insecure = (entry for entry in ports if not ports[entry].https)
+        findings += (report_missing_listener(route.owner.ref, entry, hosts) for entry in insecure)
         groups += _split_by_scheme(group, ports)
     return route.with_groups(tuple(groups)), tuple(findings)
 
@@ -105,11 +107,13 @@ def _build_rules(group: Group, redirect: Redirect) -> tuple[Rule, ...]:
     return (*derived_rules.iter_acme_rules(group.rules), Rule(SUFFIX, (), matches, (redirect,)))
 
 
-def _report(route: Route, group: Group, entry: Entry) -> Finding:
-    hosts = ", ".join(host.name for host in group.hosts)
-    return emitting.loss(
-        route,
-        "gateway_api",
-        f"the redirect to HTTPS: Gateway {entry.name} has no HTTPS listener for {hosts}",
-        f"add an HTTPS listener that admits routes from namespace {route.ref.namespace}",
+def report_missing_listener(owner: Ref, entry: Entry, hosts: Iterable[str]) -> Finding:
+    """Return the finding for hosts that stay on plain HTTP."""
+    return Finding.of(
+        "IC4001",
+        owner,
+        provider="gateway_api",
+        what=f"the redirect to HTTPS: Gateway {entry.name} has no HTTPS listener for "
+        + ", ".join(hosts),
+        remedy=f"add an HTTPS listener that admits routes from namespace {owner.namespace}",
     )

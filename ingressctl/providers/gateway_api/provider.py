@@ -33,6 +33,7 @@ from ingressctl.providers.gateway_api import (
     route_rules,
     status,
 )
+from ingressctl.providers.gateway_api.knative.adapter import GatewayAPIAdapter
 
 HTTP_ROUTE: Kind = ("gateway.networking.k8s.io", "HTTPRoute")
 
@@ -58,6 +59,8 @@ class GatewayAPI:
         "local-entry",
         "split-headers",
     }
+
+    knative = GatewayAPIAdapter()
 
     _limits = lowering.Limits(name, capabilities, mesh_ports=True)
 

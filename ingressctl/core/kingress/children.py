@@ -1,0 +1,44 @@
+"""Build and find the objects that a KIngress owns."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Kind, Raw, annotations_of, labels_of, ref_of
+from ingressctl.core.world import Reads
+
+
+def build_metadata(
+    ingress: KIngress, name: str, labels: Mapping[str, str], annotations: Mapping[str, str]
+) -> dict[str, Any]:
+    """Return the metadata of an object in the KIngress's namespace."""
+    maps = {"labels": labels, "annotations": annotations}
+    return {
+        "name": name,
+        "namespace": ingress.namespace,
+        **{field: dict(values) for field, values in maps.items() if values},
+        "ownerReferences": [ingress.owner.reference()],
+    }
+
+
+def list_stored(ingress: KIngress, kind: Kind, reads: Reads) -> list[Raw]:
+    """Return the KIngress's objects of one kind, sorted by name."""
+    return sorted(
+        (obj for obj in reads.owned(ingress.owner) if ref_of(obj)[:2] == kind), key=ref_of
+    )
+
+
+def retain(ingress: KIngress, stored: Raw) -> Raw:
+    """Return the desired state that leaves a stored object as it is."""
+    metadata = build_metadata(
+        ingress, ref_of(stored).name, labels_of(stored), annotations_of(stored)
+    )
+    kept = {field: stored[field] for field in ("apiVersion", "kind", "spec") if field in stored}
+    return {**kept, "metadata": metadata}
+
+
+def to_object_name(host: str) -> str:
+    """Return a host in the form that is valid in an object's name."""
+    return host.lower().replace("*", "wildcard")

@@ -1,0 +1,1 @@
+"""Serve KIngresses with HTTPProxies, in place of net-contour."""

@@ -1,0 +1,143 @@
+"""The adapter that replaces net-contour."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Raw, labels_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import conditions, naming
+from ingressctl.core.kinds import HTTP_PROXY
+from ingressctl.core.kingress import children
+from ingressctl.core.kingress.adapter import (
+    Access,
+    HasPassed,
+    LoadBalancer,
+    Pending,
+    Probe,
+    Translation,
+    TranslationError,
+)
+from ingressctl.core.outcome import Finding
+from ingressctl.core.shared_objects import SharedChanges
+from ingressctl.core.world import Reads
+from ingressctl.providers.contour import config, status
+from ingressctl.providers.contour.config import ContourConfig, Installation
+from ingressctl.providers.contour.knative import backends, endpoint_probe, labels, proxies
+from ingressctl.providers.contour.knative.proxies import ServedHost
+
+HOSTS_KEY = "hosts"
+"""The key of the probes for the KIngress's own hosts."""
+ENDPOINTS_KEY = "endpoints"
+"""A key without probes. It has passed only in a simulation, which needs no child KIngress."""
+
+_WAITING = "Waiting for Envoys to receive Endpoints data."
+
+
+class ContourAdapter:
+    """Serves KIngresses with HTTPProxies."""
+
+    ingress_class = ingresses.expand_class("contour")
+    access = Access(owned=(HTTP_PROXY, ingresses.KIND))
+    rejects_conflicts = False
+
+    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+        """Translate a valid KIngress. Raises TranslationError or ConfigError."""
+        settings = config.load(reads)
+        stored = children.list_stored(ingress, HTTP_PROXY, reads)
+        current = [
+            one
+            for one in stored
+            if labels_of(one).get(labels.GENERATION) == str(ingress.generation)
+        ]
+        is_warm = (
+            current or labels.is_endpoint_probe(ingress) or has_passed(ENDPOINTS_KEY, ingress.hash)
+        )
+        if not is_warm and (waiting := _wait_for_endpoints(ingress, stored, settings, reads)):
+            return waiting
+        _require_services(ingress, reads)
+        hosts = proxies.list_hosts(ingress, settings, reads)
+        is_served = (ingress.is_ready and current) or has_passed(HOSTS_KEY, ingress.hash)
+        kept = () if is_served else children.list_stored(ingress, ingresses.KIND, reads)
+        return Translation(
+            objects=(
+                *proxies.build_all(ingress, hosts, stored),
+                *(children.retain(ingress, one) for one in kept),
+            ),
+            public=_find_load_balancer(settings.public, reads),
+            private=_find_load_balancer(settings.local, reads),
+            probes=tuple(_iter_probes(ingress, hosts)),
+            pending=_find_rejection(current, reads),
+            findings=tuple(_report_unserved(ingress, hosts)),
+        )
+
+    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+        """Return no changes, because the KIngress owns all its objects."""
+        return SharedChanges()
+
+
+def _wait_for_endpoints(
+    ingress: KIngress, stored: Sequence[Raw], settings: ContourConfig, reads: Reads
+) -> Translation | None:
+    """Return the child KIngress alone until it is Ready, and then None."""
+    desired = endpoint_probe.build(ingress, stored, settings, reads)
+    if desired is None:
+        return None
+    child = reads.get(endpoint_probe.get_ref(ingress)) or {}
+    is_current = ingress.owner.controls(child) and child.get("spec") == desired["spec"]
+    if is_current and ingresses.is_ready(child):
+        return None
+    message = _WAITING
+    if is_current and reads.differs(Switch.KINGRESS_CONDITIONS):
+        cause = conditions.get_condition(child.get("status") or {}, "Ready").get("message")
+        message += f" KIngress {child['metadata']['name']}: {cause}" if cause else ""
+    pending = Pending("EndpointsNotReady", message, is_configured=bool(stored))
+    return Translation(objects=(desired,), pending=pending, keeps_stale=True)
+
+
+def _require_services(ingress: KIngress, reads: Reads) -> None:
+    """The protocol of a backend is unknown without its Service."""
+    names = sorted({split.service_name for split in ingress.iter_splits()})
+    if missing := backends.list_missing(names, ingress.namespace, reads):
+        message = f'service "{missing[0]}" not found in namespace {ingress.namespace}'
+        raise TranslationError("ServiceNotFound", message)
+
+
+def _find_load_balancer(installation: Installation, reads: Reads) -> LoadBalancer:
+    service = installation.service
+    address = ((reads.get(service) or {}).get("spec") or {}).get("clusterIP") or ""
+    host = naming.internal_host(service.name, service.namespace, reads.settings.cluster_domain)
+    return LoadBalancer(host, "" if address == "None" else address)
+
+
+def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost]) -> Iterator[Probe]:
+    """HTTPS with external authorization would reject a probe, so its redirect must suffice."""
+    listed = {host.lower() for rule in ingress.rules for host in rule.hosts}
+    for host in (host for host in hosts if host.name in listed):
+        names, service = (host.name,), host.installation.service
+        is_redirected = "tls" in host.virtual_host and not host.permits_http
+        if is_redirected and "authorization" not in host.virtual_host:
+            yield Probe(names, service, 443, "https", key=HOSTS_KEY)
+        else:
+            yield Probe(names, service, key=HOSTS_KEY, accepts_redirect=is_redirected)
+
+
+def _find_rejection(current: Iterable[Raw], reads: Reads) -> Pending | None:
+    """Return Contour's reason for rejecting an HTTPProxy. Probes would only show a 404."""
+    if not reads.differs(Switch.KINGRESS_CONDITIONS):
+        return None
+    verdicts = map(status.check_readiness, filter(status.is_reported, current))
+    rejected = next((verdict for verdict in verdicts if verdict.ready is False), None)
+    return Pending(rejected.reason, rejected.message, is_configured=True) if rejected else None
+
+
+def _report_unserved(ingress: KIngress, hosts: Iterable[ServedHost]) -> Iterator[Finding]:
+    owner = ingress.owner.ref
+    if any("*" in (rule.hosts or ("*",)) for rule in ingress.rules):
+        what, remedy = "a rule for every host", "list the hosts in spec.rules[].hosts"
+        yield Finding.of("IC4001", owner, provider="contour", what=what, remedy=remedy)
+    for host in hosts:
+        if "authorization" in host.virtual_host and "tls" not in host.virtual_host:
+            yield Finding.of("IC4602", owner, host=host.name)

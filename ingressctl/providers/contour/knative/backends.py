@@ -1,0 +1,76 @@
+"""Build the services of an HTTPProxy route for the splits of a KIngress."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ingressctl.api.knative.ingresses import KIngress, Path, Split
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core import service_protocols
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kingress import routes
+from ingressctl.core.kingress.adapter import read_config
+from ingressctl.core.model import ACME_PATH
+from ingressctl.core.world import Reads
+from ingressctl.providers.contour.http_proxy import build_headers_policy, omit_empty
+from ingressctl.providers.contour.knative import labels
+
+H2C_PORT_NAME = "http2"
+ORIGINAL_HOST_HEADER = "K-Original-Host"
+CA_SECRET = "routing-serving-certs"
+
+
+def build(ingress: KIngress, path: Path, split: Split, reads: Reads) -> Raw:
+    """Return the service for a split. An ACME solver speaks neither TLS nor HTTP/2."""
+    is_solver = is_challenge(path)
+    is_encrypted = not is_solver and _has_internal_tls(reads)
+    return omit_empty(
+        name=split.service_name,
+        port=routes.resolve_port(split, reads),
+        weight=split.percent,
+        protocol=not is_solver and _select_protocol(ingress, path, split, reads),
+        validation=is_encrypted and _build_validation(ingress.namespace, reads),
+        requestHeadersPolicy=build_headers_policy(split.append_headers.items()),
+    )
+
+
+def is_challenge(path: Path) -> bool:
+    """Return whether a path leads to the solver of an ACME challenge."""
+    return ACME_PATH in path.path
+
+
+def list_missing(names: Iterable[str], namespace: str, reads: Reads) -> list[str]:
+    """Return the Services that do not exist. Input without any Service says nothing about them."""
+    absent = [name for name in names if not reads.exists(Ref(*SERVICE, namespace, name))]
+    is_complete = reads.world.probes is not None or SERVICE in reads.settings.listed
+    return absent if absent and (is_complete or reads.holds(SERVICE, namespace)) else []
+
+
+def _has_internal_tls(reads: Reads) -> bool:
+    network = read_config("config-network", reads)
+    value = network.get("system-internal-tls") or network.get("internal-encryption", "")
+    return value.lower() in ("enabled", "true")
+
+
+def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) -> str:
+    """A DomainMapping leads to the cluster-local Envoys, which accept cleartext HTTP/2."""
+    is_mapping = ORIGINAL_HOST_HEADER in split.append_headers
+    if path.rewrite_host and is_mapping:
+        return "h2c"
+    service = reads.get(Ref(*SERVICE, ingress.namespace, split.service_name))
+    names = [port.get("name") for port in service_protocols.list_ports(service)]
+    if not _has_internal_tls(reads) or (path.rewrite_host and labels.is_endpoint_probe(ingress)):
+        return "h2c" if H2C_PORT_NAME in names else ""
+    considered = names if reads.differs(Switch.CONTOUR_ANY_HTTP2_PORT) else names[:1]
+    return "h2" if H2C_PORT_NAME in considered else "tls"
+
+
+def _build_validation(namespace: str, reads: Reads) -> Raw:
+    """The certificate is that of the namespace's queue-proxies, or of the activator."""
+    subject = f"kn-user-{namespace}"
+    return {
+        "caSecret": f"{reads.settings.knative_namespace}/{CA_SECRET}",
+        "subjectName": subject,
+        "subjectNames": [subject, "kn-routing"],
+    }

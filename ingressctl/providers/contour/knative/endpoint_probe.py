@@ -1,0 +1,135 @@
+"""Build the child KIngress that loads the backends of a new generation into Envoy.
+
+Contour gives Envoy a backend only while a route refers to it, so a route to a new backend can fail
+its first requests. The child has a host for each old and new backend. The parent's HTTPProxies
+change once the child is Ready, and the child is deleted once the parent is.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+
+from ingressctl.api.knative import ingresses, names
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Visibility
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.kingress import children
+from ingressctl.core.model import ACME_PATH
+from ingressctl.core.world import Reads
+from ingressctl.providers.contour import http_proxy
+from ingressctl.providers.contour.config import ContourConfig
+from ingressctl.providers.contour.http_proxy import omit_empty
+from ingressctl.providers.contour.knative import backends, labels
+
+
+@dataclass(slots=True)
+class _Backend:
+    """A Service as its first route uses it, and the visibilities of all its routes."""
+
+    port: int | str
+    prefix: str
+    rewrite_host: str
+    visibilities: set[Visibility] = field(default_factory=set)
+
+
+def get_ref(ingress: KIngress) -> Ref:
+    """Return the reference to the KIngress's child."""
+    return Ref(
+        *ingresses.KIND, ingress.namespace, names.build_child_name(f"{ingress.name}--", "ep")
+    )
+
+
+def build(
+    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reads
+) -> Raw | None:
+    """Return the child, given the stored HTTPProxies, or None if no backend can be probed."""
+    found = _collect_backends(ingress, previous, config, reads)
+    rules = [
+        _build_rule(ingress, name, found[name], visibility)
+        for name in sorted(found)
+        if _can_probe(found[name], reads)
+        for visibility in sorted(found[name].visibilities)
+    ]
+    if not rules:
+        return None
+    annotations = {**ingress.annotations, labels.ENDPOINT_PROBE: "true"}
+    return {
+        "apiVersion": ingresses.API_VERSION,
+        "kind": "Ingress",
+        "metadata": children.build_metadata(
+            ingress, get_ref(ingress).name, ingress.labels, annotations
+        ),
+        "spec": {"rules": rules, **_build_tls(ingress, rules, config)},
+    }
+
+
+def _collect_backends(
+    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reads
+) -> dict[str, _Backend]:
+    found: dict[str, _Backend] = {}
+    for rule in ingress.rules:
+        for path in rule.paths:
+            for split in path.splits:
+                backend = _Backend(split.service_port, path.path, path.rewrite_host)
+                found.setdefault(split.service_name, backend).visibilities.add(rule.visibility)
+    for proxy in previous:
+        if visibility := _get_visibility(proxy, ingress, config):
+            for name, backend in _iter_stored_backends(proxy):
+                if name in found or not backends.list_missing((name,), ingress.namespace, reads):
+                    found.setdefault(name, backend).visibilities.add(visibility)
+    return found
+
+
+def _get_visibility(proxy: Raw, ingress: KIngress, config: ContourConfig) -> Visibility | None:
+    """Return None for an HTTPProxy whose backends need not stay loaded, or must not stay public."""
+    if (proxy.get("status") or {}).get("currentStatus") != "valid":
+        return None
+    ingress_class = http_proxy.get_class(proxy)
+    if ingress_class == config.local.ingress_class:
+        return CLUSTER_LOCAL
+    is_public = ingress_class == config.public.ingress_class
+    return EXTERNAL if is_public and ingress.list_hosts(EXTERNAL) else None
+
+
+def _iter_stored_backends(proxy: Raw) -> Iterator[tuple[str, _Backend]]:
+    for route in (proxy.get("spec") or {}).get("routes") or ():
+        prefix = "".join(item.get("prefix") or "" for item in route.get("conditions") or ())
+        host = dict(http_proxy.read_headers(route)).get("Host", "")
+        for service in route.get("services") or ():
+            yield str(service.get("name")), _Backend(service.get("port") or 0, prefix, host)
+
+
+def _can_probe(backend: _Backend, reads: Reads) -> bool:
+    """An ACME solver does not answer probes. net-contour assumes that of every path's backend."""
+    if reads.differs(Switch.CONTOUR_PROBE_PATH_BACKENDS):
+        return ACME_PATH not in backend.prefix
+    return not backend.prefix
+
+
+def _build_rule(ingress: KIngress, name: str, backend: _Backend, visibility: Visibility) -> Raw:
+    parent = f"gen-{ingress.generation}.{ingress.name}.{ingress.namespace}"
+    split = {
+        "serviceNamespace": ingress.namespace,
+        "serviceName": name,
+        "servicePort": backend.port,
+        "percent": 100,
+    }
+    return {
+        "hosts": [f"{name}.{parent}.{names.CONTOUR_PROBE_DOMAIN}"],
+        "visibility": visibility,
+        "http": {"paths": [omit_empty(rewriteHost=backend.rewrite_host, splits=[split])]},
+    }
+
+
+def _build_tls(ingress: KIngress, rules: list[Raw], config: ContourConfig) -> Raw:
+    """Where only HTTPS is served, the child uses the parent's certificates."""
+    entries = ingress.select_tls(EXTERNAL)
+    if not (ingress.is_redirected and (entries or config.default_secret)):
+        return {"httpOption": "Enabled"}
+    hosts = [host for rule in rules for host in rule["hosts"]]
+    tls = [
+        {"hosts": hosts, "secretName": entry.secret_name, "secretNamespace": entry.secret_namespace}
+        for entry in entries
+    ]
+    return omit_empty(httpOption="Redirected", tls=tls)

@@ -1,0 +1,1 @@
+"""Serve KIngresses with HTTPRoutes, in place of net-gateway-api."""

@@ -1,0 +1,103 @@
+"""The adapter that replaces net-gateway-api."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import conditions
+from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, REFERENCE_GRANT
+from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Pending, Translation
+from ingressctl.core.shared_objects import SharedChanges
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api.knative import addresses, config, http_routes, tls
+from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway
+from ingressctl.providers.gateway_api.knative.rule_routes import RuleRoutes, RuleTranslator
+
+
+class GatewayAPIAdapter:
+    """Serves KIngresses with HTTPRoutes, and with listeners on the public Gateway for TLS."""
+
+    ingress_class = ingresses.expand_class("gateway-api")
+    access = Access(
+        owned=(HTTP_ROUTE, REFERENCE_GRANT), shared=(REFERENCE_GRANT,), edited=(GATEWAY,)
+    )
+    rejects_conflicts = False
+
+    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+        """Translate a valid KIngress. Raises TranslationError or ConfigError."""
+        settings = config.load(reads)
+        secure = tls.translate(ingress, settings.public.ref, reads)
+        edits = secure.shared.edits
+        translator = RuleTranslator(
+            ingress, settings, has_passed, reads.over(edits) if edits else reads
+        )
+        names = http_routes.iter_names(ingress)
+        parts = list(
+            map(translator.translate, ingress.rules, ingress.with_probe_paths().rules, names)
+        )
+        public = addresses.find_load_balancer(settings.public, reads)
+        private = addresses.find_load_balancer(settings.local, reads)
+        pending = _check_routes(ingress, parts, reads)
+        if not (public and private):
+            pending = pending or _report_no_address(
+                settings.local if public else settings.public, ingress, reads
+            )
+        return replace(
+            secure,
+            objects=(*(route for part in parts for route in part.objects), *secure.objects),
+            public=public or LoadBalancer(),
+            private=private or LoadBalancer(),
+            probes=tuple(part.probe for part in parts),
+            pending=pending,
+            findings=(*secure.findings, *(item for part in parts for item in part.findings)),
+        )
+
+    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+        """Search every Gateway, because config-gateway may have changed or be invalid."""
+        return tls.finalize(ingress, reads.list(GATEWAY), reads)
+
+
+def _check_routes(ingress: KIngress, parts: Sequence[RuleRoutes], reads: Reads) -> Pending | None:
+    """Wait until the Gateways accept the routes and the last step of an update is stored."""
+    if reads.assumes_ready(ingress.owner.ref):
+        return None
+    refs = [ref_of(route) for part in parts for route in part.objects]
+    problems = [f"{ref} {text}" for ref in refs if (text := _find_problem(reads.get(ref) or {}))]
+    is_configured = len(problems) < len(refs)
+    if problems and reads.differs(Switch.KINGRESS_CONDITIONS):
+        return Pending("HTTPRouteNotReady", problems[0], is_configured)
+    if problems or not all(part.is_settled for part in parts):
+        return Pending(is_configured=is_configured)
+    return None
+
+
+def _find_problem(route: Raw) -> str:
+    """Return why a stored HTTPRoute is not accepted, or ""."""
+    parents = (route.get("status") or {}).get("parents") or ({},)
+    for accepted in (conditions.get_condition(parent, "Accepted") for parent in parents):
+        if not accepted:
+            return "is waiting for its Gateway"
+        if accepted.get("status") != "True":
+            return f"is not accepted: {accepted.get('message') or accepted.get('reason')}"
+    return ""
+
+
+def _report_no_address(
+    gateway: ConfiguredGateway, ingress: KIngress, reads: Reads
+) -> Pending | None:
+    if reads.assumes_ready(ingress.owner.ref):
+        return None
+    if not reads.exists(gateway.ref):
+        message = f"could not find {gateway.ref}"
+        return Pending("GatewayDoesNotExist", message, is_configured=True, is_failed=True)
+    if not reads.differs(Switch.KINGRESS_CONDITIONS):
+        return Pending(
+            "ReconcileIngressFailed", "Ingress reconciliation failed", is_configured=True
+        )
+    message = f"no address found in status of {gateway.ref}"
+    return Pending("GatewayHasNoAddress", message, is_configured=True)

@@ -1,0 +1,91 @@
+"""Knative's config-gateway ConfigMap, which names the public and the cluster-local Gateway."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import msgspec
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.kingress.adapter import read_config
+from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
+from ingressctl.core.model import Entry
+from ingressctl.core.values import Value
+from ingressctl.core.world import Reads
+
+NAME = "config-gateway"
+
+_REQUEST_TIMEOUT = "HTTPRouteRequestTimeout"
+
+
+class ConfiguredGateway(Value, frozen=True):
+    """A Gateway and the Service of its pods. Without a Service, its status has the address."""
+
+    ref: Ref
+    service: Ref | None
+    has_timeouts: bool = True
+    proxy_protocol: bool = False
+
+    @property
+    def entry(self) -> Entry:
+        """The Gateway as the parent of a route."""
+        return Entry("gateway", f"{self.ref.namespace}/{self.ref.name}")
+
+
+class GatewayConfig(Value, frozen=True):
+    """The Gateway of each visibility."""
+
+    public: ConfiguredGateway
+    local: ConfiguredGateway
+
+
+class _Entry(msgspec.Struct, rename="kebab"):
+    gateway: str
+    gateway_class: str = msgspec.field(name="class")
+    service: str | None = None
+    supported_features: list[str] | None = None
+    proxy_protocol_enabled: bool = False
+
+
+DEFAULT = GatewayConfig(
+    ConfiguredGateway(
+        Ref(*GATEWAY, "istio-system", "knative-gateway"),
+        Ref(*SERVICE, "istio-system", "istio-ingressgateway"),
+    ),
+    ConfiguredGateway(
+        Ref(*GATEWAY, "istio-system", "knative-local-gateway"),
+        Ref(*SERVICE, "istio-system", "knative-local-gateway"),
+    ),
+)
+
+
+def load(reads: Reads) -> GatewayConfig:
+    """Return the settings, with net-gateway-api's defaults. Raises ConfigError."""
+    key = (NAME, reads.settings.knative_namespace)
+    return reads.derived(key, lambda inner: parse(read_config(NAME, inner)))
+
+
+def parse(data: Mapping[str, str]) -> GatewayConfig:
+    """Parse the ConfigMap's data. Raises ConfigError."""
+    return GatewayConfig(
+        _parse_gateway(data, "external-gateways") or DEFAULT.public,
+        _parse_gateway(data, "local-gateways") or DEFAULT.local,
+    )
+
+
+def _parse_gateway(data: Mapping[str, str], key: str) -> ConfiguredGateway | None:
+    field = f"{NAME}: {key}"
+    entries = parse_yaml(data.get(key, "").strip() or "[]", list[_Entry], field)
+    if not entries:
+        return None
+    if len(entries) > 1:
+        raise ConfigError(f"{field}: lists {len(entries)} gateways; only one is supported")
+    (entry,) = entries
+    return ConfiguredGateway(
+        parse_reference(entry.gateway, GATEWAY, f"{field}[0].gateway"),
+        parse_reference(entry.service, SERVICE, f"{field}[0].service") if entry.service else None,
+        _REQUEST_TIMEOUT in (entry.supported_features or ()),
+        entry.proxy_protocol_enabled,
+    )

@@ -1,0 +1,91 @@
+"""Combine the listeners and ReferenceGrants that serve a KIngress over HTTPS."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import REFERENCE_GRANT, SECRET
+from ingressctl.core.kingress import children
+from ingressctl.core.kingress.adapter import Translation, TranslationError
+from ingressctl.core.outcome import Finding
+from ingressctl.core.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api.knative import grants, listeners
+
+
+def translate(ingress: KIngress, gateway: Ref, reads: Reads) -> Translation:
+    """Return the grants and the edit of the Gateway.
+
+    The Gateway is read only if needed, because its status changes with every route.
+    """
+    desired = listeners.build(ingress, reads)
+    is_synced = reads.differs(Switch.GATEWAY_API_SYNC_LISTENERS)
+    owned = children.list_stored(ingress, REFERENCE_GRANT, reads)
+    labeled = grants.list_labeled(ingress, reads)
+    stored = reads.get(gateway) if desired or (is_synced and (owned or labeled)) else None
+    in_use = listeners.list_own(ingress, stored, reads) if stored and is_synced else ()
+    needed = _build_grants(ingress, gateway, in_use, reads)
+    stale = () if is_synced else (obj for obj in owned if ref_of(obj) not in needed)
+    local = (grant for ref, grant in needed.items() if ref.namespace == ingress.namespace)
+    foreign = (grant for ref, grant in needed.items() if ref.namespace != ingress.namespace)
+    translation = Translation(
+        objects=(*local, *(children.retain(ingress, obj) for obj in stale)),
+        shared=SharedChanges(
+            objects=tuple(SharedObject(grant, tuple(labels_of(grant))) for grant in foreign),
+            obsolete=tuple(ref for ref in map(ref_of, labeled) if ref not in needed),
+        ),
+        findings=_report_local_tls(ingress),
+    )
+    if stored is None:
+        return replace(translation, error=_report_missing(gateway) if desired else None)
+    try:
+        edited, findings = listeners.replace_own(ingress, stored, desired, reads)
+    except TranslationError as error:
+        return replace(translation, error=error)
+    shared = replace(translation.shared, edits=(edited,))
+    return replace(translation, shared=shared, findings=(*translation.findings, *findings))
+
+
+def finalize(ingress: KIngress, gateways: Sequence[Raw], reads: Reads) -> SharedChanges:
+    """Remove the KIngress's listeners from the Gateways, and its grants in other namespaces."""
+    used = (gateway for gateway in gateways if listeners.list_own(ingress, gateway, reads))
+    return SharedChanges(
+        edits=tuple(listeners.replace_own(ingress, gateway, (), reads)[0] for gateway in used),
+        obsolete=tuple(map(ref_of, grants.list_labeled(ingress, reads))),
+    )
+
+
+def _build_grants(
+    ingress: KIngress, gateway: Ref, in_use: Sequence[Raw], reads: Reads
+) -> dict[Ref, Raw]:
+    """A grant outlives the last listener that uses it, so that replacing a Secret leaves no gap."""
+    secrets = [entry.secret for entry in ingress.select_tls(EXTERNAL)]
+    secrets += (
+        Ref(*SECRET, str(item.get("namespace")), str(item.get("name")))
+        for listener in in_use
+        for item in (listener.get("tls") or {}).get("certificateRefs") or ()
+    )
+    built = (grants.build(ingress, secret, gateway, reads) for secret in secrets)
+    return {ref_of(grant): grant for grant in built}
+
+
+def _report_missing(gateway: Ref) -> TranslationError:
+    cause = f'gateway.{gateway.group} "{gateway.name}" not found'
+    return TranslationError("GatewayDoesNotExist", f"{gateway} does not exist: {cause}")
+
+
+def _report_local_tls(ingress: KIngress) -> tuple[Finding, ...]:
+    if not ingress.select_tls(CLUSTER_LOCAL):
+        return ()
+    finding = Finding.of(
+        "IC4001",
+        ingress.owner.ref,
+        provider="gateway_api",
+        what="TLS for cluster-local hosts",
+        remedy="disable cluster-local-domain-tls in config-network",
+    )
+    return (finding,)

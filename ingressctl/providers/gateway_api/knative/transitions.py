@@ -1,0 +1,95 @@
+"""Move an HTTPRoute to new backends without failing requests.
+
+A gateway may apply a route before it has the endpoints of the route's backends. The update
+therefore takes three steps, each of which waits for the probes of the one before:
+
+1. ``ep-HASH``: the old rules, plus a probe rule for each old and new backend.
+2. ``tr-HASH``: the new rules, with the same probe rules, which keep the old backends loaded.
+3. ``HASH``: the new rules alone.
+
+The current step is read from the stored HTTPRoute, so an update survives a restart.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.refs import Raw
+from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api.knative import rules
+from ingressctl.providers.gateway_api.overflow import MAX_RULES
+
+Backends = dict[str, Raw]
+"""backendRefs by Service name."""
+
+
+class Step(NamedTuple):
+    """The rules to write and the version that they report.
+
+    `probe_paths` lead to the new backends. They are empty in the last step.
+    """
+
+    rules: Sequence[Raw]
+    version: str
+    probe_paths: tuple[str, ...] = ()
+
+
+def select_step(
+    ingress: KIngress,
+    rule: ingresses.Rule,
+    *,
+    desired: Sequence[Raw],
+    stored: Sequence[Raw],
+    has_passed: Callable[[str], bool],
+    reads: Reads,
+) -> Step:
+    """Return the next step from the `stored` rules to the `desired` ones."""
+    final, current = Step(desired, ingress.hash), rules.get_version(stored)
+    warming, shifting = f"ep-{ingress.hash}", f"tr-{ingress.hash}"
+    if not stored or current == ingress.hash or has_passed(shifting):
+        return final
+    needed, old = _list_probed_backends(rule, reads), _list_stored_backends(stored)
+    if current == shifting:
+        paths = _list_probe_paths(stored, needed)
+        return Step(stored, shifting, paths) if paths else final
+    new = {name: needed[name] for name in sorted(needed) if name not in old}
+    version = shifting if has_passed(warming) else warming
+    kept = (
+        desired
+        if version == shifting
+        else [one for one in stored if not rules.get_endpoint_path(one)]
+    )
+    if not new or len(kept) + len(new) > MAX_RULES:
+        return final
+    probes = [
+        rules.build_endpoint_probe(one, ingress.namespace, version) for one in (new | old).values()
+    ]
+    combined = [*(rules.set_version(one, version) for one in kept), *probes][:MAX_RULES]
+    return Step(combined, version, _list_probe_paths(combined, needed))
+
+
+def _list_probed_backends(rule: ingresses.Rule, reads: Reads) -> Backends:
+    """An ACME solver does not answer probes, and a backend without traffic need not."""
+    backends: Backends = {}
+    for path in rule.paths:
+        for split in path.splits:
+            if split.percent and not rules.is_challenge(path):
+                backends.setdefault(split.service_name, rules.build_backend(split, reads))
+    return backends
+
+
+def _list_stored_backends(stored: Iterable[Raw]) -> Backends:
+    backends: Backends = {}
+    for rule in stored:
+        for backend in () if rules.is_probe(rule) else rule.get("backendRefs") or ():
+            backends.setdefault(str(backend.get("name")), backend)
+    return backends
+
+
+def _list_probe_paths(current: Iterable[Raw], needed: Backends) -> tuple[str, ...]:
+    """Backends that are being replaced are not probed, because they may be broken."""
+    paths = map(rules.get_endpoint_path, current)
+    return tuple(path for path in paths if path.rpartition("/")[2] in needed)

@@ -65,7 +65,7 @@ class GatewayTopology:
 
 def discover(reads: Reads) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
-    knative, contour = gateways.find(reads), _find_contour_classes(reads)
+    knative, contour = gateways.find_in_use(reads), _find_contour_classes(reads)
     local = (*knative.local, *contour.local)
     by_host = _match_by_selector(reads)
     private = {MESH, *(name for name, _ in local)}

@@ -33,6 +33,7 @@ ENTRIES = {
     "gateway_api": (worlds.KSERVE_GATEWAY,),
     "ingress": (worlds.CLASS,),
     "envoy": (worlds.GATEWAY, worlds.KSERVE_GATEWAY),
+    "contour": (worlds.CLASS,),
     "openshift": ("",),
     "traefik": ("",),
 }
@@ -151,6 +152,17 @@ def test_nothing_is_lost_in_standard_mode(provider: str, seed: int) -> None:
         assert told(reference.ask(request)) == told(other.ask(request)), f"seed {seed}: {request}"
 
 
+@settings(max_examples=30, deadline=None)
+@given(seed=st.integers(0, 10_000_000))
+def test_contour_loses_only_path_based_routes(seed: int) -> None:
+    generated = worlds.generate(seed, modes=("Standard",))
+    reference, other = output(generated, "istio"), output(generated, "contour")
+    assert not other.losing
+    for request in generated.requests(REQUESTS):
+        expected = 404 if request.bare_host == worlds.DOMAIN else told(reference.ask(request))
+        assert told(other.ask(request)) == expected, f"seed {seed}: {request}"
+
+
 @settings(max_examples=60, deadline=None)
 @given(seed=st.integers(0, 10_000_000))
 def test_what_an_ingress_answers_is_never_wrong_only_less(seed: int) -> None:
@@ -169,7 +181,7 @@ def test_what_an_ingress_answers_is_never_wrong_only_less(seed: int) -> None:
             assert isinstance(wanted, Hop), f"seed {seed}: {request}: only the Ingress takes it"
 
 
-@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy"])
+@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy", "contour"])
 def test_every_tag_and_mirror_reaches_its_variant(provider: str) -> None:
     """Compare the routes with the manifests, since all providers could agree on a mistake."""
     tags = mirrors = 0

@@ -27,8 +27,19 @@ def evaluate(case: Case) -> list[str]:
     return check_reconcile(case)
 
 
+def build_gateway(name, *listeners):
+    allowed = {"namespaces": {"from": "All"}}
+    http = {"name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": allowed}
+    return {
+        "apiVersion": f"{GROUP}/v1",
+        "kind": "Gateway",
+        "metadata": {"namespace": "istio-system", "name": name},
+        "spec": {"gatewayClassName": "istio", "listeners": [http, *listeners]},
+    }
+
+
 def build_tls_objects(case: Case):
-    """Yield the Gateway and the grant that net-gateway-api leaves for one TLS entry."""
+    """Yield the Gateways and the grant that net-gateway-api leaves for one TLS entry."""
     ingress = ingresses.parse(case.ingress)
     for entry in ingress.select_tls(ingresses.EXTERNAL)[-1:]:
         secret = {"group": "", "kind": "Secret", "name": entry.secret_name}
@@ -44,12 +55,8 @@ def build_tls_objects(case: Case):
             },
             "allowedRoutes": {"namespaces": {"from": "Selector", "selector": selector}},
         }
-        yield {
-            "apiVersion": f"{GROUP}/v1",
-            "kind": "Gateway",
-            "metadata": {"namespace": "istio-system", "name": "knative-gateway"},
-            "spec": {"gatewayClassName": "istio", "listeners": [listener]},
-        }
+        yield build_gateway("knative-gateway", listener)
+        yield build_gateway("knative-local-gateway")
         yield {
             "apiVersion": f"{GROUP}/v1beta1",
             "kind": "ReferenceGrant",

@@ -13,6 +13,7 @@ from tests.cases.kingress.runner import Case
 from tests.cli.cli_runner import run
 
 UID = "0f0e0d0c-0b0a-4908-8706-050403020100"
+_NO_WRITES = "0 to create, 0 to change, 0 to remove"
 _READY = [
     {"type": kind, "status": "True"} for kind in ("LoadBalancerReady", "NetworkConfigured", "Ready")
 ]
@@ -33,7 +34,7 @@ def check_preview(case: Case, written: Iterable[Raw]) -> list[str]:
         text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
         dump.write_text(text.replace("knative-testing", "knative-serving"))
         stdin = json.dumps(ingress).encode()
-        result = run("preview", "-f", "-", "--against", dump, "--compat=kserve", stdin=stdin)
-    if (result.code, result.out.strip()) == (0, "No changes."):
+        result = run("preview", "-f", "-", "--against", directory, "--compat=kserve", stdin=stdin)
+    if result.code == 0 and result.out.startswith(("No changes.", _NO_WRITES)):
         return []
     return [f"preview exits with {result.code}: {result.out}{result.err}"]

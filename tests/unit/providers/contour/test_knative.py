@@ -1,0 +1,181 @@
+"""KIngresses served by the Contour provider."""
+
+import json
+
+import pytest
+
+from ingressctl.api.refs import ref_of
+from ingressctl.core.kinds import HTTP_PROXY, KNATIVE_INGRESS
+from ingressctl.providers.contour.knative import adapter, labels
+from tests.unit.providers.kingress_cluster import (
+    HOST,
+    KIngressCluster,
+    config_map,
+    local_rule,
+    path,
+    rule,
+    tls,
+)
+from tests.unit.providers.objects import get_destination, route_request
+
+CHALLENGE = "/.well-known/acme-challenge/token"
+
+
+def start(*objects, **options):
+    return KIngressCluster("contour", *objects, **options)
+
+
+def service(name, *ports):
+    spec = {"ports": [{"name": port, "port": 80} for port in ports]}
+    metadata = {"namespace": "shop", "name": name}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
+
+def hosts_pass(key, _):
+    return key == adapter.HOSTS_KEY
+
+
+def set_status(cluster, **status):
+    cluster.store(*({**proxy, "status": status} for proxy in cluster.world.list(HTTP_PROXY)))
+
+
+def send(cluster, url=HOST, entry="contour-external", **request):
+    return get_destination(route_request(cluster.table, entry, url, **request))
+
+
+def find_child(cluster):
+    children = (obj for obj in cluster.world.list(KNATIVE_INGRESS) if ref_of(obj) != cluster.ref)
+    return next(children, None)
+
+
+def list_probed(cluster):
+    rules = find_child(cluster)["spec"]["rules"]
+    return [(item["hosts"][0].partition(".")[0], item["visibility"]) for item in rules]
+
+
+def begin_update(cluster, before, after):
+    cluster.settle(*before)
+    set_status(cluster, currentStatus="valid")
+    cluster.edit(*after)
+    cluster.step(hosts_pass)
+
+
+@pytest.mark.parametrize("suffixes", [None, ["example.com"]], ids=["no tenants", "tenants"])
+def test_traffic_moves_only_after_the_child_is_ready(suffixes):
+    tenants = [{"namespaces": ["shop"], "hostSuffixes": suffixes}] if suffixes else []
+    settings = config_map("inferenceservice-config", ingress=json.dumps({"tenants": tenants}))
+    settings["metadata"]["namespace"] = "kserve"
+    cluster = start(settings)
+    begin_update(cluster, [rule(path("old"))], [rule(path("new"))])
+    assert (send(cluster), cluster.ready["reason"]) == ("old", "EndpointsNotReady")
+    assert list_probed(cluster) == [("new", "ExternalIP"), ("old", "ExternalIP")]
+    cluster.step(hosts_pass, ref_of(find_child(cluster)))
+    cluster.step()
+    assert (send(cluster), cluster.ready["status"]) == ("new", "Unknown")
+    assert find_child(cluster)
+    cluster.step(hosts_pass)
+    assert (find_child(cluster), cluster.ready["status"]) == (None, "True")
+
+
+def test_a_service_that_becomes_private_keeps_only_its_local_hosts_while_it_waits():
+    cluster = start()
+    begin_update(cluster, [rule(path("old")), local_rule(path("old"))], [local_rule(path("new"))])
+    assert send(cluster) == 404
+    for host in ("app.shop", "app.shop.svc", "app.shop.svc.cluster.local"):
+        assert send(cluster, host, "contour-internal") == "old"
+    assert list_probed(cluster) == [("new", "ClusterLocal"), ("old", "ClusterLocal")]
+
+
+@pytest.mark.parametrize(("compat", "probed"), [("better", ["api", "app"]), ("kserve", ["app"])])
+def test_which_backends_the_child_probes(compat, probed):
+    cluster = start(*(service(name) for name in ("solver", "api", "app", "deleted")), compat=compat)
+    cluster.settle(rule(path("deleted")))
+    set_status(cluster, currentStatus="valid")
+    cluster.world = cluster.world.overlay((), without=[ref_of(service("deleted"))])
+    cluster.edit(rule(path("solver", CHALLENGE), path("api", "/api"), path("app")))
+    cluster.step()
+    assert [name for name, _ in list_probed(cluster)] == probed
+
+
+@pytest.mark.parametrize(("compat", "challenge"), [("better", "solver"), ("kserve", 301)])
+def test_redirect_and_retries(compat, challenge):
+    cluster = start(compat=compat)
+    cluster.settle(
+        rule(path("solver", CHALLENGE), path("app")), tls=[tls(HOST)], httpOption="Redirected"
+    )
+    assert (send(cluster, port=80), send(cluster, HOST + CHALLENGE, port=80)) == (301, challenge)
+    assert ("'reset'" in repr(cluster.world.list(HTTP_PROXY))) == (compat == "kserve")
+    cluster.edit(rule(path("app")), tls=[tls(HOST)], httpOption="Redirected")
+    cluster.step()
+    cluster.step(ref=ref_of(find_child(cluster)))
+    assert [(probe.scheme, probe.port) for probe in cluster.probes] == [("https", 443)]
+
+
+@pytest.mark.parametrize(("compat", "protocol"), [("better", "h2"), ("kserve", "tls")])
+def test_internal_tls_with_a_late_http2_port(compat, protocol):
+    network = config_map("config-network", system_internal_tls="Enabled")
+    cluster = start(network, service("app", "https", "http2"), compat=compat)
+    cluster.settle(rule(path("app")))
+    assert (
+        cluster.world.list(HTTP_PROXY)[0]["spec"]["routes"][0]["services"][0]["protocol"]
+        == protocol
+    )
+
+
+def test_rules_with_the_same_host_are_merged_and_the_first_wins():
+    cluster = start()
+    cluster.settle(rule(path("first")), rule(path("api", "/api"), path("second")))
+    assert (send(cluster), send(cluster, f"{HOST}/api")) == ("first", "api")
+
+
+def test_an_empty_header_value_does_not_match_everything():
+    cluster = start()
+    cluster.settle(rule(path("empty", headers={"x": {"exact": ""}}), path("app")))
+    assert (send(cluster), send(cluster, headers={"x": ""})) == ("app", "empty")
+
+
+def test_a_proxy_with_an_older_name_is_updated_instead_of_duplicated():
+    cluster = start()
+    cluster.settle(rule(path("old")))
+    (proxy,) = cluster.world.list(HTTP_PROXY)
+    renamed = {**proxy, "metadata": {**proxy["metadata"], "name": "legacy"}}
+    cluster.world = cluster.world.overlay([renamed], without=[ref_of(proxy)])
+    cluster.settle(rule(path("new")))
+    assert [ref_of(obj).name for obj in cluster.world.list(HTTP_PROXY)] == ["legacy"]
+    assert send(cluster) == "new"
+
+
+def test_a_missing_service_keeps_the_proxies():
+    cluster = start(service("old"))
+    cluster.settle(rule(path("old")))
+    cluster.settle(rule(path("new")))
+    assert (send(cluster), cluster.ready["reason"]) == ("old", "ServiceNotFound")
+
+
+def test_the_reason_for_a_rejected_proxy_is_in_the_status():
+    cluster = start(annotations={labels.EXTENSION_SERVICE: "auth"})
+    cluster.settle(rule(path("app")))
+    assert cluster.codes == ["IC4602"]
+    errors = [{"reason": "AuthNotPermitted", "message": "requires TLS"}]
+    set_status(cluster, conditions=[{"type": "Valid", "status": "False", "errors": errors}])
+    cluster.step()
+    assert cluster.ready["reason"] == "AuthNotPermitted"
+
+
+@pytest.mark.parametrize(
+    ("data", "message"),
+    [
+        ({"visibility": "ExternalIP: {class: a, service: a/b}"}, "required field ClusterLocal"),
+        ({"default_tls_secret": "cert"}, "default-tls-secret: 'cert' must name a Secret"),
+        ({"timeout_policy_idle": "soon"}, "timeout-policy-idle: 'soon' is not a duration"),
+        ({"cors_policy": "{allowOrigin: [a], allowMethods: [G T]}"}, "cors-policy.allowMethods[0]"),
+        ({"cors_policy": "{allowOrigin: [a], allowMethods: [GET], maxAge: 5}"}, "maxAge: '5'"),
+    ],
+)
+def test_an_invalid_configuration_keeps_the_proxies(data, message):
+    cluster = start()
+    cluster.settle(rule(path("app")))
+    cluster.store(config_map("config-contour", **data))
+    cluster.step()
+    assert message in cluster.ready["message"]
+    assert send(cluster) == "app"

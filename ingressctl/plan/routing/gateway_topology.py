@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import HTTP_PROXY
@@ -18,6 +19,7 @@ from ingressctl.core.world import Reads
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.providers.contour import config as contour_config
+from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
 from ingressctl.sources.knative import gateways, traffic
 from ingressctl.sources.kserve.common import configuration as config
@@ -80,6 +82,10 @@ def discover(reads: Reads) -> GatewayTopology:
             if service:
                 by_host[service] = _normalize(ingress.localGateway)
     by_host |= {service: name for name, service in (*contour.public, *contour.local)}
+    if reads.holds(ingresses.KIND):
+        envoy = envoy_gateways.get_local(reads.settings)
+        private.add(envoy.entry.name)
+        by_host.setdefault(envoy.host, envoy.entry.name)
     configured = {
         *private,
         *(name for name, _ in knative.public),

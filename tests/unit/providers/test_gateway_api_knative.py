@@ -169,6 +169,8 @@ def test_redirect(compat, plain, scheme):
     cluster.settle(*rules, tls=[tls(HOST)], httpOption="Redirected")
     assert (send(cluster), send(cluster, port=443)) == (plain, "app")
     assert send(cluster, HOST + CHALLENGE) == "solver"
+    cluster.edit(*rules, tls=[tls(HOST)], httpOption="Redirected")
+    cluster.step()
     assert [probe.scheme for probe in cluster.probes] == [scheme, "http"]
 
 

@@ -37,13 +37,17 @@ def find(reads: Reads) -> KnativeGateways:
 
 def find_in_use(reads: Reads) -> KnativeGateways:
     """Return the gateways of the default class, then those of the classes that KIngresses name."""
-    classes = set(map(ingresses.get_class, reads.list(ingresses.KIND)))
-    named = (name for name in (ISTIO_CLASS, GATEWAY_API_CLASS) if name in classes)
+    named = (name for name in (ISTIO_CLASS, GATEWAY_API_CLASS) if is_class_in_use(name, reads))
     found = (find(reads), *(_find_for_class(name, reads) for name in named))
     return KnativeGateways(
         tuple(dict.fromkeys(gateway for item in found for gateway in item.public)),
         tuple(dict.fromkeys(gateway for item in found for gateway in item.local)),
     )
+
+
+def is_class_in_use(name: str, reads: Reads) -> bool:
+    """Return whether any KIngress has the ingress class."""
+    return ingresses.expand_class(name) in map(ingresses.get_class, reads.list(ingresses.KIND))
 
 
 def _find_for_class(ingress_class: str, reads: Reads) -> KnativeGateways:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import registry
@@ -14,7 +15,17 @@ from ingressctl.plan.routing import knative_ingresses
 def prepare(world: World, settings: Settings) -> World:
     """Give the KIngresses to the provider under test, and mirror Endpoints as a cluster does."""
     world = knative_ingresses.move_to_provider(world, settings.provider, registry.load_providers())
+    world = world.overlay(_adopt(world))
     return world.overlay(item for obj in world.list(("", "Endpoints")) for item in _mirror(obj))
+
+
+def _adopt(world: World) -> Iterator[Raw]:
+    """Cases leave out owner references, and mark an adapter's objects only by a label."""
+    for obj in world:
+        name = labels_of(obj).get("networking.knative.dev/ingress", "")
+        if owner := world.get(Ref(*KNATIVE_INGRESS, ref_of(obj).namespace, name)):
+            references = [owner_of(owner).reference()]
+            yield {**obj, "metadata": {**obj["metadata"], "ownerReferences": references}}
 
 
 def _mirror(endpoints: Raw) -> Iterator[Raw]:

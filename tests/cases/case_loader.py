@@ -180,7 +180,7 @@ def select_runner(entry: CaseEntry) -> str | None:
     if re.search(r"^  (stop|rest):", entry.case.get("assert") or "", re.MULTILINE):
         return "process"
     needs = set(entry.case.get("needs") or ())
-    if needs <= FIELD_NEEDS:
+    if needs <= FIELD_NEEDS | {"kingress"}:
         return "local"
     return "cluster" if needs & CLUSTER_NEEDS and needs <= CLUSTER_MET else None
 

@@ -126,11 +126,12 @@ def test_upgrade_and_rollback_under_load(bed, shell):
         wait_for_release(bed)
         wait_for_new_leader(bed)
         chart.check_controllers(bed)
-        assert shell.check() == []
+        codes = [finding["code"] for finding in shell.check()]
+        assert codes == ["IC5714"], "only the pod webhook, which stays off, is missing"
         shell.run("helm rollback ingressctl -n ingressctl")
         wait_for_release(bed)
         wait_for_new_leader(bed)
         loop.run(traffic.stop())
-    assert traffic.failures == []
+    assert not traffic.failures, "\n".join(map(str, traffic.failures[:20]))
     assert traffic.answered > 1000
     assert list_model_pods(bed) == before

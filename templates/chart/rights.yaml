@@ -311,6 +311,56 @@ roles:
     - apiGroups: [traefik.io]
       resources: [middlewares]
       verbs: [create, patch, delete]
+- name: kingress-contour
+  place: everywhere
+  when: ['kingress:contour']
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [projectcontour.io]
+      resources: [httpproxies]
+      verbs: [get, list, watch]
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses]
+      verbs: [get, list, watch]
+  - when: [writes]
+    namespaced: true
+    rules:
+    - apiGroups: [projectcontour.io]
+      resources: [httpproxies]
+      verbs: [create, patch, delete]
+    - apiGroups: [networking.internal.knative.dev]
+      resources: [ingresses]
+      verbs: [create, patch, delete]
+- name: kingress-gateway-api
+  place: everywhere
+  when: ['kingress:gateway-api']
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [httproutes]
+      verbs: [get, list, watch]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [referencegrants]
+      verbs: [get, list, watch]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [gateways]
+      verbs: [get, list, watch]
+  - when: [writes]
+    namespaced: true
+    rules:
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [httproutes]
+      verbs: [create, patch, delete]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [referencegrants]
+      verbs: [create, patch, delete]
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [gateways]
+      verbs: [patch]
 - name: kingress-istio
   place: everywhere
   when: ['kingress:istio']

@@ -20,20 +20,24 @@ LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the option for the number of random configurations replayed through istiod."""
-    parser.addoption("--istiod-worlds", type=int, default=200)
+    """Add the options that widen a run."""
+    parser.addoption("--istiod-worlds", type=int, default=200, help="random configurations to try")
+    parser.addoption("--conformance-providers", default="envoy", help="comma-separated providers")
 
 
 @pytest.fixture(scope="module")
 def make_bed(request: pytest.FixtureRequest) -> Iterator[Callable[..., Bed]]:
-    """Provide a `Bed.start` whose clusters are stopped after the module's last test."""
+    """Provide a `Bed.start` whose clusters are stopped after the module's last test.
+
+    Its `name` argument names the cluster's log directory.
+    """
     logs = LOGS / request.module.__name__.rsplit(".", 1)[-1]
     with contextlib.ExitStack() as started:
         numbers = itertools.count(1)
 
-        def start(*args: Any, **kwargs: Any) -> Bed:
+        def start(*args: Any, name: str = "", **kwargs: Any) -> Bed:
             number = next(numbers)
-            log_dir = logs if number == 1 else logs / str(number)
+            log_dir = logs / (name or ("" if number == 1 else str(number)))
             try:
                 return started.enter_context(Bed.start(*args, logs=log_dir, **kwargs))
             except prerequisites.UnavailableError as error:

@@ -44,14 +44,17 @@ def build_settings() -> gateways.Settings:
 def build_objects(gateway: gateways.Gateway) -> list[dict[str, Any]]:
     """Return the objects needed for ingress and gateway-to-gateway traffic."""
     return [
-        _build_istio_gateway(PUBLIC, gateways.PLAIN),
-        _build_istio_gateway(LOCAL, gateways.LOCAL),
-        _build_gateway_api_gateway(),
+        build_istio_gateway(PUBLIC, gateways.PLAIN),
+        build_istio_gateway(LOCAL, gateways.LOCAL),
+        build_gateway_api_gateway(
+            KSERVE, KSERVE_PORT, gateways.Settings(namespace="kserve").hostname
+        ),
         *_build_local_service(gateway.ports[gateways.LOCAL]),
     ]
 
 
-def _build_istio_gateway(name: str, port: int) -> dict[str, Any]:
+def build_istio_gateway(name: str, port: int) -> dict[str, Any]:
+    """Return an Istio Gateway, named NAMESPACE/NAME, that serves HTTP for all hosts."""
     namespace, _, short_name = name.partition("/")
     server = {"port": {"number": port, "name": "http", "protocol": "HTTP"}, "hosts": ["*"]}
     return {
@@ -62,15 +65,15 @@ def _build_istio_gateway(name: str, port: int) -> dict[str, Any]:
     }
 
 
-def _build_gateway_api_gateway() -> dict[str, Any]:
-    namespace, _, short_name = KSERVE.partition("/")
+def build_gateway_api_gateway(name: str, port: int, hostname: str) -> dict[str, Any]:
+    """Return a Gateway, named NAMESPACE/NAME, that the pods of the Service `hostname` serve."""
+    namespace, _, short_name = name.partition("/")
     listener = {
         "name": "http",
-        "port": KSERVE_PORT,
+        "port": port,
         "protocol": "HTTP",
         "allowedRoutes": {"namespaces": {"from": "All"}},
     }
-    hostname = gateways.Settings(namespace=namespace).hostname
     return {
         "apiVersion": "gateway.networking.k8s.io/v1",
         "kind": "Gateway",

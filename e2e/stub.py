@@ -54,3 +54,10 @@ def fetch(
         return {}
     finally:
         connection.close()
+
+
+def fetch_status(address: str, host: str) -> int:
+    """Return the status of a GET of the root path."""
+    with contextlib.closing(http.client.HTTPConnection(address, timeout=30)) as connection:
+        connection.request("GET", "/", headers={"Host": host})
+        return connection.getresponse().status

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import http.client
 import json
-from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -17,7 +16,7 @@ from typing import Any
 import pytest
 import yaml
 
-from e2e import charts, controllers, gateway_config, knative
+from e2e import charts, controllers, gateway_config
 from e2e.bed import bed as beds
 from e2e.bed import gateways, poll
 from e2e.bed.bed import Bed
@@ -27,10 +26,8 @@ from e2e.sdk.client import Sdk
 
 SECONDS = 90
 NAMESPACE, DOMAIN = "team-a", gateway_config.INGRESS["ingressDomain"]
-INSIDE = f"{NAMESPACE}.svc.cluster.local"
 VALUES = [3, 1, 4]
 ROUTES = {"gateway_api": "httproutes", "istio": "virtualservices"}
-SHARE, COUNT = 20, 300
 ASKED = "asked"
 
 
@@ -214,57 +211,6 @@ def test_kubectl_apply_is_answered_at_the_first_ready(bed: Bed, provider: str) -
 def _wait_ready(bed: Bed, name: str) -> None:
     words = ("wait", f"isvc/{name}", "-n", NAMESPACE, "--for=condition=Ready")
     bed.kubectl(*words, f"--timeout={SECONDS // 2}s")
-
-
-@pytest.mark.parametrize("provider", ["istio"], indirect=True)
-def test_knative_mode_is_answered_over_both_gateways(bed: Bed, sdk: Sdk, provider: str) -> None:
-    """The public gateway leads to the local one, and that to the revision."""
-    name = "churn"
-    sdk.create(service(name, "Knative", model(name, grpc=False)))
-    knative.serve(bed, f"{name}-predictor", NAMESPACE, revision=1, domain=DOMAIN)
-    sdk.wait(name, NAMESPACE, seconds=SECONDS)
-    for protocol in ("v1", "v2"):
-        answer = sdk.predict(protocol, entry(bed, provider), public(name), VALUES, model=name)
-        assert answer == VALUES, protocol
-    inside = at(bed, gateways.LOCAL)
-    assert sdk.predict("v1", inside, f"{name}.{INSIDE}", VALUES, model=name) == VALUES
-    assert ask(entry(bed, provider), f"{name}.{INSIDE}")[0] == 404, "a private host is public"
-    sdk.delete(name, NAMESPACE)
-    poll.until("404", lambda: ask(entry(bed, provider), public(name))[0] == 404, seconds=SECONDS)
-
-
-@pytest.mark.parametrize("provider", ["istio"], indirect=True)
-@pytest.mark.usefixtures("pods")
-def test_a_knative_canary_gets_its_share(bed: Bed, provider: str) -> None:
-    """Of requests that come in at the public gateway; nobody gets an error meanwhile."""
-    name = "risk"
-    apply(bed, service(name, "Knative", stub(VERSION="one")))
-    knative.serve(bed, f"{name}-predictor", NAMESPACE, revision=1, domain=DOMAIN)
-    _wait_ready(bed, name)
-    canary = {"canaryTrafficPercent": SHARE}
-    apply(bed, service(name, "Knative", stub(VERSION="two"), **canary))
-    kind = f"{knative.KIND}/{name}-predictor"
-    poll.until(
-        "a split",
-        lambda: (
-            str(SHARE) in bed.kubectl("get", kind, "-n", NAMESPACE, "-o=jsonpath={.spec.traffic}")
-        ),
-        seconds=SECONDS,
-    )
-    knative.serve(bed, f"{name}-predictor", NAMESPACE, revision=2, domain=DOMAIN)
-    poll.until("both", lambda: len(_versions(bed, provider, name, 20)) == 2, seconds=SECONDS)
-    counted = _versions(bed, provider, name, COUNT)
-    assert 0.5 * SHARE < 100 * counted["two"] / COUNT < 1.7 * SHARE, counted
-
-
-def _versions(bed: Bed, provider: str, name: str, count: int) -> Counter[str]:
-    """Which version answered how often. Every request has to succeed."""
-    counted: Counter[str] = Counter()
-    for _ in range(count):
-        status, body = ask(entry(bed, provider), public(name), "/")
-        assert status == 200, body
-        counted[json.loads(body)["version"]] += 1
-    return counted
 
 
 @pytest.mark.parametrize("provider", [ASKED], indirect=True)

@@ -136,6 +136,12 @@ class Bed:
         )
         self.kubectl = Kubectl(self.kubeconfig, self.folder / "kubectl")
 
+    def add_crds(self, definitions: list[dict[str, Any]]) -> None:
+        """Create CRDs in a cluster that started without any, and wait until they are served."""
+        if definitions:
+            self._create_crds(definitions)
+            self._wait_served(crds.list_api_paths(definitions))
+
     def _create_crds(self, definitions: list[dict[str, Any]]) -> None:
         text = json.dumps({"apiVersion": "v1", "kind": "List", "items": definitions}, default=str)
         # Skip validation, because the OpenAPI schema is rebuilt after every CRD.

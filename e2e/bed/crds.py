@@ -6,7 +6,7 @@ remaining kinds get schemaless CRDs, which can store and watch objects but not v
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -68,7 +68,7 @@ def load_all() -> list[dict[str, Any]]:
     """Return all CRDs, preferring real ones to schemaless ones. Raises UnavailableError."""
     by_name: dict[str, dict[str, Any]] = {}
     for crd in (
-        *_load_vendor_crds(),
+        *load_vendor_crds(go_modules.ALL),
         *_load_project_crds(),
         *map(build_schemaless, SCHEMALESS_KINDS),
     ):
@@ -109,16 +109,17 @@ def build_schemaless(kind: Schemaless) -> dict[str, Any]:
     }
 
 
-def _load_vendor_crds() -> Iterator[dict[str, Any]]:
+def load_vendor_crds(modules: Collection[str]) -> Iterator[dict[str, Any]]:
+    """Yield the CRDs of the `VENDORS` among these modules. Raises UnavailableError."""
     for module, pattern in VENDORS:
-        yield from filter(is_crd, go_modules.load_manifests(module, pattern))
+        if module in modules:
+            yield from filter(_is_crd, go_modules.load_manifests(module, pattern))
 
 
 def _load_project_crds() -> Iterator[dict[str, Any]]:
     for path in sorted(PROJECT_CRDS.glob("*.yaml")):
-        yield from filter(is_crd, filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader)))
+        yield from filter(_is_crd, filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader)))
 
 
-def is_crd(obj: dict[str, Any]) -> bool:
-    """Return whether an object is a CustomResourceDefinition."""
+def _is_crd(obj: dict[str, Any]) -> bool:
     return obj.get("kind") == "CustomResourceDefinition"

@@ -33,15 +33,26 @@ class Traffic:
     """Sends requests for `host` to the gateway at `address` between `start` and `stop`.
 
     `host` and `versions` (the versions allowed to respond) may be changed while it runs.
+    `backend_host` is the Host header that the backend must receive, if the gateway rewrites it.
     """
 
-    def __init__(self, address: str, host: str, versions: Iterable[str]) -> None:
+    def __init__(
+        self,
+        address: str,
+        host: str,
+        versions: Iterable[str],
+        *,
+        rate: int = RATE,
+        backend_host: str = "",
+    ) -> None:
         self.host = host
         self.versions = frozenset(versions)
         self.sent = 0
         self.failures: list[Failure] = []
         self._answered: list[str] = []
         self._address = address
+        self._rate = rate
+        self._backend_host = backend_host
         self._began = time.monotonic()
         self._in_flight: set[asyncio.Task[None]] = set()
 
@@ -74,7 +85,7 @@ class Traffic:
             task = asyncio.create_task(self._send_one(self.host, self.versions))
             self._in_flight.add(task)
             task.add_done_callback(self._in_flight.discard)
-            due += 1 / RATE
+            due += 1 / self._rate
             await asyncio.sleep(max(0.0, due - time.monotonic()))
 
     async def _send_one(self, host: str, versions: frozenset[str]) -> None:
@@ -82,7 +93,9 @@ class Traffic:
         began = time.monotonic() - self._began
         try:
             status, text = await self._post(host)
-            problem = _check_response(status, text, host, versions | self.versions)
+            problem = _check_response(
+                status, text, self._backend_host or host, versions | self.versions
+            )
         except (aiohttp.ClientError, TimeoutError) as error:
             problem = f"{type(error).__name__}: {error}"
         if problem:

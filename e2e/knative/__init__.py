@@ -1,0 +1,1 @@
+"""Run ingressctl as the networking layer of real Knative, and Knative's test suites against it."""

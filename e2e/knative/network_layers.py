@@ -1,0 +1,122 @@
+"""Install each provider's gateways and the chart, configured as Knative's networking layer.
+
+The gateways have the names that Knative's own adapters assume, so no adapter ConfigMap is needed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import yaml
+
+from e2e import charts, gateway_config
+from e2e.addons import chart, contour, istio, knative, manifests
+from e2e.bed import gateways, go_modules, helm
+from e2e.bed.bed import Bed
+
+DOMAIN = "example.com"
+
+
+@dataclass(frozen=True, slots=True)
+class NetworkLayer:
+    """A provider with its ingress class and gateways.
+
+    `public_service` is the namespace and name of the public gateway's LoadBalancer Service.
+    `crd_modules` are the Go modules with the CRDs that the gateways need. The chart deploys the
+    gateway of a layer without `install_gateways`.
+    """
+
+    provider: str
+    short_class: str
+    public_service: tuple[str, str]
+    crd_modules: tuple[str, ...] = ()
+    install_gateways: Callable[[Bed], None] | None = None
+
+    @property
+    def ingress_class(self) -> str:
+        """The full name of the ingress class."""
+        return f"{self.short_class}.ingress.networking.knative.dev"
+
+    @property
+    def knative_config(self) -> knative.Config:
+        """The keys of Knative's ConfigMaps that select this layer and a public domain."""
+        return {
+            "config-network": {"ingress-class": self.ingress_class},
+            "config-domain": {DOMAIN: ""},
+        }
+
+    def install(self, bed: Bed, values: Mapping[str, Any] | None = None) -> str:
+        """Install after Knative, and return the public gateway's IP.
+
+        `values` replace top-level keys of the chart's values for Knative.
+        """
+        charts.make_namespaces(bed)
+        if self.install_gateways:
+            self.install_gateways(bed)
+        chart.install(bed, {**self._build_values(), **(values or {})})
+        return manifests.expose(bed, *self.public_service)
+
+    def _build_values(self) -> dict[str, Any]:
+        values = yaml.safe_load((helm.CHART / "values" / "knative.yaml").read_text())
+        if self.install_gateways:
+            values["providers"] = [self.provider]
+            values["gateway"]["enabled"] = False
+            values["knative"]["ingressClasses"] = [self.short_class]
+        return values
+
+
+def _install_istio(bed: Bed) -> None:
+    istio.install(bed)
+    ports = {gateway_config.PUBLIC: gateways.PLAIN, gateway_config.LOCAL: gateways.LOCAL}
+    manifests.apply(bed, (gateway_config.build_istio_gateway(*item) for item in ports.items()))
+
+
+def _install_gateway_api(bed: Bed) -> None:
+    istio.install(bed)
+    services = {
+        "knative-gateway": istio.PUBLIC_SERVICE,
+        "knative-local-gateway": istio.LOCAL_SERVICE,
+    }
+    manifests.apply(
+        bed,
+        (
+            gateway_config.build_gateway_api_gateway(
+                f"{istio.NAMESPACE}/{name}",
+                gateways.PLAIN,
+                f"{service}.{istio.NAMESPACE}.svc.cluster.local",
+            )
+            for name, service in services.items()
+        ),
+    )
+
+
+def _install_contour(bed: Bed) -> None:
+    contour.install(bed, "contour-external")
+    contour.install(bed, "contour-internal", is_public=False)
+
+
+_ISTIO_SERVICE = (istio.NAMESPACE, istio.PUBLIC_SERVICE)
+
+BY_PROVIDER = {
+    layer.provider: layer
+    for layer in (
+        NetworkLayer("envoy", "kourier", (charts.NAMESPACE, f"{helm.RELEASE}-gateway")),
+        NetworkLayer("istio", "istio", _ISTIO_SERVICE, (go_modules.ISTIO_API,), _install_istio),
+        NetworkLayer(
+            "gateway_api",
+            "gateway-api",
+            _ISTIO_SERVICE,
+            (go_modules.ISTIO_API, go_modules.GATEWAY_API),
+            _install_gateway_api,
+        ),
+        NetworkLayer(
+            "contour",
+            "contour",
+            ("contour-external", contour.SERVICE),
+            (go_modules.CONTOUR,),
+            _install_contour,
+        ),
+    )
+}

@@ -97,8 +97,9 @@ def discover(reads: Reads) -> GatewayTopology:
 
 def _find_contour_classes(reads: Reads) -> gateways.KnativeGateways:
     """Return the classes in config-contour. A class that serves both visibilities is public."""
+    is_used = reads.holds(HTTP_PROXY) or gateways.is_class_in_use("contour", reads)
     try:
-        found = contour_config.load(reads) if reads.holds(HTTP_PROXY) else None
+        found = contour_config.load(reads) if is_used else None
     except configmaps.ConfigError:
         found = None
     if found is None:

@@ -102,6 +102,7 @@ class Container(_Shape):
     ports: list[ContainerPort] | None = None
     resources: Resources | None = None
     volumeMounts: list[JsonObject] | None = None
+    securityContext: JsonObject | None = None
     startupProbe: JsonObject | None = None
     livenessProbe: JsonObject | None = None
     readinessProbe: JsonObject | None = None
@@ -126,6 +127,7 @@ class Model(Container):
     protocolVersion: Text = None
     storageUri: Text = None
     storage: Storage | None = None
+    confidential: JsonObject | None = None
 
 
 class Art(Model):
@@ -150,8 +152,12 @@ class DeploymentStrategy(_Shape):
     rollingUpdate: JsonObject | None = None
 
 
+class Metric(_Shape):
+    metricNames: list[str] | None = None
+
+
 class MetricSource(_Shape):
-    metric: JsonObject | None = None
+    metric: Metric | None = None
     target: JsonObject | None = None
     authenticationRef: JsonObject | None = None
 
@@ -196,7 +202,15 @@ class ComponentSpec(_Shape):
     affinity: JsonObject | None = None
     deploymentStrategy: DeploymentStrategy | None = None
     autoScaling: AutoScaling | None = None
-    workerSpec: JsonObject | None = None
+    workerSpec: WorkerSpec | None = None
+
+
+class WorkerSpec(_Shape):
+    pipelineParallelSize: Number = None
+    tensorParallelSize: Number = None
+    labels: dict[str, str] | None = None
+    annotations: dict[str, str] | None = None
+    containers: list[Container] | None = None
 
 
 class CanarySpec(_Shape):
@@ -298,7 +312,7 @@ class ServingRuntimeSpec(_Shape):
     affinity: JsonObject | None = None
     disabled: bool | None = None
     multiModel: bool | None = None
-    workerSpec: JsonObject | None = None
+    workerSpec: WorkerSpec | None = None
     labels: dict[str, str] | None = None
     annotations: dict[str, str] | None = None
 
@@ -313,6 +327,7 @@ class UriFormat(_Shape):
 
 
 class StorageContainerSpec(_Shape):
+    container: Container | None = None
     workloadType: Text = None
     supportedUriFormats: list[UriFormat] | None = None
 

@@ -12,6 +12,7 @@ import pytest_asyncio
 from ingressctl.api.knative import ingresses
 from ingressctl.cluster.controller import pod_prober
 from ingressctl.core.settings import Settings
+from ingressctl.plan import cache_filter
 from ingressctl.plan.simulate import engine
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
@@ -27,6 +28,7 @@ def configure(*classes, **settings):
     enabled = frozenset(map(ingresses.expand_class, classes))
     return build_config(
         "istio",
+        "gateway_api",
         settings=Settings(ingress_classes=enabled, **settings),
         sources={ingresses.KIND: engine.SOURCES[ingresses.KIND]},
         knative=True,
@@ -201,3 +203,32 @@ async def test_a_deletion_finishes_after_istio_is_uninstalled(cluster):
         await wait_until_stable(lambda: cluster.server.work)
         cluster.server.delete(KINGRESS, "web")
         await eventually("the deletion", lambda: cluster.get() is None)
+
+
+async def test_listeners_join_and_leave_a_shared_gateway_without_touching_others(cluster):
+    own = {"name": "http", "port": 80, "protocol": "HTTP"}
+    spec = {"gatewayClassName": "istio", "listeners": [own]}
+    api, names = "gateway.networking.k8s.io/v1", ("a", "b", "c")
+    cluster.server.put(builders.build(api, "Gateway", "knative-gateway", "istio-system", spec=spec))
+    cluster.server.put(Authority().issue_secret("team-a", "web-tls", "*.example.com"))
+    for name in names:
+        tls = builders.tls(f"{name}.example.com")
+        cluster.server.put(kingress(name, ingress_class="gateway-api", tls=tls))
+
+    def list_listeners():
+        plural = "gateways.gateway.networking.k8s.io"
+        return cluster.server.get(plural, "knative-gateway", "istio-system")["spec"]["listeners"]
+
+    async with cluster.run(configure("gateway-api")):
+        await eventually("three more listeners", lambda: len(list_listeners()) == 4)
+        for name in names:
+            cluster.server.delete(KINGRESS, name)
+        await eventually("the deletions", lambda: not any(map(cluster.get, names)))
+    assert list_listeners() == [own]
+
+
+def test_only_the_data_of_certificates_is_cached():
+    secret = builders.build("v1", "Secret", "password", data={"password": "c2VjcmV0"})
+    certificate = Authority().issue_secret("team-a", "web-tls", "web.example.com")
+    assert "data" not in cache_filter.filter_object(secret, None, Settings()).obj
+    assert cache_filter.filter_object(certificate, None, Settings()).obj == certificate

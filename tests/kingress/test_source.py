@@ -9,6 +9,7 @@ import pytest
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.refs import ref_of
+from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
@@ -20,7 +21,6 @@ from tests.tls import Authority
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 VIRTUAL_SERVICE = ("networking.istio.io", "VirtualService")
-HTTP_ROUTE = ("gateway.networking.k8s.io", "HTTPRoute")
 PUBLIC = "knative-serving/knative-ingress-gateway"
 
 
@@ -160,3 +160,18 @@ def test_a_long_child_name_is_a_distinct_dns_label(parent, suffix):
     assert first != second
     assert len(first) <= 63
     assert first[-1].isalnum()
+
+
+def test_envoy_keeps_its_routes_while_the_next_class_is_not_ready():
+    world = edit(simulate(kingress(ingress_class="kourier")), kingress())
+    world.probes = PodProber(print)
+    reconcile = engine.SOURCES[ingresses.KIND]
+    old, new = (
+        engine.reconcile_one(obj, reconcile, snapshot, Settings(), now=NOW).outcome
+        for obj, snapshot in (
+            (kingress(ingress_class="kourier"), World.of(())),
+            (world.get(ref_of(kingress())), world),
+        )
+    )
+    assert old.routes
+    assert new.keep.among(old.routes, new.routes) == old.routes

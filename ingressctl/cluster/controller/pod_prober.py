@@ -16,9 +16,12 @@ from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.controller import probe_client
 from ingressctl.core.probes import ProbeRequest, ProbeResult, ProbeResults
 
-MIN_INTERVAL, MAX_INTERVAL = 0.02, 30.0
+MIN_INTERVAL, MAX_INTERVAL = 0.02, 5.0
 INTERVAL_SHARE = 0.25
 """The pause between attempts, as a share of the time spent waiting so far."""
+
+MAX_SLOW_RETRIES_PER_SECOND = 50
+"""With so many owners waiting that they would exceed this rate, `MAX_INTERVAL` is stretched."""
 
 QUIET_SECONDS = 2.0
 """Failures are normal while a change propagates, and are reported at most this often."""
@@ -83,7 +86,8 @@ class PodProber:
         started = time.monotonic()
         while pending := probing.list_pending():
             interval = max(MIN_INTERVAL, (time.monotonic() - started) * INTERVAL_SHARE)
-            if await _sleep_until_set(probing.wake, min(interval, MAX_INTERVAL)):
+            limit = max(MAX_INTERVAL, len(self._owners) / MAX_SLOW_RETRIES_PER_SECOND)
+            if await _sleep_until_set(probing.wake, min(interval, limit)):
                 started = time.monotonic()
             answers = await asyncio.gather(*map(self._send, pending))
             if _record(probing, dict(zip(pending, answers, strict=True))):

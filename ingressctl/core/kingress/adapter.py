@@ -145,13 +145,17 @@ def list_adapters(providers: Mapping[str, object]) -> dict[str, Adapter]:
     return {name: adapter for name, one in providers.items() if (adapter := get_adapter(one))}
 
 
+def list_enabled(reads: Reads) -> dict[str, Adapter]:
+    """Return the adapters whose ingress class is served, by the name of their provider."""
+    enabled = reads.settings.ingress_classes
+    installed = list_adapters(reads.providers).items()
+    return {name: one for name, one in installed if enabled is None or one.ingress_class in enabled}
+
+
 def find_provider(ingress_class: str, reads: Reads) -> str:
     """Return the name of the provider that serves an ingress class, or "" if none does."""
-    enabled = reads.settings.ingress_classes
-    if enabled is not None and ingress_class not in enabled:
-        return ""
-    installed = list_adapters(reads.providers).items()
-    return next((name for name, one in installed if one.ingress_class == ingress_class), "")
+    enabled = list_enabled(reads).items()
+    return next((name for name, one in enabled if one.ingress_class == ingress_class), "")
 
 
 def read_config(name: str, reads: Reads) -> Mapping[str, str]:

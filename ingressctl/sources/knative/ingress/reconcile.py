@@ -2,28 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress.adapter import Translation, TranslationError
 from ingressctl.core.outcome import Fault, Keep, Outcome
 from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
-from ingressctl.sources.knative.ingress import hosts, problems, readiness, status
+from ingressctl.sources.knative.ingress import class_change, hosts, problems, readiness, status
 from ingressctl.sources.knative.ingress.problems import Problem
 from ingressctl.sources.knative.ingress.readiness import Gateways, Readiness
-
-CLASS_CHANGE_SECONDS = 60.0
-"""How long the previous class keeps serving after the new one is Ready, for cached DNS answers."""
 
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
@@ -49,8 +45,7 @@ class _Reconciler:
         self, obj: Raw, provider: str, gateways: Gateways, reads: Reads, now: datetime
     ) -> None:
         self._obj, self._ref = obj, ref_of(obj)
-        self._adapters = adapters.list_adapters(reads.providers)
-        self._adapter = self._adapters[provider]
+        self._adapter = adapters.list_enabled(reads)[provider]
         self._gateways, self._reads, self._now = gateways, reads, now
         self._is_detailed = reads.differs(Switch.KINGRESS_CONDITIONS)
         self._base = Outcome(
@@ -110,7 +105,7 @@ class _Reconciler:
             failure = problems.report_failure(self._ref, error.reason, str(error))
             return self._reject([failure], outcome)
         outcome = self._add_status(outcome, ingress, translation, denied)
-        return self._retire_previous_class(outcome, ingress)
+        return class_change.retire_previous_routes(self._obj, outcome, self._reads, self._now)
 
     def _find_blockers(self, ingress: KIngress) -> list[Problem]:
         found = list(problems.find_unresolved_ports(ingress, self._reads))
@@ -161,30 +156,3 @@ class _Reconciler:
         ):
             return Readiness(True)
         return self._gateways.check(ingress, translation.probes, self._reads)
-
-    def _retire_previous_class(self, outcome: Outcome, ingress: KIngress) -> Outcome:
-        """Prune the objects of other classes, but only once traffic has left them."""
-        kinds = _list_owned_kinds(self._adapters.values())
-        others = set(kinds).difference(outcome.route_kinds)
-        if not any(self._reads.holds(kind, ingress.namespace) for kind in others):
-            return outcome
-        owned = map(ref_of, self._reads.owned(ingress.owner))
-        stale = frozenset(ref.name for ref in owned if ref[:2] in others)
-        outcome = replace(outcome, route_kinds=kinds)
-        if not stale or self._reads.assumes_ready(self._ref):
-            return outcome
-        remaining = CLASS_CHANGE_SECONDS - self._get_ready_seconds(outcome)
-        if remaining <= 0:
-            return outcome
-        return replace(outcome, keep=replace(outcome.keep, names=stale), again=remaining)
-
-    def _get_ready_seconds(self, outcome: Outcome) -> float:
-        stored = conditions.get_condition(self._obj.get("status") or {}, "Ready")
-        desired = conditions.get_status(outcome.status or {}, "Ready")
-        if not (stored.get("status") == desired == "True" and stored.get("lastTransitionTime")):
-            return 0.0
-        return (self._now - datetime.fromisoformat(stored["lastTransitionTime"])).total_seconds()
-
-
-def _list_owned_kinds(installed: Iterable[adapters.Adapter]) -> tuple[Kind, ...]:
-    return tuple(dict.fromkeys(kind for adapter in installed for kind in adapter.access.owned))

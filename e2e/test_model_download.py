@@ -52,7 +52,9 @@ def test_a_failed_download_is_reported_and_recovers(bed, pods):
     )
     bundle = obj("ConfigMap", "ca", namespace="kserve", data={"cabundle.crt": "bundle"})
     apply(bed, settings, bundle, account("hf", name="models"), secret("hf", {"HF_TOKEN": "token"}))
-    webhooks.start_controller(bed, webhooks.register(bed, webhooks.VALUES))
+    webhooks.start_controller(
+        bed, webhooks.register(bed, webhooks.VALUES), "--config-namespace=kserve"
+    )
 
     apply(bed, service("hf://org/typo"))
     poll.until("the failure", lambda: "ModelLoadFailed" in str(predictor()), seconds=SECONDS)

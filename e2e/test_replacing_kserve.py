@@ -24,7 +24,9 @@ def test_no_pod_restarts_and_deletions_finish(bed):
     assert len(templates) == 49
     port = webhooks.register(bed, webhooks.VALUES)
     for compat in ("kserve", "better"):
-        controller = webhooks.start_controller(bed, port, f"--compat={compat}")
+        controller = webhooks.start_controller(
+            bed, port, "--config-namespace=kserve", f"--compat={compat}"
+        )
         poll.until("the first pass", lambda: is_idle(controller), seconds=SECONDS)  # noqa: B023
         assert get_templates(bed) == templates
         if compat == "kserve":

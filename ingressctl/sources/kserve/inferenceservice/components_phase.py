@@ -30,7 +30,12 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
     transformer_explainer,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import runtime_status, workload_status
+from ingressctl.sources.kserve.inferenceservice.status import (
+    model_status,
+    runtime_status,
+    workload_status,
+)
+from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
     component_objects,
@@ -106,9 +111,10 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult) -> None:
     pod = predictor_pod.build_pod(selected, scope.service, reads=scope.reads)
     ready: tuple[Canary, ...] = ()
     if scope.is_standard:
-        _reconcile_canaries(scope, result, selected)
+        built = _reconcile_canaries(scope, result, selected)
         ready = _list_ready_canaries(scope, unbuilt=result.kept)
         workload_status.update_canary_statuses(scope, ready)
+        model_status.update_canaries(scope, built)
     replicas = canaries.compute_stable_replicas(scope.service, ready, reads=scope.reads)
     runtime = selected.choice.serves.spec if selected.choice else None
     component_objects.add_component(
@@ -126,12 +132,13 @@ def _list_ready_canaries(scope: ServiceScope, unbuilt: Container[str] = ()) -> t
 
 def _reconcile_canaries(
     scope: ServiceScope, result: ComponentsResult, stable: predictor_pod.ResolvedPredictor
-) -> None:
+) -> list[Workload]:
     """Build each canary. With the switch on, one canary's error does not stop the rest."""
+    built = []
     for index, canary in enumerate(scope.service.canaries):
         raw = scope.service.raw["spec"]["canary"][index].get("predictor") or {}
         try:
-            component_objects.add_canary(scope, result, canary, raw, stable)
+            built.append(component_objects.add_canary(scope, result, canary, raw, stable))
         except ComponentError as error:
             name = canary.predictor.name
             if not scope.reads.differs(Switch.SELECT_CANARY_RUNTIME):
@@ -148,6 +155,7 @@ def _reconcile_canaries(
                     remedy=_suggest_fix(scope, error),
                 )
             )
+    return built
 
 
 def _wrap_canary_error(name: str | None, error: ComponentError) -> ComponentError:

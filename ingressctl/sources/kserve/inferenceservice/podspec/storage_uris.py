@@ -62,7 +62,8 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
 
 
 def _check_named_container(scope: ServiceScope, component: str, uri: str, name: str) -> None:
-    if scope.assumes_ready and not scope.reads.holds(STORAGE_CONTAINER):
+    may_be_unread = scope.assumes_ready or "workloads" not in scope.reads.settings.write
+    if may_be_unread and not scope.reads.holds(STORAGE_CONTAINER):
         return
     try:
         storage_containers.select(uri, name, scope.reads)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.kinds import POD
 from ingressctl.core.outcome import Event
@@ -17,6 +19,7 @@ from ingressctl.sources.kserve.pods import download_failures, names
 from ingressctl.sources.kserve.pods.download_failures import DownloadFailure
 
 REASON = "ModelLoadFailed"
+CANARIES_READY = "CanaryPredictorReady"
 BLOCKED = "BlockedByFailedLoad"
 
 
@@ -25,8 +28,7 @@ def update(scope: ServiceScope, result: ComponentsResult, work: Workload) -> Non
 
     A component whose previous pods still serve stays ready.
     """
-    settings = scope.reads.settings
-    if "workloads" not in settings.write or POD in settings.absent:
+    if not _can_see_pods(scope):
         return
     is_ready = readiness.is_ready(work.component, scope.draft.conditions)
     found = _find_failed_pod(scope, work)
@@ -39,6 +41,21 @@ def update(scope: ServiceScope, result: ComponentsResult, work: Workload) -> Non
         result.events.append(Event("Warning", REASON, text, topic=REASON))
     else:
         scope.draft.conditions.set(readiness.READY[work.component], "False", REASON, text)
+
+
+def update_canaries(scope: ServiceScope, canaries: Iterable[Workload]) -> None:
+    """Name a failed download as the reason that the canaries are not ready."""
+    if not _can_see_pods(scope) or scope.draft.conditions.is_true(CANARIES_READY):
+        return
+    for work in canaries:
+        if found := _find_failed_pod(scope, work):
+            text = f"the model download of {work.name} failed: {found[1].message}"
+            scope.draft.conditions.set(CANARIES_READY, "False", REASON, text)
+            return
+
+
+def _can_see_pods(scope: ServiceScope) -> bool:
+    return "workloads" in scope.reads.settings.write and POD not in scope.reads.settings.absent
 
 
 def _find_failed_pod(scope: ServiceScope, work: Workload) -> tuple[str, DownloadFailure] | None:

@@ -7,9 +7,9 @@ component with its own stop annotation has no objects.
 from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP
+from ingressctl.core.kinds import COLLECTOR
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
@@ -34,11 +34,11 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     deployments,
     knative_services,
     knative_traffic,
+    model_list,
     model_mounts,
     multi_node,
     services,
 )
-from ingressctl.sources.kserve.pods import names
 
 
 def add_component(
@@ -66,7 +66,8 @@ def add_component(
         replicas=replicas,
     )
     work = model_mounts.add_storage_uris(scope, work)
-    _add_model_config(scope, result, work)
+    if not _is_stopped(work) and (models := model_list.build_missing(scope, work)):
+        result.add(models, ref_of(models))
     if scope.is_standard:
         if runtime is not None and raw.get("workerSpec") is not None:
             work = _add_workers(scope, result, work, runtime)
@@ -76,27 +77,6 @@ def add_component(
     else:
         _add_knative_service(scope, result, work)
     model_status.update(scope, result, work)
-
-
-def _add_model_config(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
-    """Create the empty model list of a multi-model server together with its workload.
-
-    The list is never written again, because KServe's TrainedModel controller fills it.
-    """
-    key = f"{names.INTERNAL}configVolumeName"
-    name = work.annotations.get(key)
-    if name is None or _is_stopped(work) or "workloads" not in scope.reads.settings.write:
-        return
-    ref = Ref(*CONFIG_MAP, scope.service.namespace, name)
-    template = work.get_stored_template(scope.reads, standard=scope.is_standard)
-    if key not in annotations_of(template) and not scope.reads.exists(ref):
-        metadata = {
-            "name": name,
-            "namespace": ref.namespace,
-            "ownerReferences": [scope.service.owner.reference()],
-        }
-        body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
-        result.add({**body, "data": {"models.json": "[]"}}, ref)
 
 
 def _add_workers(
@@ -136,7 +116,7 @@ def add_canary(
     canary_spec: Canary,
     raw: Raw,
     stable: predictor_pod.ResolvedPredictor,
-) -> None:
+) -> Workload:
     """Add a canary's Service, Deployment and autoscaler. Raises ComponentError."""
     service, reads = scope.service, scope.reads
     name = service.canary_name(canary_spec)
@@ -162,6 +142,7 @@ def add_canary(
     _add_standard_objects(
         scope, result, work, fixed=reads.differs(Switch.FIXED_KEDA_CANARY_REPLICAS)
     )
+    return work
 
 
 def _add_standard_objects(

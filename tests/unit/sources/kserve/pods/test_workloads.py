@@ -19,7 +19,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.workloads import multi_node
-from tests.unit.plan.simulate.simulation import Simulation, service
+from tests.unit.plan.simulate.simulation import Simulation, canaries, service
 from tests.unit.sources.kserve.inferencegraph.builders import NOW
 from tests.unit.sources.kserve.pods.builders import mounts, pod, storage_container
 
@@ -160,11 +160,11 @@ FAILED = {"exitCode": 1, "message": "Traceback (most recent call last):\n  ...\n
 RETRYING = {"state": {"running": {}}, "lastState": {"terminated": FAILED}}
 
 
-def downloading(status, uri="gs://models/iris"):
+def downloading(status, uri="gs://models/iris", app="isvc.iris-predictor"):
     """Return the predictor's pod as the controller caches it."""
     obj = pod(uri)
     obj["metadata"]["name"] = "iris-predictor-x"
-    obj["metadata"]["labels"]["app"] = "isvc.iris-predictor"
+    obj["metadata"]["labels"]["app"] = app
     obj["status"] = {"initContainerStatuses": [{"name": "storage-initializer", **status}]}
     return cache_filter.filter_object(obj, None, Settings()).obj
 
@@ -211,6 +211,14 @@ def test_a_service_stays_ready_while_its_previous_model_serves():
     put(cluster, downloading(RETRYING))
     assert cluster.ready["status"] == "True"
     assert "is ready, but its latest model is not: ModelLoadFailed" in headline(cluster)
+
+
+def test_a_failed_download_of_a_canary_is_reported():
+    cluster = Simulation(service(canary=canaries(10)), "ingress")
+    cluster.patch({"status": {"availableReplicas": 0}}, CANARY._replace(name="iris-c0-predictor"))
+    put(cluster, downloading(RETRYING, app="isvc.iris-c0-predictor"))
+    assert headline(cluster).endswith("download of iris-c0-predictor failed: OSError: 404")
+    assert "modelStatus" not in cluster.status
 
 
 def test_the_failure_of_a_previous_uri_is_ignored():

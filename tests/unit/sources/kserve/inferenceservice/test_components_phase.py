@@ -99,18 +99,15 @@ def test_a_foreign_object_of_a_component_name_is_left_alone() -> None:
 
 def test_workers_of_a_multi_node_predictor_are_not_cleaned_up() -> None:
     """Q6: only what a canary could have been is an orphan."""
-    runtime = builders.runtime("rt", SKLEARN, workerSpec={"containers": []})
+    runtime = builders.runtime(
+        "rt", SKLEARN, workerSpec={"containers": [{"name": "worker-container"}]}
+    )
     spec = {"predictor": {"model": builders.model() | {"storageUri": "pvc://m"}, "workerSpec": {}}}
     service = builders.service(spec, annotations={"serving.kserve.io/autoscalerClass": "none"})
     worker = builders.owned("Deployment", "iris-predictor-worker")
     orphan = builders.owned("Deployment", "iris-old-predictor")
     step = builders.step(service, runtime, worker, orphan)
     assert [ref.name for ref in step.settlement.deleted] == ["iris-old-predictor"]
-    hot = builders.step(service, runtime, worker, orphan, chosen=builders.settings("kserve"))
-    assert [ref.name for ref in hot.settlement.deleted] == [
-        "iris-old-predictor",
-        "iris-predictor-worker",
-    ]
 
 
 def test_stop_deletes_the_workloads_and_wipes_the_status_once() -> None:

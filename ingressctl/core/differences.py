@@ -523,9 +523,9 @@ TABLE: tuple[Difference, ...] = (
     ),
     Difference(
         (Switch.KEEP_MULTINODE_WORKERS, "W18"),
-        "Canary cleanup deletes and recreates multi-node workers in every reconcile.",
-        "Canary cleanup skips multi-node workers.",
-        "A multi-node service must converge.",
+        "Canary cleanup deletes the headless Services that running multi-node pods use.",
+        "The headless Services of a multi-node predictor stay until their pods are replaced.",
+        "The old head and workers must find each other during an update.",
     ),
     Difference(
         (Switch.REPLACE_PROBE_HANDLER,),

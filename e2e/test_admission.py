@@ -15,8 +15,12 @@ from e2e.bed import bed as beds
 from e2e.bed.kubectl import KubectlError
 from tests.apiserver import builders
 
-PARTS = (beds.CRDS,)
 MODEL_LABEL = {"serving.kserve.io/inferenceservice": "iris"}
+
+
+@pytest.fixture(scope="module")
+def bed(make_bed):
+    return make_bed((beds.CRDS,), api=webhooks.API)
 
 
 @pytest.fixture(scope="module")

@@ -9,6 +9,7 @@ import ssl
 import time
 from collections import defaultdict
 
+import pytest
 import yaml
 
 from e2e import charts, webhooks
@@ -21,7 +22,6 @@ from ingressctl.plan import rbac
 from tests.apiserver import builders
 from tests.cases import case_loader
 
-PARTS = (beds.CRDS,)
 SECONDS = 120
 DRY_RUN = {"dryRun": "All"}
 SCHEMA_VIOLATION = 422
@@ -31,6 +31,11 @@ LEASE = {
     "metadata": {"name": rbac.LEASE, "namespace": charts.NAMESPACE},
     "spec": {"holderIdentity": "another-replica", "leaseDurationSeconds": 86400},
 }
+
+
+@pytest.fixture(scope="module")
+def bed(make_bed):
+    return make_bed((beds.CRDS,), api=webhooks.API)
 
 
 class Case:
@@ -79,8 +84,8 @@ class Case:
 
 
 async def check_all(client, cases):
-    mismatches = [await case.find_mismatch(client) for case in cases]
-    assert not "\n".join(filter(None, mismatches))
+    mismatches = [text for case in cases if (text := await case.find_mismatch(client))]
+    assert not mismatches, "\n".join(mismatches)
 
 
 async def check_during_rotation(bed, client, cases, port):

@@ -1,7 +1,7 @@
 """Run a controller on the host that serves the chart's webhooks to the API server.
 
-The API server resolves an ExternalName Service itself, so it can call the host without pods. It
-still verifies the certificate against the Service's name and the caBundle.
+Started with `API`, the API server follows an ExternalName Service to the host, so no pods are
+needed. It still verifies the certificate against the Service's name and the caBundle.
 """
 
 from __future__ import annotations
@@ -12,10 +12,11 @@ from typing import Any
 import yaml
 
 from e2e import charts, controllers
-from e2e.bed import ports
+from e2e.bed import apiserver, ports
 from e2e.bed.bed import Bed
 from ingressctl.plan import rbac
 
+API = apiserver.Settings(extra=("--enable-aggregator-routing=false",))
 CONFIGURATIONS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 NAME = f"{charts.NAMESPACE}-ingressctl"
 VALUES = {

@@ -44,7 +44,10 @@ def main() -> None:
     """Run the benchmark and print its figures."""
     size = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000
     try:
-        with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
+        with (
+            tempfile.TemporaryDirectory() as logs,
+            Bed.start((beds.CRDS,), logs=Path(logs), api=webhooks.API) as bed,
+        ):
             bench.prepare(bed)
             figures = asyncio.run(measure_all(bed, size))
     except prerequisites.UnavailableError as error:

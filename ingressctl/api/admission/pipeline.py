@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from ingressctl.api.admission import graphs, schema
+from ingressctl.api.admission import graphs, implementations, schema
 from ingressctl.api.admission.defaulting import default
-from ingressctl.api.admission.implementations import count
 from ingressctl.api.admission.refusals import Differs, Operation, Refusal
 from ingressctl.api.admission.validation import validate
 from ingressctl.api.kserve import inferencegraphs
@@ -50,7 +49,8 @@ def admit(
         stored = new
     else:
         if not differs(Switch.REPORT_MISSING_PREDICTOR) and _has_empty_predictor(new):
-            return Admitted(new, (Refusal(_PANIC, "spec.predictor", "add a model or container"),))
+            reason = implementations.format_exactly_one_error("predictor")
+            return Admitted(new, (Refusal(_PANIC, "spec.predictor", reason),))
         stored = default(new, config=config, differs=differs, old=old)
     errors = validate(
         stored, old=old, operation=operation, config=config, differs=differs, peers=peers
@@ -68,4 +68,4 @@ def _collect_warnings(stored: Raw, differs: Differs) -> tuple[Refusal, ...]:
 def _has_empty_predictor(new: Raw) -> bool:
     """Detect a predictor with no implementation, which makes KServe's defaulter panic."""
     service, _ = schema.parse(InferenceService, new)
-    return service is not None and count(service.spec.predictor) == 0
+    return service is not None and implementations.count(service.spec.predictor) == 0

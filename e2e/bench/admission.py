@@ -2,7 +2,8 @@
 
 Prints one JSON object. The same dry-run requests go through the API server with and without the
 webhooks, alternately, so that both see the same load. A dry run passes all of admission but skips
-the write to etcd, whose variance would hide the difference.
+the write to etcd, whose variance would hide the difference. No runtime is installed, so the stored
+services get a status but no workloads.
 """
 
 from __future__ import annotations
@@ -25,13 +26,13 @@ from e2e.bed import bed as beds
 from e2e.bed import prerequisites
 from e2e.bed.bed import Bed
 from e2e.bench import __main__ as bench
-from e2e.bench import cluster
+from e2e.bench import cluster, processes
 from e2e.controllers import Controller
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 from ingressctl.plan.kinds import BY_IDENTITY
 
-ROUNDS = 2000
+ROUNDS = 1000
 WARM_UP_ROUNDS = 50
 BYPASS = "bench.ingressctl.dev/bypass"
 """The label with which a request skips the webhooks."""
@@ -86,7 +87,10 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
             patch = {"spec": {"predictor": {"minReplicas": 2}}}
             return await client.send("PATCH", path, DRY_RUN, patch, MERGE_PATCH)
 
+        before = processes.read_cpu_seconds(controller.pid)
         figures = await compare("create", client, create) | await compare("update", client, update)
+        used = processes.read_cpu_seconds(controller.pid) - before
+        figures["request_cpu_ms"] = used * 1000 / (2 * (ROUNDS + WARM_UP_ROUNDS))
         resyncs = asyncio.create_task(keep_resyncing(controller))
         figures |= await compare("busy", client, create)
         resyncs.cancel()

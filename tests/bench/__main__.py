@@ -180,6 +180,19 @@ BENCHMARKS = (
     define_controller_benchmark(2000),
     define_controller_benchmark(10_000),
     Benchmark(
+        "admission",
+        ("-m", "e2e.bench.admission", "10000"),
+        (
+            ("create_added_p50_ms", "admission, 10,000 services: added to a create, p50", "ms", ""),
+            ("create_added_p99_ms", "admission: added to a create, p99", "ms", "<= 10"),
+            ("update_added_p99_ms", "admission: added to an update, p99", "ms", "<= 10"),
+            ("busy_added_p99_ms", "admission: added during resyncs, p99", "ms", "<= 10"),
+            ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", ""),
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
         "file",
         ("-m", "tests.bench.file_change"),
         (("p50", "up: file change to first response: p50", "ms", "< 100"),),

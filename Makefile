@@ -14,11 +14,12 @@ help:
 	@echo "make test   run the tests that need no cluster"
 	@echo "make check  check formatting, types and import layers"
 	@echo "make e2e    run the tests on a real API server, istiod and pods (needs Go)"
+	@echo "make e2e-knative  run real Knative and its conformance suite on every provider"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
 
-.PHONY: help test e2e e2e-traffic e2e-rest soak e2e-shell check bench demo docs readme chart lock clean
+.PHONY: help test e2e e2e-traffic e2e-rest e2e-knative soak e2e-shell check bench demo docs readme chart lock clean
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
@@ -42,6 +43,11 @@ e2e-traffic:
 
 e2e-rest:
 	$(E2E) e2e $(addprefix --ignore=,$(TRAFFIC_TESTS))
+
+# `make e2e` runs the conformance suite only on the envoy provider.
+e2e-knative: $(STAMP)
+	$(BIN)/python -m e2e.bed build
+	$(E2E) -m '' e2e/test_ingress_conformance.py e2e/test_knative_services.py $(ARGS)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1

@@ -1,13 +1,18 @@
 """The webhooks of a running replica, called over HTTPS."""
 
+import asyncio
+import io
 import json
 from dataclasses import replace
 
 import pytest
 
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.webhook_options import WebhookFlags, build_options
 from ingressctl.cluster.telemetry.health import ListenError
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.options import WebhookOptions
+from ingressctl.plan import rbac
 from ingressctl.plan.admission import decisions
 from tests.apiserver import builders, replica
 from tests.webhook import chart_registry
@@ -145,6 +150,7 @@ async def test_unusable_requests_get_a_clear_error(webhooks):
         (encode(object={**service(), "metadata": {"labels": 1}}), 400, "metadata.labels"),
         (encode(operation="UPDATE"), 400, "request.oldObject"),
         (nested, 400, "nested too deeply"),
+        (io.BytesIO(b" " * (8 << 20)), 413, "limit of 7 MiB"),
         (stream(), 413, "limit of 7 MiB"),
     ):
         found, body = await webhooks.post("/validate", data=data, headers=JSON)
@@ -174,6 +180,32 @@ async def test_a_busy_port_stops_the_replica(kubeconfig, webhooks):
     with pytest.raises(ListenError, match=f"port {webhooks.port}"):
         async with replica.running_replica(kubeconfig, config) as task:
             await task
+
+
+async def test_webhooks_are_served_after_the_lease_is_released(server, kubeconfig):
+    async def call_during_shutdown():
+        await replica.eventually(
+            "the Lease is released",
+            lambda: not server.get("Lease", rbac.LEASE, "kserve")["spec"].get("holderIdentity"),
+        )
+        return await webhooks.review("/validate", service())
+
+    async with running_webhooks(kubeconfig, drain_seconds=3) as webhooks:
+        call = asyncio.create_task(call_during_shutdown())
+    assert (await call)["allowed"]
+
+
+@pytest.mark.parametrize(
+    ("flags", "text"),
+    [
+        (WebhookFlags(webhook_port=9443), "a dry run must not"),
+        (WebhookFlags(webhook_cert_dir="/"), "has no effect"),
+        (WebhookFlags(webhook_port=9443, webhook_cert_dir=__file__), "is not a directory"),
+    ],
+)
+def test_conflicting_flags_are_refused(flags, text):
+    with pytest.raises(CommandError, match=text):
+        build_options(flags, dry_run=not flags.webhook_cert_dir)
 
 
 def test_patches_escape_their_keys():

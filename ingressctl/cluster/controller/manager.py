@@ -1,7 +1,7 @@
 """Wire up `ingressctl run`: client, informers, leader election, controller, servers.
 
-Shutdown is ordered: reject new writes, let in-flight ones finish, release the Lease, drain the
-webhooks, then stop everything else. A second signal exits immediately.
+Shutdown is ordered: reject new writes, let in-flight ones finish, release the Lease, stop
+everything else, then drain the webhooks. A second signal exits immediately.
 """
 
 from __future__ import annotations
@@ -148,12 +148,13 @@ class _Manager:
         tasks: list[asyncio.Task[None]] = [
             asyncio.create_task(component) for component in self._create_components()
         ]
+        admitting = [asyncio.create_task(self._admission.run())] if self._admission else []
         election = asyncio.create_task(self._run_election())
         stopped = asyncio.create_task(self._stop.wait())
         electing = {election} if self._is_election_enabled else set()
         try:
             done, _ = await asyncio.wait(
-                {*tasks, *electing, stopped}, return_when=asyncio.FIRST_COMPLETED
+                {*tasks, *admitting, *electing, stopped}, return_when=asyncio.FIRST_COMPLETED
             )
             for task in done - {stopped}:
                 task.result()  # a component only exits early because of a bug
@@ -164,6 +165,7 @@ class _Manager:
             await election
             await _cancel_all(tasks)
             await self._stop_route_server()
+            await _cancel_all(admitting)
             await health_server.stop()
             LOG.info("stopped", extra={"keys": {"identity": self._identity}})
 
@@ -174,8 +176,6 @@ class _Manager:
         if self._route_server is not None:
             yield self._route_server.serve()
             yield self._create_rotator(self._route_server).run()
-        if self._admission is not None:
-            yield self._admission.run()
         if self._config.resync:
             yield self._resync_periodically()
 

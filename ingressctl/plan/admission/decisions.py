@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -54,14 +54,20 @@ def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
     if old is None or not violations:
         return Decision(result.stored, violations, warnings=result.warnings)
     is_lenient = reads.differs(Switch.WARN_ON_EXISTING_VIOLATIONS)
-    remaining = _count_violations(old, reads)
-    existing = []
-    for finding in violations if is_lenient else _exclude(violations, result.rejections):
-        identity = _identify(finding, result.stored)
-        if remaining[identity] > 0:
-            remaining[identity] -= 1
-            existing.append(finding)
-    return Decision(result.stored, _exclude(violations, existing), tuple(existing), result.warnings)
+    candidates = violations if is_lenient else _exclude(violations, result.rejections)
+    existing = tuple(_select_existing(candidates, result.stored, _count_violations(old, reads)))
+    return Decision(result.stored, _exclude(violations, existing), existing, result.warnings)
+
+
+def _select_existing(
+    violations: Iterable[Finding], obj: Raw, known: Counter[_Identity]
+) -> Iterator[Finding]:
+    """Yield the violations of `obj` that are in `known`, using each of those up."""
+    for finding in violations:
+        identity = _identify(finding, obj)
+        if known[identity] > 0:
+            known[identity] -= 1
+            yield finding
 
 
 def _admit(obj: Raw, old: Raw | None, reads: Reads) -> admission_review.ReviewResult:
@@ -141,5 +147,6 @@ def _is_key_unchanged(finding: Finding, new: Raw, old: Raw) -> bool:
     return bool(_get_field(new, key_path) == _get_field(old, key_path))
 
 
-def _exclude(found: Iterable[Finding], excluded: Container[Finding]) -> tuple[Finding, ...]:
-    return tuple(finding for finding in found if finding not in excluded)
+def _exclude(found: Iterable[Finding], excluded: Iterable[Finding]) -> tuple[Finding, ...]:
+    skipped = set(excluded)
+    return tuple(finding for finding in found if finding not in skipped)

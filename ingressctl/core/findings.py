@@ -946,6 +946,14 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
         "add the host to spec.tls, or remove the extension-service annotation",
     ),
     FindingDefinition(
+        "IC4603",
+        "warning",
+        "redirect needs the standard ports",
+        "Gateway {gateway} does not listen on ports 80 and 443; a controller that cannot read "
+        "Gateways binds redirected routes to those ports, where they are not served",
+        "add listeners on ports 80 and 443, or turn the HTTPS redirect off",
+    ),
+    FindingDefinition(
         "IC4201",
         "error",
         "host served for another owner",

@@ -47,3 +47,8 @@ def test_the_dump_has_no_private_key(tmp_path):
     for item in secrets:
         assert item["tls_certificate"]["private_key"] == {"inline_string": "[redacted]"}
     assert SECRET["data"]["tls.key"][40:80] not in ended.stdout + ended.stderr
+
+
+async def test_a_redirect_without_a_certificate_is_reported(tmp_path):
+    async with test_up.running(write(tmp_path / "model.yaml")) as run:
+        await run.says("warning: requests are redirected to HTTPS, but there is no certificate")

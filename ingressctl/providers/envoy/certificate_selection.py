@@ -79,8 +79,9 @@ class CertificateSelector:
 
     def configure(self, world: World, gateway_secrets: Mapping[str, tuple[Ref, ...]]) -> None:
         """Set the source of Secrets, and the gateway certificates of each HTTPS listener."""
+        is_new_world = world is not self._world
         self._world, self._gateway_secrets, self._is_stale = world, gateway_secrets, True
-        for ref in self._secrets:
+        for ref in self._secrets if is_new_world else ():
             self._load(ref)
 
     def set_route_secret(self, host_key: HostKey, ref: Ref | None) -> None:

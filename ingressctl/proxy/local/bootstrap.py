@@ -24,6 +24,8 @@ def build_bootstrap(directory: Path) -> dict[str, Any]:
         # Without these, a cluster and its statistics cost twice the time and memory.
         "cluster_manager": {"enable_deferred_cluster_creation": True},
         "deferred_stat_options": {"enable_deferred_creation_stats": True},
+        # A periodic flush blocks route changes for a time proportional to the number of hosts.
+        "stats_flush_on_admin": True,
         "dynamic_resources": {"ads_config": ads, "cds_config": source, "lds_config": source},
         "static_resources": {"clusters": [_build_xds_cluster(directory)]},
         "bootstrap_extensions": [_build_internal_listener()],

@@ -16,6 +16,11 @@ from ingressctl.proxy.local import envoy
 
 DEFAULT_PORT = 8443
 
+REDIRECT_WARNING = (
+    "warning: requests are redirected to HTTPS, but there is no certificate to serve; "
+    "add the TLS Secrets to the files"
+)
+
 
 class LocalHttps:
     """Chooses the HTTPS port. Unless the user names one, it waits for a TLS Secret."""

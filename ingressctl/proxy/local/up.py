@@ -119,7 +119,7 @@ class UpRunner:
         assert self._input is not None
         self._port = self.options.port
         self._https = https.LocalHttps(self.options.address, self._input.settings)
-        self._https.port = self.options.https_port or https.DEFAULT_PORT
+        self._https.port = self.options.https_port or 0
         return self._create_resources(served, self.backend_manager.build_facts(served))
 
     def _create_resources(self, served: ServedRoutes, facts: LocalFacts) -> snapshot.Resources:
@@ -307,6 +307,9 @@ class UpRunner:
             body = """ -d '{"instances": [[1]]}'""" if self.backend_manager.has_graphs else ""
             self.info(f"try: curl -H 'Host: {hosts[0]}'{body} http://{netloc}/")
         self._announce_https()
+        routes = (route for owned in served.routes.values() for route in owned)
+        if not self._https_announced and any(route.https_redirect for route in routes):
+            self.warn(https.REDIRECT_WARNING)
         self._warn_without_hosts(served)
         assert self.resource_cache is not None
         assert isinstance(self.resource_cache.facts, LocalFacts)

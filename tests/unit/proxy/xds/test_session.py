@@ -362,3 +362,16 @@ def test_a_cluster_waits_for_the_end_of_its_requests() -> None:
         names.ENDPOINTS,
     ]
     assert not dialogue.session.has_cluster("a")
+
+
+def test_a_rejected_certificate_is_not_quoted_and_blocks_no_route() -> None:
+    dialogue = started()
+    dialogue.ask(names.SECRET, "public/a")
+    dialogue.change((names.SECRET, "public/a"))
+    (response,) = dialogue.answers()
+    dialogue.change((names.ROUTES, "a"))
+    dialogue.accept(response, "invalid secret: -----BEGIN PRIVATE KEY-----")
+    (nack,) = dialogue.refused
+    assert nack.names == ("public/a",)
+    assert "PRIVATE" not in nack.message
+    assert dialogue.settle() == [(names.ROUTES, ["a"], [])]

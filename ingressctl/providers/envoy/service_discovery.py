@@ -11,6 +11,7 @@ from typing import Any, NamedTuple, Protocol
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.model import External, Service
+from ingressctl.core.service_protocols import is_h2
 from ingressctl.core.world import World
 
 SERVICE_NAME = "kubernetes.io/service-name"
@@ -130,15 +131,6 @@ class EndpointSliceResolver:
 
 def _build_service_ref(service: Service) -> Ref:
     return Ref("", "Service", service.namespace, service.name)
-
-
-def is_h2(port: Mapping[str, Any]) -> bool:
-    """Return whether a Service port declares cleartext HTTP/2."""
-    protocol = str(port.get("appProtocol") or "").lower()
-    name = str(port.get("name") or "").lower()
-    if protocol:
-        return protocol in ("kubernetes.io/h2c", "grpc", "h2c", "http2")
-    return "grpc" in name or "h2c" in name or name.partition("-")[0] == "http2"
 
 
 def is_ready(conditions: Mapping[str, Any]) -> bool:

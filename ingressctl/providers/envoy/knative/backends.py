@@ -8,6 +8,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.api.switches import Switch
+from ingressctl.core import service_protocols
 from ingressctl.core.kingress import routes
 from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.model import External, Split
@@ -62,7 +63,7 @@ def _uses_http2(selected: Raw | None, ports: Sequence[Raw], uses_tls: bool, read
     """Knative names a revision's TLS port https, so only its other port shows the protocol."""
     if uses_tls or not reads.differs(Switch.KOURIER_SELECTED_PORT_PROTOCOL):
         return any(port.get("name") in ("http2", "h2c") for port in ports)
-    return selected is not None and service_discovery.is_h2(selected)
+    return selected is not None and service_protocols.is_h2(selected)
 
 
 def find_unavailable(ingress: KIngress, reads: Reads) -> Iterator[Ref]:

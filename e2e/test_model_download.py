@@ -13,13 +13,17 @@ from e2e.test_controller import apply, get
 from ingressctl.core import conditions
 from tests.unit.sources.kserve.pods.builders import account, config, obj, secret
 
-PARTS = (beds.CRDS, beds.CONTROLLERS)
 SECONDS = 90
 DOWNLOAD = """
 test "$HF_TOKEN" = token || { echo "no token"; exit 1; }
 test "$(cat /etc/ssl/custom-certs/cabundle.crt)" = bundle || { echo "no CA"; exit 1; }
 test "$0" = hf://org/iris || { echo Traceback; echo "OSError: $0 not found"; exit 1; }
 """
+
+
+@pytest.fixture(scope="module")
+def bed(make_bed):
+    return make_bed((beds.CRDS, beds.CONTROLLERS), api=webhooks.API)
 
 
 @pytest.fixture(scope="module")
@@ -52,9 +56,7 @@ def test_a_failed_download_is_reported_and_recovers(bed, pods):
     )
     bundle = obj("ConfigMap", "ca", namespace="kserve", data={"cabundle.crt": "bundle"})
     apply(bed, settings, bundle, account("hf", name="models"), secret("hf", {"HF_TOKEN": "token"}))
-    webhooks.start_controller(
-        bed, webhooks.register(bed, webhooks.VALUES), "--config-namespace=kserve"
-    )
+    webhooks.start_controller(bed, webhooks.register(bed, webhooks.VALUES))
 
     apply(bed, service("hf://org/typo"))
     poll.until("the failure", lambda: "ModelLoadFailed" in str(predictor()), seconds=SECONDS)

@@ -3,12 +3,17 @@
 import asyncio
 import json
 
+import pytest
+
 from e2e import charts, webhooks
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.test_migration import SECONDS, is_idle, restore
 
-PARTS = (beds.CRDS,)
+
+@pytest.fixture(scope="module")
+def bed(make_bed):
+    return make_bed((beds.CRDS,), api=webhooks.API)
 
 
 def get_templates(bed):
@@ -24,9 +29,7 @@ def test_no_pod_restarts_and_deletions_finish(bed):
     assert len(templates) == 49
     port = webhooks.register(bed, webhooks.VALUES)
     for compat in ("kserve", "better"):
-        controller = webhooks.start_controller(
-            bed, port, "--config-namespace=kserve", f"--compat={compat}"
-        )
+        controller = webhooks.start_controller(bed, port, f"--compat={compat}")
         poll.until("the first pass", lambda: is_idle(controller), seconds=SECONDS)  # noqa: B023
         assert get_templates(bed) == templates
         if compat == "kserve":

@@ -39,7 +39,8 @@ class PodContext:
 
     def load_config(self, model: type[pod_config.C]) -> pod_config.C:
         """Return a key of inferenceservice-config. Raises ConfigError."""
-        return pod_config.parse(model, self.read_config(pod_config.KEYS[model]))
+        config: pod_config.C = pod_config.parse(model, self.read_config(pod_config.KEYS[model]))
+        return config
 
     def read_config(self, key: str) -> str | None:
         """Return the text of a key of inferenceservice-config, or None."""

@@ -25,7 +25,7 @@ def find_failure(pod: Raw) -> DownloadFailure | None:
     statuses = (pod.get("status") or {}).get("initContainerStatuses")
     status = editing.find_named(statuses, names.INITIALIZER) or {}
     states = (status.get(key) or {} for key in ("state", "lastState"))
-    terminated = next((state["terminated"] for state in states if state.get("terminated")), {})
+    terminated: Raw = next((state["terminated"] for state in states if state.get("terminated")), {})
     code = terminated.get("exitCode")
     if not code or pod["metadata"].get("deletionTimestamp"):
         return None

@@ -135,7 +135,7 @@ def build_pod(
 def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reads: Reads) -> ComponentPod:
     """Merge the workerSpec of a service into that of its runtime."""
     base = pods.find_container(runtime_workers.get("containers") or (), WORKER) or {}
-    overrides = next(iter(workers.get("containers") or ()), {})
+    overrides: Raw = next(iter(workers.get("containers") or ()), {})
     return ComponentPod(
         ({**_merge_container(base, overrides, reads), "name": WORKER},),
         _merge_pod_fields(runtime_workers, workers),

@@ -202,7 +202,13 @@ class DeltaSession:
             self._get_warming(request.type_url).pop(name, None)
 
     def build_responses(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
-        """Yield the responses that can be sent now, in the order they must arrive."""
+        """Return the responses that can be sent now, in the order they must arrive.
+
+        They are built at once, because the store may change while the caller sends them.
+        """
+        return iter(tuple(self._iter_responses()))
+
+    def _iter_responses(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         # A listener or cluster cannot start until it gets its secret, or learns that none exists.
         yield from self._build_updates(names.SECRET)
         yield from self._build_removals(names.SECRET)

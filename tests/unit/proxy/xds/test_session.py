@@ -375,3 +375,14 @@ def test_a_rejected_certificate_is_not_quoted_and_blocks_no_route() -> None:
     assert nack.names == ("public/a",)
     assert "PRIVATE" not in nack.message
     assert dialogue.settle() == [(names.ROUTES, ["a"], [])]
+
+
+def test_a_change_during_a_send_is_not_mistaken_for_a_removal() -> None:
+    dialogue = started()
+    dialogue.ask(names.ROUTES, "b")
+    dialogue.change((names.ROUTES, "b"))
+    responses = dialogue.session.build_responses()
+    dialogue.accept(next(responses))
+    dialogue.change((names.ROUTES, "a"))
+    assert list(responses) == []
+    assert dialogue.settle() == [(names.ROUTES, ["a"], [])]

@@ -1,0 +1,1 @@
+"""Benchmark how fast a changed KIngress is served by the envoy and istio providers."""

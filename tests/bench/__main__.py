@@ -180,6 +180,22 @@ BENCHMARKS = (
     define_controller_benchmark(2000),
     define_controller_benchmark(10_000),
     Benchmark(
+        "kingress",
+        ("-m", "e2e.bench.kingress", "1000", "10000"),
+        (
+            ("write_p50_ms", "1,000 KIngresses: the API write alone, p50", "ms", ""),
+            ("istio_p50_ms", "1,000 KIngresses, write to served: istio, p50", "ms", ""),
+            ("envoy_p50_ms", "1,000 KIngresses, write to served: envoy, p50", "ms", ""),
+            ("speedup", "1,000 KIngresses, write to served: istio / envoy", "", ">= 10"),
+            ("larger_p50_ms", "10,000 KIngresses, write to served: envoy, p50", "ms", ""),
+            ("growth", "write to served, envoy: 10,000 / 1,000", "", "<= 2"),
+            ("istio_failures", "1,000 KIngress changes under load: istio failures", "", "0"),
+            ("envoy_failures", "1,000 KIngress changes under load: envoy failures", "", "0"),
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
         "admission",
         ("-m", "e2e.bench.admission", "10000"),
         (

@@ -1,6 +1,6 @@
 """The webhooks behind a real API server, with the chart's configurations and roles.
 
-The tests share a cluster. Only those that use `replica` have a webhook server.
+Only the tests that use `replica` have a webhook server.
 """
 
 import json
@@ -12,6 +12,7 @@ import yaml
 
 from e2e import charts, webhooks
 from e2e.bed import bed as beds
+from e2e.bed import go_build, helm, ports, programs
 from e2e.bed.kubectl import KubectlError
 from tests.apiserver import builders
 
@@ -121,12 +122,6 @@ class TestWhileServing:
         assert "do-not-log" not in json.dumps(initializer)
         assert "initContainers" not in create(bed, pod(annotations=uri))["spec"]
 
-    def test_applying_the_chart_again_keeps_the_ca_bundle(self, bed, port):
-        text = yaml.safe_dump_all(webhooks.render_configurations(webhooks.VALUES, port))
-        applied = json.loads(bed.kubectl("apply", "--server-side", "-o=json", "-f=-", stdin=text))
-        entries = [entry for obj in applied["items"] for entry in obj["webhooks"]]
-        assert all(entry["clientConfig"].get("caBundle") for entry in entries)
-
 
 @pytest.mark.usefixtures("port")
 class TestWhileDown:
@@ -142,14 +137,36 @@ class TestWhileDown:
         bed.kubectl("patch", *target, "--type=merge", '--patch={"metadata": {"finalizers": null}}')
         assert not bed.kubectl("get", *target, "--ignore-not-found")
 
-    def test_the_chart_can_create_its_own_objects(self, bed):
-        values = {
-            **webhooks.VALUES,
-            "configuration": {"create": True},
-            "runtimes": {"create": True},
-        }
-        kinds = {"ConfigMap", "ClusterServingRuntime"}
-        objects = [obj for obj in charts.render(values) if obj["kind"] in kinds]
-        assert {obj["kind"] for obj in objects} == kinds
-        flags = ("--server-side", "--force-conflicts", "--dry-run=server")
-        bed.kubectl("apply", *flags, "-f=-", stdin=yaml.safe_dump_all(objects))
+
+def test_helm_installs_without_a_replica_and_upgrades_keep_the_ca_bundle(make_bed):
+    bed = make_bed((beds.CRDS,))
+    charts.make_namespaces(bed)
+
+    def release(**webhook):
+        values = {"configuration": {"create": True}, "runtimes": {"create": True}}
+        values |= {**webhooks.VALUES, "webhook": {"enabled": True, **webhook}}
+        command = ["upgrade", "--install", helm.RELEASE, str(helm.CHART), "-n", charts.NAMESPACE]
+        subprocess.run(
+            [
+                go_build.ensure_built(programs.HELM),
+                *command,
+                f"--kubeconfig={bed.kubeconfig}",
+                "-f-",
+            ],
+            input=json.dumps(values),
+            text=True,
+            check=True,
+        )
+
+    release(timeoutSeconds=1)
+    assert bed.kubectl("get", "clusterservingruntimes", "-o=name")
+    replica = webhooks.start_controller(bed, ports.allocate(1)[0])
+    replica.stop()  # so that it cannot restore the bundle
+    bed.processes.remove(replica)
+
+    release(timeoutSeconds=2)
+
+    found = json.loads(bed.kubectl("get", ",".join(webhooks.CONFIGURATIONS), "-o=json"))
+    entries = [entry for obj in found["items"] for entry in obj["webhooks"]]
+    assert {entry["timeoutSeconds"] for entry in entries} == {2}
+    assert all(entry["clientConfig"].get("caBundle") for entry in entries)

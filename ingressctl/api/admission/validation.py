@@ -63,8 +63,8 @@ def _validate_service(
         return tuple(services.validate(service, config=config, differs=differs, peers=peers))
     check = functools.partial(services.validate, config=config, differs=differs)
     peers, old_peers = itertools.tee(peers)
-    errors = _drop_preexisting(check(service, peers=peers), check(stored, peers=old_peers))
-    return (*updates.validate(service, stored), *errors)
+    found = _drop_preexisting(check(service, peers=peers), check(stored, peers=old_peers))
+    return (*updates.validate(service, stored), *found)
 
 
 def _is_terminating(obj: Raw) -> bool:

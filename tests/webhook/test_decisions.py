@@ -20,10 +20,17 @@ def service(predictor=SKLEARN, annotations=None, **spec):
     return copy.deepcopy({**obj, "spec": {"predictor": predictor, **spec}})
 
 
-def review(obj, old=None, compat="better"):
+def build_reads(compat="better"):
     settings = Settings(compat=Compat.parse(compat))
-    reads = Reads(World.of([builders.config()]), settings, providers=registry.load_providers())
-    return decisions.review_object(obj, old, reads)
+    return Reads(World.of([builders.config()]), settings, providers=registry.load_providers())
+
+
+def review(obj, old=None, compat="better"):
+    return decisions.review_object(obj, old, build_reads(compat))
+
+
+def default(obj, old=None):
+    return decisions.apply_defaults(obj, old, build_reads())
 
 
 def list_paths(found):
@@ -90,21 +97,19 @@ def test_the_rules_of_the_reconciler_apply_too():
 
 @pytest.mark.parametrize("key", ["sklearn", "xgboost"])
 def test_a_framework_key_can_be_applied_over_its_defaulted_model(key):
-    stored = review(service()).stored
+    stored = default(service())
     merged = copy.deepcopy(stored)
     merged["spec"]["predictor"][key] = {"storageUri": "s3://models/v2"}
 
-    decision = review(merged, stored)
-
-    assert not decision.errors
-    predictor = decision.stored["spec"]["predictor"]
+    assert not review(merged, stored).errors
+    predictor = default(merged, stored)["spec"]["predictor"]
     assert list(predictor) == ["model"]
     assert predictor["model"]["modelFormat"] == {"name": key}
     assert predictor["model"]["storageUri"] == "s3://models/v2"
 
 
 def test_an_edited_model_next_to_a_framework_key_is_denied():
-    stored = review(service()).stored
+    stored = default(service())
     both = service({**SKLEARN, "model": {"modelFormat": {"name": "xgboost"}}})
     assert review(both, stored).errors
 

@@ -41,9 +41,8 @@ class ResourceWebhooks:
         obj, old = request.obj, request.old
         if self._cache.settings.beside_kserve or not self._is_managed(obj, old):
             return AdmissionResponse()
-        decision = decisions.review_object(obj, old, self._read_cache())
-        patch = () if decision.errors else tuple(json_patch.diff(obj, decision.stored))
-        return AdmissionResponse(patch=patch)
+        stored = decisions.apply_defaults(obj, old, self._read_cache())
+        return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
 
     async def validate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Deny an object for its new violations, and warn about the other findings."""

@@ -32,17 +32,22 @@ _Identity = tuple[str, str, bytes]
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """The defaulted object and its findings. Only `errors` deny the request."""
+    """The findings for a request. Only `errors` deny it."""
 
-    stored: Raw
     errors: tuple[Finding, ...] = ()
     existing: tuple[Finding, ...] = ()
     """Violations that the stored object already has and that the update does not touch."""
     warnings: tuple[Finding, ...] = ()
 
 
+def apply_defaults(obj: Raw, old: Raw | None, reads: Reads) -> Raw:
+    """Return the object to store. Defaults could hide an error, so an invalid one is unchanged."""
+    result = _admit(obj, old, reads)
+    return obj if result.rejections and review_object(obj, old, reads).errors else result.stored
+
+
 def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
-    """Default and validate an object of a kind that a source admits."""
+    """Validate an object of a kind that a source admits, as it would be stored."""
     result = _admit(obj, old, reads)
     violations = result.rejections
     if old is not None:
@@ -52,11 +57,11 @@ def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
         )
     violations = violations or _find_spec_errors(result.stored, reads)
     if old is None or not violations:
-        return Decision(result.stored, violations, warnings=result.warnings)
+        return Decision(violations, warnings=result.warnings)
     is_lenient = reads.differs(Switch.WARN_ON_EXISTING_VIOLATIONS)
     candidates = violations if is_lenient else _exclude(violations, result.rejections)
     existing = tuple(_select_existing(candidates, result.stored, _count_violations(old, reads)))
-    return Decision(result.stored, _exclude(violations, existing), existing, result.warnings)
+    return Decision(_exclude(violations, existing), existing, result.warnings)
 
 
 def _select_existing(
@@ -126,7 +131,7 @@ def review_config_map(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
             for finding in violations
             if finding in known or _is_key_unchanged(finding, obj, old)
         )
-    return Decision(obj, _exclude(violations, existing), existing, _exclude(found, violations))
+    return Decision(_exclude(violations, existing), existing, _exclude(found, violations))
 
 
 def _check_config_map(obj: Raw, reads: Reads) -> tuple[Finding, ...]:

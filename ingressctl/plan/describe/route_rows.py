@@ -5,13 +5,22 @@ The rows come from all routing objects in the snapshot, not only the generated o
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
-from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.table import (
+    Refusal,
+    Table,
+    TableMatch,
+    TableRule,
+    VirtualHost,
+    header_matches,
+    pattern_fault,
+)
 from ingressctl.core.world import Reads
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
@@ -23,6 +32,7 @@ MATCH_ALL_REGEXES = frozenset(("^/.*$", "/.*", ".*", "^.*$"))
 """Regular expressions that match every path."""
 
 
+_PORT = re.compile(r":\d")
 HOST_HEADERS = frozenset((":authority", "host"))
 """Header matches to omit because they repeat the HOST column."""
 
@@ -129,6 +139,8 @@ def _expand_rule(
     ready = _get_ready(rule.source, reads)
     rejected = {item.split: item for item in rule.refused}
     for host in virtual_host.hosts:
+        if rule.matches and all(_is_for_other_host(match, host) for match in rule.matches):
+            continue
         prefix = (rule.source, host or "*", format_matches(rule))
         for split, share in rule.shares():
             rejection = rejected.get(split)
@@ -146,6 +158,14 @@ def _expand_rule(
             yield RouteRow(
                 *prefix, _format_direct_response(rule), None, provider, ready, virtual_host.entries
             )
+
+
+def _is_for_other_host(match: TableMatch, host: str) -> bool:
+    """A VirtualService lists every rule under each of its hosts, and then tests the authority."""
+    if not host or "*" in host or pattern_fault(match):
+        return False
+    tests = (item for item in match.match.headers if item.name == ":authority")
+    return any(not (header_matches(item, host) or _PORT.search(item.value)) for item in tests)
 
 
 def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[RouteRow]:

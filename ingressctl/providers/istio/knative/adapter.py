@@ -10,7 +10,7 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET, VIRTUAL_SERVICE
-from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Translation
+from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Probe, Translation
 from ingressctl.core.outcome import Finding
 from ingressctl.core.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.world import Reads
@@ -53,18 +53,7 @@ class IstioAdapter:
             shared=_collect_shared(ingress, selected, public, local, reads),
             public=_get_load_balancer(selected.external),
             private=_get_load_balancer(selected.local),
-            probes=tuple(
-                dict.fromkeys(
-                    (
-                        *probes.list_probes(
-                            ingress, EXTERNAL, selected.external, public.gateways, reads
-                        ),
-                        *probes.list_probes(
-                            ingress, CLUSTER_LOCAL, selected.local, local.gateways, reads
-                        ),
-                    )
-                )
-            ),
+            probes=_list_probes(ingress, selected, public, local, reads),
             findings=(*_report_exposed_hosts(ingress, names, reads), *_report_wildcards(ingress)),
         )
 
@@ -119,6 +108,14 @@ def _collect_shared(
         objects=(*copies.values(), *map(SharedObject, public.wildcards)),
         obsolete=cleanup.find_replaced_copies(ingress, selected, copies, reads),
     )
+
+
+def _list_probes(
+    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reads
+) -> tuple[Probe, ...]:
+    external = probes.list_probes(ingress, EXTERNAL, selected.external, public.gateways, reads)
+    internal = probes.list_probes(ingress, CLUSTER_LOCAL, selected.local, local.gateways, reads)
+    return tuple(dict.fromkeys((*external, *internal)))
 
 
 def _get_load_balancer(gateways: tuple[ConfiguredGateway, ...]) -> LoadBalancer:

@@ -28,6 +28,7 @@ def find_configured_gateway(gateway: Raw, reads: Reads) -> str:
     is_local = ports == {tls_gateways.HTTPS_PORTS[CLUSTER_LOCAL]}
     selector = gateways.format_selector(gateway)
     for candidate in configured.local if is_local else configured.external:
-        if gateways.format_selector(reads.get(candidate.service) or {}) == selector:
+        service = reads.get(candidate.service)
+        if service is None or gateways.format_selector(service) == selector:
             return candidate.name
     return ""

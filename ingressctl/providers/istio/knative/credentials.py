@@ -10,7 +10,9 @@ from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.kingress.adapter import TranslationError
+from ingressctl.core.passes import tenancy
 from ingressctl.core.world import Reads
+from ingressctl.providers.istio.knative import lookups
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,8 +32,8 @@ class Credential:
 
 def load_local(ingress: KIngress, ref: Ref, reads: Reads) -> Credential:
     """Load a Secret for cluster-local hosts. Raises TranslationError."""
-    secret = _get_secret(ref, reads)
-    if reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
+    secret = lookups.get_secret(ref, ingress, reads)
+    if reads.exists(ref) and reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
         try:
             certificates.parse_secret(secret)
         except certificates.CertificateError as error:
@@ -41,28 +43,20 @@ def load_local(ingress: KIngress, ref: Ref, reads: Reads) -> Credential:
 
 def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reads: Reads) -> Credential:
     """Load a Secret for the public gateways in `namespaces`. Raises TranslationError."""
-    secret = _get_secret(ref, reads)
+    secret = lookups.get_secret(ref, ingress, reads)
     exclusive = _build_exclusive(ingress, secret)
+    if not reads.exists(ref):
+        return exclusive
     try:
         hosts = _read_hosts(secret, reads)
     except certificates.CertificateError as error:
         if _is_copied(exclusive, namespaces, reads):
             return exclusive  # refusing it protects nothing, and a dump may have been redacted
         raise _invalid(ref, error) from None
-    if not hosts[0].startswith("*."):
+    # A shared Gateway serves all names in the certificate, including those of other tenants.
+    if not hosts[0].startswith("*.") or any(tenancy.check_host(one, ref, reads) for one in hosts):
         return exclusive
     return Credential(secret, f"{ref.namespace}--{ref.name}-wildcard", hosts)
-
-
-def _get_secret(ref: Ref, reads: Reads) -> Raw:
-    secret = reads.get(ref)
-    if secret is None:
-        raise TranslationError(
-            "SecretNotFound",
-            f"unable to get the original secret {ref.namespace}/{ref.name}; "
-            "create it or correct spec.tls",
-        )
-    return secret
 
 
 def _build_exclusive(ingress: KIngress, secret: Raw) -> Credential:

@@ -35,6 +35,11 @@ def build(secret: Raw, target: Ref) -> SharedObject:
     return SharedObject(body, marks=tuple(labels))
 
 
+def has_content(secret: Raw) -> bool:
+    """Return whether there is anything to copy."""
+    return any(secret.get(field) for field in _CONTENT)
+
+
 def find(origins: Iterable[Ref], namespaces: Iterable[str], reads: Reads) -> Iterator[Ref]:
     """Yield all copies of the Secrets in these namespaces, whichever KIngress uses them."""
     selectors = [_build_origin_labels(origin) for origin in origins]

@@ -16,11 +16,11 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Tls, Visibility
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.kingress.adapter import TranslationError, read_config
+from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.shared_objects import SharedObject
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import emit
-from ingressctl.providers.istio.knative import credentials, secret_copies, virtual_services
+from ingressctl.providers.istio.knative import credentials, lookups, secret_copies, virtual_services
 from ingressctl.providers.istio.knative.config import ConfiguredGateway, IstioConfig
 from ingressctl.providers.istio.knative.credentials import Credential
 
@@ -44,7 +44,7 @@ class TlsGateways:
     def add_credential(self, credential: Credential, namespace: str) -> str:
         """Copy the Secret to a gateway's namespace if necessary, and return its name there."""
         target = credential.locate(namespace)
-        if target != ref_of(credential.secret):
+        if target != ref_of(credential.secret) and secret_copies.has_content(credential.secret):
             self.copies[target] = secret_copies.build(credential.secret, target)
         return target.name
 
@@ -69,10 +69,10 @@ def build_public(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGat
         (one, loaded[one.secret]) for one in entries if not loaded[one.secret].wildcard_hosts
     ]
     result = TlsGateways()
-    for service in _get_services(config.external, reads):
+    for service in _get_services(config.external, ingress, reads):
         servers = _build_tls_servers(ingress, EXTERNAL, exclusive, service, result)
         if servers := servers + _build_http_servers(ingress, reads):
-            result.owned.append(build_gateway(ingress, EXTERNAL, service, servers))
+            result.owned.append(_build_gateway(ingress, EXTERNAL, service, servers))
         result.wildcards += [
             _build_wildcard_gateway(item, service, result)
             for item in loaded.values()
@@ -88,13 +88,13 @@ def build_local(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGate
     if not (entries and gateways and _has_local_tls(reads)):
         return result
     loaded = [(entry, credentials.load_local(ingress, entry.secret, reads)) for entry in entries]
-    for service in _get_services(gateways, reads):
+    for service in _get_services(gateways, ingress, reads):
         servers = _build_tls_servers(ingress, CLUSTER_LOCAL, loaded, service, result)
-        result.owned.append(build_gateway(ingress, CLUSTER_LOCAL, service, servers))
+        result.owned.append(_build_gateway(ingress, CLUSTER_LOCAL, service, servers))
     return result
 
 
-def build_gateway(
+def _build_gateway(
     ingress: KIngress, visibility: Visibility, service: Raw, servers: Sequence[Raw]
 ) -> Raw:
     """Return the KIngress's Gateway for the pods of a gateway Service."""
@@ -127,25 +127,15 @@ def get_port_name(server: Raw) -> str:
 
 
 def _has_local_tls(reads: Reads) -> bool:
-    return (
-        read_config("config-network", reads).get("cluster-local-domain-tls", "").lower()
-        == "enabled"
-    )
+    setting = read_config("config-network", reads).get("cluster-local-domain-tls", "")
+    return setting.lower() == "enabled"
 
 
-def _get_services(gateways: Iterable[ConfiguredGateway], reads: Reads) -> list[Raw]:
-    """Return the distinct Services. Raises TranslationError unless each of them selects pods."""
-    services = []
-    for ref in dict.fromkeys(gateway.service for gateway in gateways):
-        service = reads.get(ref)
-        if service is None or not (service.get("spec") or {}).get("selector"):
-            problem = "does not exist" if service is None else "has no selector"
-            raise TranslationError(
-                "GatewayServiceInvalid",
-                f"{ref} {problem}; config-istio must name the Service of the gateway's pods",
-            )
-        services.append(service)
-    return services
+def _get_services(
+    gateways: Iterable[ConfiguredGateway], ingress: KIngress, reads: Reads
+) -> list[Raw]:
+    refs = dict.fromkeys(gateway.service for gateway in gateways)
+    return [lookups.get_gateway_service(ref, ingress, reads) for ref in refs]
 
 
 def _build_tls_servers(

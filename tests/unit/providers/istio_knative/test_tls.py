@@ -1,10 +1,13 @@
 """The Gateways and Secret copies of KIngresses with TLS, and their removal."""
 
+import json
+
 import pytest
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.providers.istio.knative import secret_copies
+from tests.cli.cli_runner import run
 from tests.unit.providers.istio_knative import builders
 from tests.unit.providers.istio_knative.builders import (
     HOST,
@@ -57,6 +60,31 @@ def test_kingresses_share_the_gateway_of_a_wildcard_certificate():
     first, second = translate(SECURE, origin), translate(OTHER, origin)
     assert first.shared == second.shared
     assert (443, "*.shop.example.com", "shop--cert-wildcard") in list_servers(first)
+
+
+def test_a_tenant_cannot_serve_a_wildcard_beyond_its_hosts():
+    tenants = [{"namespaces": ["shop"], "hostSuffixes": ["shop.example.com"]}]
+    policy = builders.config_map(
+        "inferenceservice-config", {"ingress": json.dumps({"tenants": tenants})}
+    )
+    policy["metadata"]["namespace"] = "kserve"
+    assert list_servers(
+        translate(SECURE, policy, secret("*.shop.example.com", "*.example.com"))
+    ) == [
+        (443, HOST, "iris-u1"),
+        (80, HOST, None),
+    ]
+    assert (
+        len(list_written(translate(SECURE, policy, secret("*.shop.example.com")), "Gateway")) == 2
+    )
+
+
+def test_manifests_can_be_traced_without_their_secret_or_an_installation():
+    manifest = json.dumps(SECURE).encode()
+    result = run("explain", f"https://{HOST}/", "-f", "-", "--against=none", stdin=manifest)
+    assert result.code == 0, result.out + result.err
+    assert f"at {PUBLIC} (istio)" in result.out
+    assert "iris-00001" in result.out
 
 
 def test_long_names_fit_their_limits():

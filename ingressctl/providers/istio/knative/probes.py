@@ -65,4 +65,4 @@ def _find_service_port(ref: Ref, number: int, reads: Reads) -> int:
         return number
     ports = (service.get("spec") or {}).get("ports") or ()
     found = (item for key in ("port", "targetPort") for item in ports if item.get(key) == number)
-    return int(next(found, {}).get("port") or 0)
+    return next((int(item.get("port") or 0) for item in found), 0)

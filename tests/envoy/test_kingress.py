@@ -6,11 +6,14 @@ import json
 import ssl
 import subprocess
 import sys
+from collections import Counter
 
 import aiohttp
+import grpc
 import pytest
 import yaml
 from aiohttp import web
+from envoy.service.auth.v3 import external_auth_pb2
 
 from ingressctl.api.knative import ingresses
 from ingressctl.core.model import ACME_PATH
@@ -141,6 +144,53 @@ async def test_each_port_has_the_certificates_of_its_own_hosts(knative):
     await knative.get(port=knative.internal_port)
 
 
+async def test_the_global_certificate_and_cipher_suites_apply(knative):
+    secret, suite = (
+        AUTHORITY.issue_secret("gw", "cert", "example.org"),
+        "ECDHE-ECDSA-CHACHA20-POLY1305",
+    )
+    data = {"certs-secret-name": "cert", "certs-secret-namespace": "gw", "cipher-suites": suite}
+    await knative.apply(secret, build.config_map("config-kourier", data))
+    await knative.gateway.presents(HOST, secret)
+    context = AUTHORITY.client_context()
+    context.maximum_version = ssl.TLSVersion.TLSv1_2
+    _, writer = await asyncio.open_connection(
+        "127.0.0.1", knative.gateway.https_port, ssl=context, server_hostname="example.org"
+    )
+    assert writer.get_extra_info("cipher")[0] == suite
+    writer.transport.abort()
+
+
+async def test_replacing_backends_under_load_fails_no_request(knative):
+    hosts, statuses = [f"app{number}.org" for number in range(5)], Counter()
+    replica, url = knative.gateway.replica, f"http://127.0.0.1:{knative.gateway.port}"
+
+    async def replace_backends(backend, rounds):
+        for number in rounds:
+            for index, host in enumerate(hosts):
+                name = f"rev-{index}-{number}"
+                target = path(split(name, appendHeaders={"Round": str(number)}))
+                objects = fleet.service(name, backend)
+                obj = kingress(rule(host, target), name=f"app{index}")
+                replica.put(*objects)
+                replica.set_routes(*build.translate(obj, objects).routes)
+                await asyncio.sleep(0.002)
+        await knative.gateway.wait_for_acks()
+
+    async with backends.serve(echo) as backend, aiohttp.ClientSession() as client:
+        await replace_backends(backend, range(1))
+        for host in hosts:
+            await knative.get(host)
+        changing = asyncio.create_task(replace_backends(backend, range(1, 41)))
+        while not changing.done():
+            for host in hosts:
+                async with client.get(url, headers={"Host": host}) as response:
+                    statuses[response.status] += 1
+        await changing
+        assert set(statuses) == {200}
+        assert [(await knative.get(host))["round"] for host in hosts] == ["40"] * len(hosts)
+
+
 async def authorize(request):
     is_allowed = request.headers.get("Authorization") == "valid" and request.path == "/check/"
     return web.Response(status=200 if is_allowed else 401)
@@ -171,6 +221,27 @@ async def test_external_authorization_spares_only_probes_and_acme(knative):
         await knative.get(status=401)
     await knative.apply(build.config_map("config-kourier", {}))
     await knative.get()
+
+
+async def test_a_grpc_authorization_service_learns_the_visibility(knative):
+    async def check(data, _):
+        context = external_auth_pb2.CheckRequest.FromString(data).attributes.context_extensions
+        code = 0 if context["visibility"] == "ClusterLocal" else 7
+        return external_auth_pb2.CheckResponse(status={"code": code}).SerializeToString()
+
+    methods = {"Check": grpc.unary_unary_rpc_method_handler(check)}
+    handler = grpc.method_handlers_generic_handler("envoy.service.auth.v3.Authorization", methods)
+    server = grpc.aio.server(handlers=[handler])
+    data = {"extauthz-host": f"127.0.0.1:{server.add_insecure_port('127.0.0.1:0')}"}
+    await server.start()
+    try:
+        await knative.apply(
+            build.config_map("config-kourier", data), kingress(rule(), rule(LOCAL_HOST))
+        )
+        await knative.get(LOCAL_HOST, port=knative.internal_port)
+        await knative.get(status=403)
+    finally:
+        await server.stop(None)
 
 
 @pytest.mark.parametrize("address", ["typo", "127.0.0.1:{port}"])

@@ -214,6 +214,7 @@ class DeltaSession:
         yield from self._build_removals(names.SECRET)
         for kind in BACKEND_TYPES:
             yield from self._build_updates(kind)
+        yield from self._build_missing_endpoints()
         if self._is_serving_https and not self._subscriptions[names.SECRET].started:
             return
         if self._blocked_by_nack or self._warming_clusters or self._has_in_flight(BACKEND_TYPES):
@@ -325,6 +326,16 @@ class DeltaSession:
             yield self._build_response(kind, (), ())
         subscription.needs_response = False
 
+    def _build_missing_endpoints(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
+        """Answer for clusters that were removed before Envoy asked for their endpoints.
+
+        Envoy acknowledges no cluster while one is warming, and regular removals wait for that.
+        """
+        subscription = self._subscriptions[names.ENDPOINTS]
+        missing = [name for name in subscription.dirty if name not in subscription.sent]
+        for batch in batched(missing, BATCH_SIZE):
+            yield self._build_response(names.ENDPOINTS, (), batch)
+
     def _build_removals(self, kind: str) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         kept = self.draining if kind in BACKEND_TYPES else frozenset()
         removed = [name for name in self._subscriptions[kind].dirty if name not in kept]
@@ -358,8 +369,11 @@ class DeltaSession:
             del subscription.dirty[name]
             subscription.sent.pop(name, None)
             self._nacked.pop((kind, name), None)
-            if self._drained is not None and kind == names.ENDPOINTS:
+            if self._drained and not self._has_unsent_backend(name):
                 self._drained.discard(name)
+
+    def _has_unsent_backend(self, name: str) -> bool:
+        return any(name in self._subscriptions[kind].dirty for kind in BACKEND_TYPES)
 
     def _track_warming(self, kind: str, name: str, revision: int) -> None:
         """Track the endpoints that a cluster needs, or the route table that a scope needs.

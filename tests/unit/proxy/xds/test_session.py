@@ -386,3 +386,15 @@ def test_a_change_during_a_send_is_not_mistaken_for_a_removal() -> None:
     dialogue.change((names.ROUTES, "a"))
     assert list(responses) == []
     assert dialogue.settle() == [(names.ROUTES, ["a"], [])]
+
+
+def test_a_cluster_removed_while_it_warms_blocks_nothing() -> None:
+    dialogue, keys = started(), [(kind, "b") for kind in (names.CLUSTER, names.ENDPOINTS)]
+    dialogue.change(*keys)
+    (cluster,) = dialogue.answers()
+    dialogue.change(*keys, body=None)
+    dialogue.change((names.ROUTES, "a"))
+    dialogue.ask(names.ENDPOINTS, "b")
+    assert dialogue.sent() == [(names.ENDPOINTS, [], ["b"])]
+    dialogue.accept(cluster)
+    assert dialogue.settle() == [(names.ROUTES, ["a"], []), (names.CLUSTER, [], ["b"])]

@@ -6,6 +6,7 @@ import pytest
 
 from ingressctl.core.model import MESH, Cors, Entry, Group, Host
 from ingressctl.core.values import replace
+from ingressctl.plan.describe import route_rows
 from ingressctl.providers.istio import provider
 from tests.unit.providers import routes
 from tests.unit.providers.objects import get_destination, read, route_request
@@ -103,3 +104,9 @@ def test_every_field_of_the_policy_is_written():
         "allowCredentials": True,
         "maxAge": "600s",
     }
+
+
+def test_the_route_list_shows_redirects_only_for_their_hosts():
+    rows = route_rows.list_rows([read(provider, emit(https_redirect=True))], routes.reads())
+    redirected = {row.host for row in rows if row.backend == "redirect:308"}
+    assert redirected == {HOST, "iris.other.org", "example.com"}

@@ -586,8 +586,13 @@ class ListenerSet(_Object):
     spec: ListenerSetSpec | None = None
 
 
+class GatewayStatus(_Shape):
+    addresses: list[JsonObject] | None = None
+
+
 class Gateway(_Object):
     spec: GatewaySpec | None = None
+    status: GatewayStatus | None = None
 
 
 class IstioPort(_Shape):
@@ -797,6 +802,7 @@ class GatewayClassSpec(_Shape):
 
 class GatewayClass(_Object):
     spec: GatewayClassSpec | None = None
+    status: JsonObject | None = None
 
 
 class Operation(_Shape):

@@ -115,7 +115,8 @@ def _find_named(via: str, tables: tuple[Table, ...]) -> list[TableGateway]:
         if not gateway_type or (table.provider in _CLASS_PROVIDERS) == (gateway_type == "ingress")
     ]
     known = [table for table in candidates if name in table.entries]
-    return [(table, name) for table in known or candidates[:1]]
+    fallback = [table for table in candidates if table.provider != "contour"] or candidates
+    return [(table, name) for table in known or fallback[:1]]
 
 
 def is_known(via: str, tables: Iterable[Table], topology: GatewayTopology) -> bool:

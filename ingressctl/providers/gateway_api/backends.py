@@ -11,11 +11,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import REFERENCE_GRANT
 from ingressctl.core.model import External, Service, Split, Target
 from ingressctl.core.table import Refused
 from ingressctl.core.world import Kind, Reads
 
-REFERENCE_GRANT: Kind = ("gateway.networking.k8s.io", "ReferenceGrant")
 SERVICE: Kind = ("", "Service")
 INVALID_BACKEND_STATUS = 500
 

@@ -18,7 +18,6 @@ from ingressctl.core.table import host_matches
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api import route_attachment
-from ingressctl.providers.gateway_api.listeners import Listener
 
 HTTP_PORT = 80
 HTTPS_PORT = 443
@@ -42,20 +41,18 @@ DEFAULT_PORTS = Ports((HTTP_PORT,), (HTTPS_PORT,))
 
 
 def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
-    """Return the route with redirects, and a finding for hosts that have no HTTPS listener."""
+    """Return the route with redirects, and findings about the Gateway's listeners."""
     if not route.https_redirect:
         return route, ()
     groups: list[Group] = []
     findings: list[Finding] = []
     for group in route.groups:
-        if not is_public(group):
-            groups.append(group)
-            continue
-        ports = {entry: _find_group_ports(entry, group, route, reads) for entry in group.entries}
         hosts = [host.name for host in group.hosts]
-        insecure = (entry for entry in ports if not ports[entry].https)
-        findings += (report_missing_listener(route.owner.ref, entry, hosts) for entry in insecure)
+        entries = group.entries if is_public(group) else ()
+        ports = {entry: find_ports(entry, hosts, route.ref.namespace, reads) for entry in entries}
         groups += _split_by_scheme(group, ports)
+        for entry, found in ports.items():
+            findings += _report_ports(route.owner.ref, entry, hosts, found, reads)
     return route.with_groups(tuple(groups)), tuple(findings)
 
 
@@ -64,28 +61,21 @@ def is_public(group: Group) -> bool:
     return all(entry.kind == "gateway" and entry.reach == "public" for entry in group.entries)
 
 
-def find_ports(
-    listeners: Iterable[Listener], hosts: Iterable[str], namespace: str, reads: Reads
-) -> Ports:
+def find_ports(entry: Entry, hosts: Iterable[str], namespace: str, reads: Reads) -> Ports:
     """Return the ports that serve the hosts. HTTPS counts only if it covers all of them."""
+    listeners = route_attachment.list_own_listeners(entry.name, reads)
+    if listeners is None:
+        return DEFAULT_PORTS
     route = Ref(*HTTP_ROUTE, namespace, "")
     usable = [
         item
         for item in listeners
-        if not item.conflict
-        and not route_attachment.check_listener(item.spec, route, item.owner.namespace, reads)
+        if not route_attachment.check_listener(item.spec, route, item.owner.namespace, reads)
     ]
     by_host = [[item for item in usable if host_matches(item.hostname, host)] for host in hosts]
     https = [{item.port for item in found if item.protocol == "HTTPS"} for found in by_host]
     http = {item.port for found in by_host for item in found if item.protocol == "HTTP"}
     return Ports(tuple(sorted(http)), tuple(sorted(set().union(*https))) if all(https) else ())
-
-
-def _find_group_ports(entry: Entry, group: Group, route: Route, reads: Reads) -> Ports:
-    listeners = route_attachment.list_own_listeners(entry.name, reads)
-    if listeners is None:
-        return DEFAULT_PORTS
-    return find_ports(listeners, (host.name for host in group.hosts), route.ref.namespace, reads)
 
 
 def _split_by_scheme(group: Group, ports: dict[Entry, Ports]) -> Iterator[Group]:
@@ -97,7 +87,9 @@ def _split_by_scheme(group: Group, ports: dict[Entry, Ports]) -> Iterator[Group]
         suffix = f"{group.suffix}-{SUFFIX}".removeprefix("-")
         yield Group(group.hosts, tuple(plain), rules, suffix)
     secure = (replace(one, port=port) for one in redirected for port in redirected[one].https)
-    yield replace(group, entries=(*secure, *(one for one in ports if one not in redirected)))
+    yield replace(
+        group, entries=(*secure, *(one for one in group.entries if one not in redirected))
+    )
 
 
 def _build_rules(group: Group, redirect: Redirect) -> tuple[Rule, ...]:
@@ -105,6 +97,17 @@ def _build_rules(group: Group, redirect: Redirect) -> tuple[Rule, ...]:
     paths = dict.fromkeys(match.path for rule in group.rules for match in rule.matches)
     matches = ANY if None in paths else tuple(map(Match, paths))
     return (*derived_rules.iter_acme_rules(group.rules), Rule(SUFFIX, (), matches, (redirect,)))
+
+
+def _report_ports(
+    owner: Ref, entry: Entry, hosts: list[str], ports: Ports, reads: Reads
+) -> Iterator[Finding]:
+    """Only a controller that serves KIngresses can read Gateways and so knows other ports."""
+    is_standard = HTTPS_PORT in ports.https and HTTP_PORT in (ports.http or (HTTP_PORT,))
+    if not ports.https:
+        yield report_missing_listener(owner, entry, hosts)
+    elif not (is_standard or reads.settings.ingress_classes):
+        yield Finding.of("IC4603", owner, gateway=entry.name)
 
 
 def report_missing_listener(owner: Ref, entry: Entry, hosts: Iterable[str]) -> Finding:

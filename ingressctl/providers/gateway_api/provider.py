@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_limits
 from ingressctl.core import emitting, lowering
-from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.kinds import GATEWAY, REFERENCE_GRANT
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import (
@@ -44,7 +44,7 @@ class GatewayAPI:
     name = "gateway_api"
     kinds: tuple[Kind, ...] = (HTTP_ROUTE,)
     traits = Traits(
-        extra_reads=(("gateway.networking.k8s.io", "ReferenceGrant"),),
+        extra_reads=(REFERENCE_GRANT,),
         unset_timeout="not set; the gateway's default applies",
         check_routes=True,
         gateway_kinds=(GATEWAY,),

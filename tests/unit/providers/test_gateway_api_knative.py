@@ -103,6 +103,14 @@ def test_a_host_that_becomes_private_leaves_the_public_gateway_at_once():
     assert send(cluster) == 404
 
 
+def test_a_host_that_becomes_public_does_not_expose_its_private_backend():
+    cluster = start()
+    cluster.settle(rule(path("private"), visibility="ClusterLocal"))
+    cluster.edit(rule(path("public")))
+    cluster.step()
+    assert send(cluster) == "public"
+
+
 def test_a_rejected_route_is_named_in_the_status():
     cluster = start()
     cluster.settle(rule(path("app")))

@@ -63,6 +63,7 @@ def test_the_ports_come_from_the_gateway():
     emission = provider.emit((REDIRECTED,), reads=reads(stored))
     assert send(emission, stored, HOST, 8080).location == f"https://{HOST}:8443/"
     assert get_destination(send(emission, stored, HOST, 8443)) == SPLIT
+    assert [finding.code for finding in emission.findings] == ["IC4603"]
 
 
 @pytest.mark.parametrize(

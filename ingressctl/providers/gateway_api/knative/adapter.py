@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
@@ -15,7 +15,7 @@ from ingressctl.core.shared_objects import SharedChanges
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api.knative import addresses, config, http_routes, tls
-from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway
+from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway, GatewayConfig
 from ingressctl.providers.gateway_api.knative.rule_routes import RuleRoutes, RuleTranslator
 
 
@@ -32,21 +32,15 @@ class GatewayAPIAdapter:
         """Translate a valid KIngress. Raises TranslationError or ConfigError."""
         settings = config.load(reads)
         secure = tls.translate(ingress, settings.public.ref, reads)
-        edits = secure.shared.edits
-        translator = RuleTranslator(
-            ingress, settings, has_passed, reads.over(edits) if edits else reads
-        )
-        names = http_routes.iter_names(ingress)
-        parts = list(
-            map(translator.translate, ingress.rules, ingress.with_probe_paths().rules, names)
-        )
+        edited = reads.over(secure.shared.edits) if secure.shared.edits else reads
+        parts = list(_translate_rules(ingress, settings, has_passed, edited))
         public = addresses.find_load_balancer(settings.public, reads)
         private = addresses.find_load_balancer(settings.local, reads)
-        pending = _check_routes(ingress, parts, reads)
-        if not (public and private):
-            pending = pending or _report_no_address(
-                settings.local if public else settings.public, ingress, reads
-            )
+        pending = None
+        if not reads.assumes_ready(ingress.owner.ref):
+            pending = _check_routes(parts, reads)
+            if not (pending or (public and private)):
+                pending = _report_no_address(settings.local if public else settings.public, reads)
         return replace(
             secure,
             objects=(*(route for part in parts for route in part.objects), *secure.objects),
@@ -62,10 +56,17 @@ class GatewayAPIAdapter:
         return tls.finalize(ingress, reads.list(GATEWAY), reads)
 
 
-def _check_routes(ingress: KIngress, parts: Sequence[RuleRoutes], reads: Reads) -> Pending | None:
+def _translate_rules(
+    ingress: KIngress, settings: GatewayConfig, has_passed: HasPassed, reads: Reads
+) -> Iterator[RuleRoutes]:
+    names, probed = http_routes.iter_names(ingress), ingress.with_probe_paths().rules
+    for rule, with_probes, name in zip(ingress.rules, probed, names, strict=True):
+        gateway = settings.local if rule.is_local else settings.public
+        yield RuleTranslator(ingress, rule, name, gateway, reads).translate(with_probes, has_passed)
+
+
+def _check_routes(parts: Sequence[RuleRoutes], reads: Reads) -> Pending | None:
     """Wait until the Gateways accept the routes and the last step of an update is stored."""
-    if reads.assumes_ready(ingress.owner.ref):
-        return None
     refs = [ref_of(route) for part in parts for route in part.objects]
     problems = [f"{ref} {text}" for ref in refs if (text := _find_problem(reads.get(ref) or {}))]
     is_configured = len(problems) < len(refs)
@@ -78,7 +79,7 @@ def _check_routes(ingress: KIngress, parts: Sequence[RuleRoutes], reads: Reads) 
 
 def _find_problem(route: Raw) -> str:
     """Return why a stored HTTPRoute is not accepted, or ""."""
-    parents = (route.get("status") or {}).get("parents") or ({},)
+    parents: Sequence[Raw] = (route.get("status") or {}).get("parents") or ({},)
     for accepted in (conditions.get_condition(parent, "Accepted") for parent in parents):
         if not accepted:
             return "is waiting for its Gateway"
@@ -87,11 +88,7 @@ def _find_problem(route: Raw) -> str:
     return ""
 
 
-def _report_no_address(
-    gateway: ConfiguredGateway, ingress: KIngress, reads: Reads
-) -> Pending | None:
-    if reads.assumes_ready(ingress.owner.ref):
-        return None
+def _report_no_address(gateway: ConfiguredGateway, reads: Reads) -> Pending:
     if not reads.exists(gateway.ref):
         message = f"could not find {gateway.ref}"
         return Pending("GatewayDoesNotExist", message, is_configured=True, is_failed=True)

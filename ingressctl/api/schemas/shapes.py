@@ -42,6 +42,7 @@ class Metadata(_Shape):
     labels: dict[str, str] | None = None
     annotations: dict[str, str] | None = None
     ownerReferences: list[OwnerReference] | None = None
+    finalizers: list[str] | None = None
 
 
 class Condition(_Shape):
@@ -957,6 +958,16 @@ class HTTPProxy(_Object):
     status: HTTPProxyStatus | None = None
 
 
+class KIngressStatus(_Shape):
+    conditions: list[Condition] | None = None
+
+
+class KIngress(_Object):
+    """The reconciler checks the spec, so that it can report errors in the status."""
+
+    status: KIngressStatus | None = None
+
+
 SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("", "ConfigMap"): ConfigMap,
     ("", "Service"): Service,
@@ -969,6 +980,7 @@ SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("gateway.networking.k8s.io", "ListenerSet"): ListenerSet,
     ("gateway.networking.x-k8s.io", "XListenerSet"): ListenerSet,
     ("gateway.networking.k8s.io", "ReferenceGrant"): ReferenceGrant,
+    ("networking.internal.knative.dev", "Ingress"): KIngress,
     ("networking.istio.io", "Gateway"): IstioGateway,
     ("networking.istio.io", "VirtualService"): VirtualService,
     ("networking.k8s.io", "Ingress"): Ingress,

@@ -21,6 +21,7 @@ from ingressctl.plan.routing import cluster_dns
 from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
+from ingressctl.providers.istio.knative import config as istio_config
 from ingressctl.sources.knative import gateways, traffic
 from ingressctl.sources.kserve.common import configuration as config
 
@@ -70,7 +71,7 @@ def discover(reads: Reads) -> GatewayTopology:
     knative, contour = gateways.find_in_use(reads), _find_contour_classes(reads)
     local = (*knative.local, *contour.local)
     by_host = _match_by_selector(reads)
-    private = {MESH, *(name for name, _ in local)}
+    private = {MESH, *(name for name, _ in local), *_list_local_istio_gateways(reads)}
     by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
     try:
         ingress = config.load_ingress(reads)
@@ -93,6 +94,17 @@ def discover(reads: Reads) -> GatewayTopology:
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
     return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads, knative.local)
+
+
+def _list_local_istio_gateways(reads: Reads) -> set[str]:
+    """Return the local gateways of config-istio, including those with a label selector."""
+    try:
+        found = istio_config.load(reads) if gateways.is_class_in_use("istio", reads) else None
+    except configmaps.ConfigError:
+        found = None
+    if found is None:
+        return set()
+    return {item.name for item in found.local} - {item.name for item in found.external}
 
 
 def _find_contour_classes(reads: Reads) -> gateways.KnativeGateways:

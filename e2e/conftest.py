@@ -20,9 +20,8 @@ LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the options that widen a run."""
-    parser.addoption("--istiod-worlds", type=int, default=200, help="random configurations to try")
-    parser.addoption("--conformance-providers", default="envoy", help="comma-separated providers")
+    """Add the option for the number of random configurations replayed through istiod."""
+    parser.addoption("--istiod-worlds", type=int, default=200)
 
 
 @pytest.fixture(scope="module")

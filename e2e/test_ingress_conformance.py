@@ -1,4 +1,4 @@
-"""Knative's ingress conformance suite, run once for each provider in --conformance-providers.
+"""Knative's ingress conformance suite, run once for each provider on a cluster without KServe.
 
 Each test of the suite is reported as a test here, and only the selected ones run, so that
 `-k websocket` is quick.
@@ -9,44 +9,40 @@ import pytest
 from e2e import charts
 from e2e.addons import chart, knative
 from e2e.bed import bed as beds
-from e2e.bed import crds
 from e2e.knative import ingress_conformance, network_layers
 
-KNOWN_FAILURES = {}
-"""The cause of each failure by provider and test, as published in docs/knative-conformance.md."""
+LAYERS = [
+    pytest.param(item, marks=() if item is network_layers.ENVOY else pytest.mark.knative)
+    for item in network_layers.ALL
+]
 
 
-def pytest_generate_tests(metafunc):
-    providers = metafunc.config.getoption("--conformance-providers").split(",")
-    metafunc.parametrize("provider", providers, scope="module")
+@pytest.fixture(scope="module", params=LAYERS, ids=str)
+def layer(request):
+    return request.param
 
 
 @pytest.fixture(scope="module")
-def bed(make_bed, provider):
-    """A cluster without KServe's CRDs or those of other providers."""
+def bed(make_bed, layer):
     charts.require_helm()
-    with make_bed((beds.CONTROLLERS,), name=provider) as cluster:
-        modules = network_layers.BY_PROVIDER[provider].crd_modules
-        cluster.add_crds(list(crds.load_vendor_crds(modules)))
+    with make_bed((beds.CONTROLLERS,), name=layer.provider) as cluster:
+        layer.add_crds(cluster)
         yield cluster
 
 
 @pytest.fixture(scope="module")
-def results(request, bed, pods, provider):
-    layer = network_layers.BY_PROVIDER[provider]
+def results(request, bed, pods, layer):
     knative.install_api(bed, layer.knative_config)
     layer.install(bed)
     selected = {
         item.callspec.params["name"]
         for item in request.session.items
-        if item.module is request.module and item.callspec.params["provider"] == provider
+        if item.module is request.module and item.callspec.params["layer"] is layer
     }
     yield ingress_conformance.run(bed, layer.ingress_class, selected)
     chart.check_controllers(bed)
 
 
 @pytest.mark.parametrize("name", ingress_conformance.TESTS)
-def test_conformance(request, results, provider, name):
-    if cause := KNOWN_FAILURES.get((provider, name)):
-        request.applymarker(pytest.mark.xfail(reason=cause, strict=True))
+def test_conformance(results, name):
     assert results[name].verdict == "PASS", results[name].output[-4000:]

@@ -24,18 +24,19 @@ spec: {{template: {{spec: {{containers: [{{image: {REGISTRY}/echo}}]}}}}}}
 """
 
 
-def install_api(bed: Bed, config: Config) -> None:
-    """Install only the CRDs and ConfigMaps. `config` adds keys to the ConfigMaps, by name."""
+def install_api(bed: Bed, *configs: Config) -> None:
+    """Install only the CRDs and ConfigMaps. Each config adds keys to the ConfigMaps, by name."""
     objects = list(_load_api())
     for obj in objects:
         if obj["kind"] == "ConfigMap":
-            obj["data"] |= config.get(obj["metadata"]["name"], {})
+            for config in configs:
+                obj["data"] |= config.get(obj["metadata"]["name"], {})
     manifests.apply(bed, objects)
 
 
-def install(bed: Bed, config: Config) -> None:
+def install(bed: Bed, *configs: Config) -> None:
     """Install everything and wait until the controller, webhook, autoscaler and activator run."""
-    install_api(bed, config)
+    install_api(bed, *configs)
     patterns = ("200-roles/*.yaml", "200-*.yaml", "webhooks/*.yaml", "deployments/*.yaml")
     objects = _load_serving(*patterns)
     manifests.apply(bed, (obj for obj in objects if obj["kind"] != "HorizontalPodAutoscaler"))

@@ -13,7 +13,7 @@ import yaml
 
 from e2e import charts, gateway_config
 from e2e.addons import chart, contour, istio, knative, manifests
-from e2e.bed import gateways, go_modules, helm
+from e2e.bed import crds, gateways, go_modules, helm
 from e2e.bed.bed import Bed
 
 DOMAIN = "example.com"
@@ -34,6 +34,9 @@ class NetworkLayer:
     crd_modules: tuple[str, ...] = ()
     install_gateways: Callable[[Bed], None] | None = None
 
+    def __str__(self) -> str:
+        return self.provider
+
     @property
     def ingress_class(self) -> str:
         """The full name of the ingress class."""
@@ -46,6 +49,10 @@ class NetworkLayer:
             "config-network": {"ingress-class": self.ingress_class},
             "config-domain": {DOMAIN: ""},
         }
+
+    def add_crds(self, bed: Bed) -> None:
+        """Create this layer's CRDs, and no others, in a cluster that started without any."""
+        bed.add_crds(list(crds.load_vendor_crds(self.crd_modules)))
 
     def install(self, bed: Bed, values: Mapping[str, Any] | None = None) -> str:
         """Install after Knative, and return the public gateway's IP.
@@ -99,24 +106,21 @@ def _install_contour(bed: Bed) -> None:
 
 _ISTIO_SERVICE = (istio.NAMESPACE, istio.PUBLIC_SERVICE)
 
-BY_PROVIDER = {
-    layer.provider: layer
-    for layer in (
-        NetworkLayer("envoy", "kourier", (charts.NAMESPACE, f"{helm.RELEASE}-gateway")),
-        NetworkLayer("istio", "istio", _ISTIO_SERVICE, (go_modules.ISTIO_API,), _install_istio),
-        NetworkLayer(
-            "gateway_api",
-            "gateway-api",
-            _ISTIO_SERVICE,
-            (go_modules.ISTIO_API, go_modules.GATEWAY_API),
-            _install_gateway_api,
-        ),
-        NetworkLayer(
-            "contour",
-            "contour",
-            ("contour-external", contour.SERVICE),
-            (go_modules.CONTOUR,),
-            _install_contour,
-        ),
-    )
-}
+ENVOY = NetworkLayer("envoy", "kourier", (charts.NAMESPACE, f"{helm.RELEASE}-gateway"))
+ISTIO = NetworkLayer("istio", "istio", _ISTIO_SERVICE, (go_modules.ISTIO_API,), _install_istio)
+GATEWAY_API = NetworkLayer(
+    "gateway_api",
+    "gateway-api",
+    _ISTIO_SERVICE,
+    (go_modules.ISTIO_API, go_modules.GATEWAY_API),
+    _install_gateway_api,
+)
+CONTOUR = NetworkLayer(
+    "contour",
+    "contour",
+    ("contour-external", contour.SERVICE),
+    (go_modules.CONTOUR,),
+    _install_contour,
+)
+
+ALL = (ENVOY, ISTIO, GATEWAY_API, CONTOUR)

@@ -44,6 +44,7 @@ class Traffic:
         *,
         rate: int = RATE,
         backend_host: str = "",
+        keep_alive: bool = True,
     ) -> None:
         self.host = host
         self.versions = frozenset(versions)
@@ -59,7 +60,7 @@ class Traffic:
     async def start(self) -> None:
         """Start sending requests."""
         self._session = aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(limit=0),
+            connector=aiohttp.TCPConnector(limit=0, force_close=not self._keep_alive),
             timeout=aiohttp.ClientTimeout(total=TIMEOUT_SECONDS),
         )
         self._sending = asyncio.create_task(self._send())

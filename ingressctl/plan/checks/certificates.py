@@ -20,8 +20,8 @@ from ingressctl.core.ports import get_traits
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
 from ingressctl.core.world import Reads
-from ingressctl.plan.routing import tls_listeners
-from ingressctl.plan.routing.tls_listeners import TlsListener
+from ingressctl.plan.checks import tls_listeners
+from ingressctl.plan.checks.tls_listeners import TlsListener
 
 CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ingressctl.core import differences, findings
+from ingressctl.core.difference_tables.difference import Difference
 from ingressctl.core.ports import EVERYTHING, EXTENDED, Provider
 from ingressctl.core.source.permissions import READ, PolicyRule
 from ingressctl.plan import rbac
@@ -45,11 +46,11 @@ def format_fixed_differences() -> str:
     return _format_differences(differences.ALWAYS)
 
 
-def _format_differences(table: Iterable[differences.Difference]) -> str:
+def _format_differences(table: Iterable[Difference]) -> str:
     rows = [
         (f"`{row.name}`", row.reference, row.better, row.why, ", ".join(row.ids)) for row in table
     ]
-    return format_table(("Switch", "KServe", "ingressctl", "Reason", "IDs"), rows)
+    return format_table(("Switch", "KServe or Knative", "ingressctl", "Reason", "IDs"), rows)
 
 
 def format_providers(providers: Mapping[str, Provider]) -> str:

@@ -107,7 +107,8 @@ def format_switches(preview: Preview) -> Iterator[str]:
     rows = {row.id: row for row in differences.TABLE}
     for identity, number in preview.count_by_switch().items():
         row = rows[identity]
-        yield f"{row.name}: {pluralize(number, 'change')}. {row.better} In KServe: {row.reference}"
+        count = pluralize(number, "change")
+        yield f"{row.name}: {count}. {row.better} In {row.upstream}: {row.reference}"
 
 
 def format_sample_requests(preview: Preview) -> Iterator[str]:

@@ -1,0 +1,1 @@
+"""The descriptions of the compatibility switches, one module per area."""

@@ -1,0 +1,32 @@
+"""The type of a switch's description."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.api.switches import Switch
+
+
+@dataclass(frozen=True, slots=True)
+class Difference:
+    """Description of one switch.
+
+    `ids` is the switch followed by its aliases. `reference` is upstream's behaviour, which
+    applies while the switch is off, and `better` is the behaviour while it is on.
+    """
+
+    ids: tuple[str, ...]
+    reference: str
+    better: str
+    why: str
+    upstream: str = "KServe"
+
+    @property
+    def id(self) -> str:
+        """The stable ID used in JSON output."""
+        return str(self.ids[0])
+
+    @property
+    def name(self) -> str:
+        """The descriptive name, such as ``prune-stale-routes``."""
+        return Switch(self.id).label

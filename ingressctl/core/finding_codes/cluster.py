@@ -1,0 +1,228 @@
+"""Findings IC5xxx: missing or unusable cluster resources."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC5001",
+        "error",
+        "gateway not found",
+        "{kind} {gateway} does not exist, so the route is not served",
+        "create the gateway, or correct its name in the configuration",
+        ("F54", "F55"),
+    ),
+    FindingDefinition(
+        "IC5002",
+        "info",
+        "gateway not in the input",
+        "gateway {gateway} is not in the input; assuming it accepts every host",
+        "add the Gateway to the input, or read from the cluster, to check its listeners",
+        ("F54",),
+    ),
+    FindingDefinition(
+        "IC5003",
+        "error",
+        "IngressClass not found",
+        "IngressClass {name} does not exist, so no controller serves the Ingress",
+        "correct ingress.ingressClassName",
+        ("F56", "F57"),
+    ),
+    FindingDefinition(
+        "IC5004",
+        "error",
+        "GatewayClass not found",
+        "gateway {gateway} uses GatewayClass {name}, which does not exist, so no controller "
+        "serves it",
+        "install the controller, or correct gatewayClassName",
+        ("F54",),
+    ),
+    FindingDefinition(
+        "IC5005",
+        "error",
+        "gateway not programmed",
+        "gateway {gateway} is not {condition}: {text}",
+        "fix the gateway; its routes are not served until then",
+        ("F54",),
+    ),
+    FindingDefinition(
+        "IC5006",
+        "warning",
+        "gateway not configured",
+        "annotation {annotation} selects {name}, which is not a configured gateway (available: "
+        "{offered})",
+        "add the gateway to ingress.ingressGateways, or select another one",
+        ("F55",),
+    ),
+    FindingDefinition(
+        "IC5007",
+        "warning",
+        "Ingress generated for Istio",
+        "Standard mode generates an Ingress of class {name} (ingress.ingressClassName), not a "
+        "VirtualService, and no controller was found for that class",
+        'for a VirtualService, set provider to {{"Standard": "istio"}} in the ingress key of '
+        "inferenceservice-config; for HTTPRoutes, set {gateway_api}",
+        ("F57",),
+    ),
+    FindingDefinition(
+        "IC5008",
+        "warning",
+        "inconsistent gateway configuration",
+        "the service is exposed at {ours} (ingressGateway), but its components are exposed at "
+        "{theirs} (external-gateways in config-istio)",
+        "use the same gateway in ingress.ingressGateway and config-istio",
+        ("F107",),
+    ),
+    FindingDefinition(
+        "IC5009",
+        "error",
+        "route not accepted by any listener",
+        "no listener of {entry} accepts the route: {reasons}",
+        "correct the route's host, allow its namespace, host and kind on a listener, "
+        "or use another gateway",
+        ("F54",),
+    ),
+    FindingDefinition(
+        "IC5101",
+        "error",
+        "existing object has another owner",
+        "{kind} {namespace}/{name} is not owned by {owner}; it is left unchanged and the route is "
+        "not created",
+        "rename the service, or rename or delete the existing object",
+        ("F110", "F58"),
+    ),
+    FindingDefinition(
+        "IC5601",
+        "warning",
+        "ingress class annotation ignored",
+        "annotation {annotation} requests class {asked}, but ingress.ingressClassName is {given}; "
+        "the annotation is not copied to the Ingress",
+        "remove the annotation; the class comes from the configuration",
+        ("F56",),
+    ),
+    FindingDefinition(
+        "IC5701",
+        "error",
+        "CRD not installed",
+        "the cluster does not serve {kind}",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC5702",
+        "error",
+        "component not available",
+        "the Deployment has no available replica",
+        "see kubectl -n {namespace} describe deployment {name}, and the logs of its pods",
+    ),
+    FindingDefinition(
+        "IC5703",
+        "error",
+        "controller lacks a permission",
+        "ServiceAccount {account} may not {verbs} {target}",
+        "run helm upgrade to restore the chart's roles, or grant the permission",
+    ),
+    FindingDefinition(
+        "IC5704",
+        "error",
+        "configuration not found",
+        "the controller's ConfigMap does not exist, so it uses KServe's defaults",
+        "set the chart value configuration.create, or correct configNamespace",
+    ),
+    FindingDefinition(
+        "IC5705",
+        "info",
+        "installation not fully checked",
+        "could not check {aspect}: {reason}",
+        "ask a cluster administrator to run ingressctl check",
+    ),
+    FindingDefinition(
+        "IC5706",
+        "error",
+        "configured gateway not found",
+        "the configuration selects this for provider {provider}, but it does not exist",
+        "create it, set the chart value gatewayResource.create, or correct the ingress key of "
+        "inferenceservice-config",
+    ),
+    FindingDefinition(
+        "IC5707",
+        "warning",
+        "Envoy gateway not deployed",
+        "provider envoy is enabled, but the release has no gateway Deployment",
+        "set the chart value gateway.enabled, unless you run Envoy yourself",
+    ),
+    FindingDefinition(
+        "IC5708",
+        "warning",
+        "gateway has no external address",
+        "the LoadBalancer Service has no address, so clients outside the cluster cannot connect",
+        "wait for the load balancer, set the chart value gateway.service.type, or use kubectl -n "
+        "{namespace} port-forward service/{name}",
+    ),
+    FindingDefinition(
+        "IC5709",
+        "error",
+        "webhook without a Service",
+        "Service {service} does not exist, so the API server rejects the writes that this webhook"
+        " covers",
+        "delete the webhook configuration if it was left behind by an uninstall",
+    ),
+    FindingDefinition(
+        "IC5710",
+        "warning",
+        "KServe not running",
+        "the controller leaves the workloads to KServe, but KServe's controller is not running",
+        "install KServe, or upgrade with one of the chart's values files for clusters without it",
+    ),
+    FindingDefinition(
+        "IC5711",
+        "error",
+        "KServe also manages the workloads",
+        "the controller writes workloads while KServe's controller is running, so they overwrite "
+        "each other",
+        "stop KServe's controller, or upgrade with the chart's values/beside-kserve.yaml",
+    ),
+    FindingDefinition(
+        "IC5712",
+        "error",
+        "configured provider not enabled",
+        "the configuration selects provider {provider}, which the controller does not enable",
+        "add {provider} to the chart value providers",
+    ),
+    FindingDefinition(
+        "IC5713",
+        "error",
+        "no runtime installed",
+        "the model needs a runtime such as {runtime}, but the cluster has no ClusterServingRuntime",
+        "set the chart value runtimes.create, or create a ServingRuntime for the model format",
+    ),
+    FindingDefinition(
+        "IC5714",
+        "error",
+        "pod webhook not installed",
+        "no webhook mutates model pods, so they start without their {missing}",
+        "set the chart value webhook.enabled",
+    ),
+    FindingDefinition(
+        "IC5801",
+        "warning",
+        "host without a certificate",
+        "no certificate of gateway {gateway} covers {hosts}",
+        "add the names to a certificate, or change the domain template; a wildcard covers only "
+        "one label",
+    ),
+    FindingDefinition(
+        "IC5802",
+        "warning",
+        "unusable TLS Secret",
+        "the Secret cannot serve HTTPS: {text}",
+        "create it with kubectl create secret tls, or correct the reference to it",
+    ),
+    FindingDefinition(
+        "IC5803",
+        "warning",
+        "published URL is redirected",
+        "the published URL {url} only redirects to HTTPS, and many clients do not repeat a POST",
+        'set ingress.urlScheme to "https"',
+    ),
+)

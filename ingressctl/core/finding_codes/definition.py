@@ -1,0 +1,23 @@
+"""The type of a finding code's definition."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.core.outcome import Level
+
+
+@dataclass(frozen=True, slots=True)
+class FindingDefinition:
+    """The level and texts of a finding code.
+
+    `template` and `help` are format strings that take the finding's arguments. `reports` identifies
+    the upstream problem reports that the finding addresses.
+    """
+
+    code: str
+    level: Level
+    title: str
+    template: str
+    help: str = ""
+    reports: tuple[str, ...] = ()

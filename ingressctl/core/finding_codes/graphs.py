@@ -1,0 +1,46 @@
+"""Findings IC6xxx: InferenceGraphs."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC6001",
+        "warning",
+        "graph setting has no effect",
+        "{text}",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC6002",
+        "warning",
+        "step target unavailable",
+        "{text}",
+        "create the target or correct its name; the graph is not ready until then",
+    ),
+    FindingDefinition(
+        "IC6003",
+        "warning",
+        "step calls a public host of the cluster",
+        "the step calls {host}, a public host of this cluster, instead of using serviceName; the "
+        "request detours through the gateway or fails",
+        "replace serviceUrl with serviceName, set to the name of the InferenceService",
+        ("F75",),
+    ),
+    FindingDefinition(
+        "IC6004",
+        "warning",
+        "invalid initial scale",
+        "annotation {annotation} is dropped because Knative would reject the value {value!r}",
+        "use an integer; 0 requires allow-zero-initial-scale in config-autoscaler",
+        ("F115",),
+    ),
+    FindingDefinition(
+        "IC6005",
+        "warning",
+        "step calls a graph router instead of a model",
+        "{host} is the Service of {graph}, so the step reaches that graph's router, not a model",
+        "refer to the InferenceService with serviceName, or rename the graph",
+    ),
+)

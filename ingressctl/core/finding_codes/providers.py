@@ -1,0 +1,97 @@
+"""Findings IC4xxx: the limits of providers."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC4001",
+        "warning",
+        "feature not supported by the provider",
+        "provider {provider} cannot express {what}",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC4101",
+        "error",
+        "provider template failed",
+        "provider {provider}: {text}",
+        "fix the template; nothing is written for this object until then",
+    ),
+    FindingDefinition(
+        "IC4160",
+        "error",
+        "route exceeds a limit",
+        "{text}",
+        "change the spec or the ingress configuration to fit; existing routes are kept until then",
+    ),
+    FindingDefinition(
+        "IC4201",
+        "error",
+        "host served for another owner",
+        "host {host} is already served for {holder}; this object's rules for the host are skipped",
+        "rename one of the objects, or change its domain",
+    ),
+    FindingDefinition(
+        "IC4202",
+        "info",
+        "TLS Secret not available",
+        "{secret} is not available, so {hosts} can be served over HTTPS only with a gateway "
+        "certificate",
+        "create the Secret; the controller must watch its namespace (--gateway-tls-namespace), and "
+        "`up` needs it in the files",
+    ),
+    FindingDefinition(
+        "IC4301",
+        "warning",
+        "pathTemplate ignored",
+        "provider {provider} cannot strip a path prefix, so pathTemplate has no effect",
+        "use the gateway_api or istio provider",
+        ("F12",),
+    ),
+    FindingDefinition(
+        "IC4401",
+        "error",
+        "invalid TLS Secret",
+        "{secret} cannot be used: {text}",
+        "fix the Secret; until then Envoy keeps its last valid certificate",
+    ),
+    FindingDefinition(
+        "IC4402",
+        "warning",
+        "config-kourier setting ignored",
+        "{key} in config-kourier has no effect on the Envoy gateway",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC4501",
+        "warning",
+        "cluster-local host on a public gateway",
+        "config-istio has no local gateway, so the public gateways serve cluster-local host {host}",
+        "add a local gateway to config-istio, or turn on istio-skip-unbound-rules",
+    ),
+    FindingDefinition(
+        "IC4601",
+        "warning",
+        "host has another HTTPS listener",
+        "listener {listener} of the Gateway already has host {host}, so the certificate in "
+        "spec.tls is not used for it",
+        "remove that listener, or the host from spec.tls",
+    ),
+    FindingDefinition(
+        "IC4602",
+        "error",
+        "authorization without TLS",
+        "host {host} has an extension service but no certificate, so Contour rejects its HTTPProxy",
+        "add the host to spec.tls, or remove the extension-service annotation",
+    ),
+    FindingDefinition(
+        "IC4603",
+        "warning",
+        "redirect needs the standard ports",
+        "Gateway {gateway} does not listen on ports 80 and 443; a controller that cannot read "
+        "Gateways binds redirected routes to those ports, where they are not served",
+        "add listeners on ports 80 and 443, or turn the HTTPS redirect off",
+    ),
+)

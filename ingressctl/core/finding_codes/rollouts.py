@@ -1,0 +1,53 @@
+"""Findings IC7xxx: rollouts and risky changes."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC7101",
+        "info",
+        "reconciliation paused",
+        "{object} has the annotation ingressctl.dev/paused, so no changes are applied for it",
+        "remove the annotation to resume",
+    ),
+    FindingDefinition(
+        "IC7102",
+        "warning",
+        "field manager conflict",
+        "{manager} keeps changing {fields} of {object}; pausing writes to it for {seconds} s",
+        "stop the other manager from changing these fields, or annotate the object with "
+        "ingressctl.dev/paused",
+    ),
+    FindingDefinition(
+        "IC7103",
+        "warning",
+        "stored object differs from the applied one",
+        "the API server stored {object} with different values than were applied: {fields}",
+        "check for a mutating admission webhook that changes these fields",
+    ),
+    FindingDefinition(
+        "IC7104",
+        "error",
+        "write rejected",
+        "the API server rejected {object}: {text}",
+        "fix the reported problem; the write is retried automatically",
+    ),
+    FindingDefinition(
+        "IC7150",
+        "warning",
+        "mass change held",
+        "the controller in namespace {installation} is holding a change that would remove served "
+        "hosts from many services; the hosts are still served",
+        "revert the change, or approve it with: {command}",
+    ),
+    FindingDefinition(
+        "IC7201",
+        "warning",
+        "rollout plan ignored",
+        "the rollout plan has no effect, because another controller splits the traffic in {mode} "
+        "mode",
+        "use Standard mode, or Knative mode with --write routes,workloads",
+    ),
+)

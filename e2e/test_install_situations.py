@@ -11,6 +11,7 @@ from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.terminal import Terminal
+from ingressctl.api.kserve import configmaps
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 MODEL = """
@@ -59,6 +60,7 @@ def address(bed, pods):
 @pytest.fixture(scope="module")
 def shell(bed, pods):
     charts.require_helm()
+    charts.make_namespaces(bed)
     return Terminal(bed)
 
 
@@ -106,21 +108,17 @@ def test_on_a_gateway_api_implementation(bed, shell, install, address):
     )
 
 
-def test_beside_kserve(shell, install):
-    shell.run("kubectl create namespace kserve; kubectl create namespace knative-serving")
+def test_beside_kserve(bed, shell, install):
+    config = {"ingress": json.dumps(configmaps.KSERVE_DEFAULTS["ingress"])}
+    manifests.apply(bed, [manifests.build_config_map("kserve", "inferenceservice-config", config)])
     install("Beside KServe", "--set dryRun=false,webhook.enabled=true")
     codes = [finding["code"] for finding in shell.check()]
-    assert codes == ["IC5704", "IC5710"], "only KServe itself is missing"
+    assert codes == ["IC5706", "IC5710"], "only KServe and its Gateway are missing"
 
 
-def test_as_the_network_layer_of_knative(bed, shell, install):
-    bed.apply(
-        json.dumps(
-            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "knative-serving"}}
-        )
-    )
-    install("As Knative's network layer", "--set gateway.drain.delaySeconds=0")
-    manifests.expose(bed, charts.NAMESPACE, "ingressctl-gateway")
+def test_as_the_network_layer_of_knative(shell, install):
+    settings = "gateway.service.type=ClusterIP,gateway.drain.delaySeconds=0"
+    install("As Knative's network layer", f"--set {settings}")
     assert shell.check() == []
 
 

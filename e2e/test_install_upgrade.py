@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import subprocess
 import sys
@@ -10,26 +11,31 @@ import tomllib
 import pytest
 
 from e2e import charts, terminal
-from e2e.addons import chart, manifests
+from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.terminal import Terminal
 
-PARTS = (beds.CONTROLLERS,)
+PARTS = (beds.CRDS, beds.CONTROLLERS)
 HOST = "model-default.example.com"
 RELEASED = "5e5c837"
 VALUES = {
-    "providers": ["envoy"],
-    "provider": "envoy",
     "write": ["routes", "workloads"],
     "beside": "",
     "configuration": {"create": True},
     "knative": {"enabled": False},
-    "gateway": {"enabled": True},
     "image": {"tag": "released"},
 }
+ISTIO_GATEWAY = """
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata: {name: gateway, namespace: istio-system}
+spec:
+  selector: {istio: ingressgateway}
+  servers: [{port: {name: http, number: 80, protocol: HTTP}, hosts: ["*.example.com"]}]
+"""
 MODELS = """
 apiVersion: serving.kserve.io/v1alpha1
 kind: ClusterServingRuntime
@@ -73,20 +79,33 @@ def images(released):
 
 
 @pytest.fixture(scope="module")
-def shell(bed, pods, released):
+def shell(bed, pods):
     charts.require_helm()
     shell = Terminal(bed)
     (shell.folder / "values.json").write_text(json.dumps(VALUES))
-    shell.run(f"""
-        kubectl apply --server-side -f {released}/crds/
-        kubectl create namespace kserve
-        helm install ingressctl {released}/templates/chart -n ingressctl \\
-            --create-namespace -f values.json
-    """)
-    wait_for_release(bed)
-    bed.apply(MODELS)
-    shell.run("kubectl wait isvc/model --for=condition=Ready --timeout=2m")
+    shell.run("kubectl create namespace kserve")
     return shell
+
+
+@pytest.fixture
+def install_released(bed, shell, released):
+    """Provide a function that installs the released chart and a model."""
+
+    def install(settings):
+        shell.run(f"""
+            kubectl apply --server-side --force-conflicts -f {released}/crds/
+            helm install ingressctl {released}/templates/chart -n ingressctl --create-namespace \\
+                -f values.json --set '{settings}'
+        """)
+        wait_for_release(bed)
+        bed.apply(MODELS)
+        shell.run("kubectl wait isvc/model --for=condition=Ready --timeout=2m")
+
+    yield install
+    shell.run("""
+        kubectl delete isvc/model --cascade=foreground
+        helm uninstall ingressctl -n ingressctl
+    """)
 
 
 def wait_for_release(bed):
@@ -114,24 +133,56 @@ def list_model_pods(bed):
     return bed.kubectl("get", "pods", f"-o=jsonpath={{range .items[*]}}{fields};{{end}}")
 
 
-def test_upgrade_and_rollback_under_load(bed, shell):
-    address = manifests.expose(bed, charts.NAMESPACE, "ingressctl-gateway")
+@contextlib.contextmanager
+def expect_no_disruption(bed, shell, address, *, keep_alive=True):
+    """Send requests during the block, and fail if one fails or a model pod restarts."""
     shell.run(f"curl -fsS -m2 --retry 20 --retry-all-errors -H Host:{HOST} {address}")
     before = list_model_pods(bed)
-    traffic = Traffic(address, HOST, ["v1"])
-    upgrade, _ = terminal.read_commands("Upgrade and uninstall")
+    traffic = Traffic(address, HOST, ["v1"], keep_alive=keep_alive)
     with BackgroundLoop() as loop:
         loop.run(traffic.start())
-        shell.run(f"kubectl apply --server-side -f crds/\n{upgrade}")
-        wait_for_release(bed)
-        wait_for_new_leader(bed)
-        chart.check_controllers(bed)
-        codes = [finding["code"] for finding in shell.check()]
-        assert codes == ["IC5714"], "only the pod webhook, which stays off, is missing"
-        shell.run("helm rollback ingressctl -n ingressctl")
-        wait_for_release(bed)
-        wait_for_new_leader(bed)
-        loop.run(traffic.stop())
+        try:
+            yield
+            wait_for_release(bed)
+            wait_for_new_leader(bed)
+        finally:
+            loop.run(traffic.stop())
     assert not traffic.failures, "\n".join(map(str, traffic.failures[:20]))
-    assert traffic.answered > 1000
+    assert traffic.answered > 500
     assert list_model_pods(bed) == before
+
+
+def upgrade(shell):
+    shell.run("kubectl apply --server-side --force-conflicts -f crds/")
+    shell.run(terminal.read_commands("Upgrade and uninstall")[0])
+
+
+def test_with_the_envoy_gateway(bed, shell, install_released):
+    install_released("providers={envoy},provider=envoy,gateway.enabled=true")
+    address = manifests.expose(bed, charts.NAMESPACE, "ingressctl-gateway")
+    # The released gateway pods exit without closing keep-alive connections first.
+    with expect_no_disruption(bed, shell, address, keep_alive=False):
+        upgrade(shell)
+    chart.check_controllers(bed)
+    codes = [finding["code"] for finding in shell.check()]
+    assert codes == ["IC5714"], "only the pod webhook, which stays off, is missing"
+    with expect_no_disruption(bed, shell, address):
+        shell.run("helm rollback ingressctl -n ingressctl")
+
+
+@pytest.mark.soak
+def test_on_istio_while_enabling_the_webhooks(bed, shell, install_released):
+    address = istio.install(bed)
+    bed.apply(ISTIO_GATEWAY)
+    install_released("providers={istio},provider=istio")
+    with expect_no_disruption(bed, shell, address):
+        upgrade(shell)
+        wait_for_release(bed)
+        shell.run(
+            "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values "
+            "--set webhook.enabled=true"
+        )
+    chart.check_controllers(bed)
+    assert shell.check() == []
+    with expect_no_disruption(bed, shell, address):
+        shell.run("helm rollback ingressctl 1 -n ingressctl")

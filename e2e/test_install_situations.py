@@ -45,7 +45,9 @@ kinds: [{group: gateway.example.org, kind: Proxy, version: v1}]
     "proxy.yaml.j2": """
 apiVersion: gateway.example.org/v1
 kind: Proxy
-metadata: {name: "{{ route.name }}-{{ group.index }}-{{ host.index }}"}
+metadata:
+  name: "{{ route.name }}-{{ group.index }}-{{ host.index }}"
+  namespace: "{{ route.namespace }}"
 spec: {host: "{{ host.name }}"}
 """,
     "read.yaml.j2": "",

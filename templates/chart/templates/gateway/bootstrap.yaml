@@ -43,6 +43,11 @@ data:
         transport_api_version: V3
         grpc_services: [{envoy_grpc: {cluster_name: xds}}]
     deferred_stat_options: {enable_deferred_creation_stats: true}
+    {{- if has "kourier" .Values.knative.ingressClasses }}
+    # Collect statistics only when scraped. With thousands of hosts, doing so every five seconds
+    # delays route changes.
+    stats_flush_on_admin: true
+    {{- end }}
     dynamic_resources:
       ads_config:
         api_type: DELTA_GRPC

@@ -13,8 +13,8 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context, installation_reader, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
-from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source.installation import Installation
 from ingressctl.core.world import World
 from ingressctl.plan import kinds
 from ingressctl.plan.checks import finding_report, runner

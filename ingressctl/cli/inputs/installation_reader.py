@@ -10,9 +10,9 @@ from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.installation import Access, Installation, InstalledController
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.installation import Access, Installation, InstalledController
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kinds
 from ingressctl.plan.installation import access, controllers

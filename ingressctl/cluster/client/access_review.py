@@ -9,7 +9,7 @@ from typing import Any
 from ingressctl.cluster.client.api_errors import FORBIDDEN, ApiStatusError
 from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions
 from ingressctl.cluster.client.rest import RestClient, TransportError
-from ingressctl.core.installation import Access
+from ingressctl.core.source.installation import Access
 
 PATH = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
 BATCH_SIZE = 16

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Fault, Finding, Outcome
 from ingressctl.core.ports import Emission
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.installation import Installation
 from ingressctl.core.table import Table
 from ingressctl.core.world import Kind, Reads, World
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.installation import (
+from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.core.source.installation import (
     Access,
     Installation,
     InstalledController,
     list_selected_labels,
 )
-from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
-from ingressctl.core.outcome import Finding
-from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds, rbac

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.core.installation import Access, InstalledController
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.installation import Access, InstalledController
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.plan import rbac
 

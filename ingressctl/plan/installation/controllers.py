@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import get_args
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.installation import InstalledController
 from ingressctl.core.settings import Part, Settings
+from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import Feature
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import rbac

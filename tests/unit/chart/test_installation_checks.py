@@ -10,9 +10,9 @@ import pytest
 
 from ingressctl.cli import plugins
 from ingressctl.core import findings
-from ingressctl.core.installation import Access, Installation
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.installation import Access, Installation
 from ingressctl.core.world import World
 from ingressctl.plan import kinds, rbac
 from ingressctl.plan.checks import runner

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.refs import Ref
-from ingressctl.core.installation import Installation
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext, ResultView, SimulationView
+from ingressctl.core.source.installation import Installation
 from ingressctl.core.world import Reads, World
 from ingressctl.sources.kserve.common import configuration
 

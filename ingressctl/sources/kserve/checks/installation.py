@@ -9,10 +9,14 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import ports
-from ingressctl.core.installation import Installation, InstalledController, list_selected_labels
 from ingressctl.core.kinds import CONFIG_MAP, INGRESS_CLASS
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.core.source.installation import (
+    Installation,
+    InstalledController,
+    list_selected_labels,
+)
 from ingressctl.core.source.permissions import WORKLOADS, WRITES
 from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.kserve.checks.context import KServeContext

@@ -1,0 +1,69 @@
+"""What `check` learns about the ingressctl installation in a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.source.permissions import Feature
+
+
+class Access(NamedTuple):
+    """A request to authorize. An empty `namespace` or `name` means all."""
+
+    verb: str
+    group: str
+    resource: str
+    namespace: str = ""
+    name: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class InstalledController:
+    """A controller Deployment, and the flags that it runs with."""
+
+    ref: Ref
+    service_account: str
+    features: frozenset[Feature]
+    providers: tuple[str, ...]
+    provider: str = ""
+    """The value of --provider, or "" if the configuration selects one."""
+    config_namespace: str = ""
+    namespaces: tuple[str, ...] = ()
+    """The watched namespaces. Empty means all."""
+    tls_namespaces: tuple[str, ...] = ()
+    reads_cluster_scoped: bool = True
+    beside_kserve: bool = False
+    controllers: tuple[str, ...] = ()
+    """The entries of --controllers, in lower case."""
+    has_guard: bool = False
+
+    def is_enabled(self, controller: str) -> bool:
+        """Return whether --controllers leaves a controller on."""
+        included = [name for name in self.controllers if not name.startswith("-")]
+        return f"-{controller}" not in self.controllers and (controller in included or not included)
+
+
+@dataclass(frozen=True, slots=True)
+class Installation:
+    """The controllers in a cluster, and facts about them that are not in the snapshot."""
+
+    controllers: tuple[InstalledController, ...] = ()
+    denied: Mapping[Ref, tuple[Access, ...]] = field(default_factory=dict)
+    """The requests that each controller needs but may not make."""
+    webhook_configurations: tuple[Raw, ...] | None = None
+    """The mutating and validating webhook configurations, or None if they were not read."""
+    has_read_config: bool = True
+    """Whether the user may read ConfigMaps, so that a missing one really does not exist."""
+    unchecked: Mapping[str, str] = field(default_factory=dict)
+    """The aspects that could not be checked, each with the reason."""
+
+
+def list_selected_labels(webhook: Raw) -> tuple[str, ...]:
+    """Return the labels that an object must have for a webhook to be called."""
+    selector = webhook.get("objectSelector") or {}
+    terms = selector.get("matchExpressions") or ()
+    required = (term["key"] for term in terms if term.get("operator") in ("Exists", "In"))
+    return (*(selector.get("matchLabels") or ()), *required)

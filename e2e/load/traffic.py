@@ -54,6 +54,7 @@ class Traffic:
         self._address = address
         self._rate = rate
         self._backend_host = backend_host
+        self._keep_alive = keep_alive
         self._began = time.monotonic()
         self._in_flight: set[asyncio.Task[None]] = set()
 

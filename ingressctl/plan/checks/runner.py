@@ -9,10 +9,10 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.installation import Installation
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import Check, CheckContext
+from ingressctl.core.source.installation import Installation
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import (

@@ -55,7 +55,8 @@ class Benchmark:
             await self._apply_load("envoy", ingresses, port)
             self._divide("speedup", "istio_p50_ms", "envoy_p50_ms")
             if larger:
-                await self._create_backends(range(size, larger))
+                # The envoy provider ignores cluster IPs, whose allocation would take minutes.
+                await self._create_backends(range(size, larger), clusterIP="None")
                 await ingresses.grow(larger)
                 await self._measure("larger", ingresses, port)
                 self._divide("growth", "larger_p50_ms", "envoy_p50_ms")
@@ -68,9 +69,9 @@ class Benchmark:
             await self._apply_load("istio", ingresses, port)
         await ingresses.delete()
 
-    async def _create_backends(self, numbers: range) -> None:
+    async def _create_backends(self, numbers: range, **spec: str) -> None:
         log_progress(f"creating the Services of {len(numbers)} KIngresses")
-        backends = (obj for number in numbers for obj in objects.build_backends(number))
+        backends = (obj for number in numbers for obj in objects.build_backends(number, **spec))
         await cluster.run_concurrently(cluster.create(self._api, obj) for obj in backends)
 
     async def _measure(self, name: str, ingresses: Ingresses, port: int) -> None:

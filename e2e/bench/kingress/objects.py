@@ -56,20 +56,27 @@ def build_ingress(number: int, ingress_class: str, percents: Mapping[int, int]) 
     }
 
 
-def build_backends(number: int) -> Iterator[Object]:
+def build_backends(number: int, **spec: str) -> Iterator[Object]:
     """Yield a Service with one endpoint for each revision."""
     for revision in REVISIONS:
         name = get_revision(number, revision)
-        yield from build_service(cluster.get_namespace(number), name, {80: BACKEND_PORT})
+        yield from build_service(cluster.get_namespace(number), name, {80: BACKEND_PORT}, **spec)
 
 
-def build_service(namespace: str, name: str, targets: Mapping[int, int]) -> Iterator[Object]:
+def build_service(
+    namespace: str, name: str, targets: Mapping[int, int], **spec: str
+) -> Iterator[Object]:
     """Yield a Service whose ports lead to `ADDRESS`, and its EndpointSlice."""
     metadata = {"name": name, "namespace": namespace}
     ports = [
         {"name": f"http-{port}", "port": port, "targetPort": to} for port, to in targets.items()
     ]
-    yield {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": {"ports": ports}}
+    yield {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": metadata,
+        "spec": {"ports": ports, **spec},
+    }
     yield {
         "apiVersion": "discovery.k8s.io/v1",
         "kind": "EndpointSlice",

@@ -31,7 +31,11 @@ OPTIONAL: Mapping[Kind, str] = {kind: one.feature for kind, one in BY_KIND.items
 RESOURCES = tuple(
     dict.fromkeys(item for source in SOURCES for item in (source.resource, *source.related))
 )
-ADMISSION = {kind: admit for source in SOURCES for kind, admit in source.admission.items()}
+ADMISSION = {
+    kind: admit
+    for source in SOURCES
+    for kind, admit in (*source.admission.items(), *source.simulated_admission.items())
+}
 POD_MUTATORS = tuple(source.pod_mutator for source in SOURCES if source.pod_mutator)
 CACHE_TRANSFORMS = {
     kind: transform for source in SOURCES for kind, transform in source.cache_transforms.items()

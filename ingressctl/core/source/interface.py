@@ -74,6 +74,8 @@ class Source:
 
     admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission for `resource` and the related kinds."""
+    simulated_admission: Mapping[Kind, Admit] = field(default_factory=dict)
+    """Admission that another project's webhook performs in a cluster. It is never registered."""
     find_spec_errors: Callable[[Raw, Reads], Iterable[Refusal]] | None = None
     """Returns the errors for which `reconcile` rejects an object, so the webhook can deny it."""
     pod_mutator: PodMutator | None = None

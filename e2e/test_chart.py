@@ -97,7 +97,7 @@ def test_the_runtimes_pass_check(tmp_path: Path) -> None:
         kept.append({**kind, "metadata": {"name": name, "namespace": "team-a"}, "spec": spec})
     (tmp_path / "all.yaml").write_text(yaml.safe_dump_all(kept))
     flags = ("-f", tmp_path, "--against=none", "--write=routes,workloads", "--fail-on=warning")
-    done = cli_runner.run("preview", *flags, "-o=yaml", "--exit-zero")
+    done = cli_runner.run("preview", *flags, "-oyaml", "--exit-zero")
     for server in ("sklearnserver", "xgbserver", "huggingfaceserver"):
         assert f"image: kserve/{server}:" in done.out
     assert cli_runner.run("check", *flags).code == 0

@@ -137,5 +137,5 @@ def test_a_template_provider_for_a_new_kind(bed, shell, install):
     install("On Istio", "-f provider.json")
     bed.apply(MODEL)
     shell.run("kubectl wait isvc/iris --for=condition=Ready --timeout=2m")
-    hosts = bed.kubectl("get", "proxies", "-o=jsonpath={.items[*].spec.host}")
+    hosts = bed.kubectl("get", "proxies.gateway.example.org", "-o=jsonpath={.items[*].spec.host}")
     assert "iris-default.example.com" in hosts.split()

@@ -160,6 +160,8 @@ class Simulation:
     steps: tuple[ReconcileResult, ...]
     passes: int
     start: World
+    now: datetime | None = None
+    """The time of the simulation, if one ran."""
 
 
 def run(
@@ -183,8 +185,8 @@ def run(
             pending, world, settings, now=now, sources=sources, steps=steps, providers=providers
         )
         if world is before:
-            return Simulation(world, tuple(steps.values()), number, start)
-    return Simulation(world, tuple(steps.values()), passes, start)
+            return Simulation(world, tuple(steps.values()), number, start, now)
+    return Simulation(world, tuple(steps.values()), passes, start, now)
 
 
 def run_one_pass(

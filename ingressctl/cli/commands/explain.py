@@ -25,7 +25,7 @@ from ingressctl.core.table import Request, Table
 from ingressctl.core.world import World
 from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
-from ingressctl.plan.explain import graph_resolver, no_route_hints, tracer
+from ingressctl.plan.explain import certificate_checks, graph_resolver, no_route_hints, tracer
 from ingressctl.plan.routing import cluster_dns, effective_state
 from ingressctl.plan.simulate import dry_run
 
@@ -202,7 +202,7 @@ def _trace(
     context: CommandContext,
     extra_tables: tuple[Table, ...],
 ) -> tracer.Explanation:
-    """Trace the request, adding hints if no gateway serves its host."""
+    """Trace the request, adding certificate findings, or hints if no gateway serves its host."""
     try:
         explanation = tracer.explain(
             request,
@@ -215,7 +215,10 @@ def _trace(
     except tracer.UnknownEntry as error:
         raise CommandError.of(f"--via: {error}", "choose one of them, or omit --via") from None
     if not explanation.missed:
-        return explanation
+        found = certificate_checks.check(
+            explanation, world, context.settings, now=context.now, providers=context.providers
+        )
+        return replace(explanation, findings=(*explanation.findings, *found))
     hints = no_route_hints.build_hints(
         request, context.overlay, context.settings, now=context.now, providers=context.providers
     )

@@ -58,6 +58,7 @@ def command(
     state. The cluster is never modified. Each input object is listed with the objects generated
     from it. A change caused by a compatibility switch is labeled with that switch.
     -o traffic reports the effect on requests instead, and -o html draws it on a route map.
+    Files are optional with --set.
 
     Exits with 1 if anything would change or a finding reaches the --fail-on level, and with 2 if
     an object is rejected or fails to reconcile.
@@ -70,10 +71,9 @@ def command(
     """
     with diagnostics.handle_errors(output_flags) as printer:
         with Progress("Reading manifests", quiet=printer.quiet) as progress:
-            context = command_context.build(
-                input_flags, reconcile_flags, provider_flags, base, printer, whole=prune
+            context = _load(
+                input_flags, reconcile_flags, provider_flags, base, printer, prune=prune
             )
-            context = pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
             progress.step = f"Reconciling {len(context.overlay.inputs):,} objects"
             result = builder.build_preview(
                 context.overlay,
@@ -127,6 +127,31 @@ def command(
             findings=findings,
             exit_flags=exit_flags,
         )
+
+
+def _load(
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    printer: console.Printer,
+    *,
+    prune: bool,
+) -> command_context.CommandContext:
+    """Load the change. --set alone is a change, but --prune needs files to compare with."""
+    need_files = prune or not reconcile_flags.set
+    context = command_context.build(
+        input_flags,
+        reconcile_flags,
+        provider_flags,
+        base,
+        printer,
+        need_files=need_files,
+        whole=prune,
+    )
+    if not (input_flags.filename or input_flags.kustomize):
+        return context
+    return pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
 
 
 def _is_about_defaults(finding: Finding, context: command_context.CommandContext) -> bool:

@@ -300,7 +300,9 @@ def _suggest_next_step(node: OwnerNode) -> str:
         if node.state.reason in ("CrashLoopBackOff", "Error", "OOMKilled"):
             return f"kubectl -n {ref.namespace} logs {ref.name} --all-containers --previous"
         return f"kubectl -n {ref.namespace} describe pod {ref.name}"
-    if node.obj is None or node.state == ready_state.NO_STATUS:
+    if node.obj is None:
+        return "the ingressctl controller creates it; run ingressctl check and read its logs"
+    if node.state == ready_state.NO_STATUS:
         kind_name = display_kind(ref.group, ref.kind)
         return f"check that the {kind_name} controller is running and read its logs"
     if ref.kind in ("Deployment", "ReplicaSet", "Revision"):

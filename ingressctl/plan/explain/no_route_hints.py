@@ -1,7 +1,7 @@
 """Suggest why no route matches a request, and list similar hosts.
 
 A trace reconciles only the services relevant to the request. This module runs after a miss and
-reconciles all services in the input.
+reconciles all services in the input, and the stored ones that the host resembles.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from ingressctl.api.kserve.inferenceservices import (
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding, Origin
+from ingressctl.core.passes import tenancy
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
@@ -55,7 +56,9 @@ def build_hints(
     providers: Mapping[str, Provider],
 ) -> tuple[str, ...]:
     """Return hints for an unmatched request, most specific first."""
-    simulation = _simulate_inputs(overlaid, settings, now, providers)
+    simulation = _simulate_candidates(request, overlaid, settings, now, providers)
+    if denied := tuple(_explain_denied_host(request, simulation)):
+        return denied
     waiting = tuple(
         _explain_unrouted_services(request, simulation, registry.list_routing_kinds(providers))
     )
@@ -76,12 +79,27 @@ def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:
         yield f"{count} served, but none is similar; run ingressctl get routes to list them"
 
 
-def _simulate_inputs(
-    overlaid: Overlay, settings: Settings, now: datetime, providers: Mapping[str, Provider]
+def _explain_denied_host(request: Request, simulation: engine.Simulation) -> Iterator[str]:
+    """Name the objects that would serve the host if a tenant policy allowed it."""
+    for result in simulation.steps:
+        for item in result.findings:
+            if item.code == tenancy.CODE and dict(item.args)["host"] == request.bare_host:
+                message = findings.format_message(item)
+                yield f"ingress.tenants keeps this host from {result.ref}: {message}"
+
+
+def _simulate_candidates(
+    request: Request,
+    overlaid: Overlay,
+    settings: Settings,
+    now: datetime,
+    providers: Mapping[str, Provider],
 ) -> engine.Simulation:
-    """Reconcile all input objects, or none if there are too many."""
+    """Reconcile the inputs and the objects that the host resembles, unless there are too many."""
     applied, _ = dry_run.apply(overlaid, settings)
-    only = frozenset(item.ref for item in applied.inputs)
+    stored = (ref_of(obj) for kind in engine.SOURCES for obj in applied.world.list(kind))
+    similar = (ref for ref in stored if _is_likely_host(request.bare_host, ref))
+    only = frozenset((*(item.ref for item in applied.inputs), *similar))
     if len(only) > MAX_SERVICES:
         only = frozenset()
     return engine.run(applied.world, settings, now=now, providers=providers, only=only)

@@ -263,7 +263,8 @@ def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect
             yield "weight", _format_shift(dict(old.backends), dict(new.backends))
         else:
             yield "backend", f"{format_shares(old.backends)} -> {format_shares(new.backends)}"
-    if old.timeout != new.timeout:
+    # A response from the gateway itself, such as a redirect, has no timeout.
+    if old.timeout != new.timeout and not (old.rule.status or new.rule.status):
         yield "timeout", f"{_format_timeout(old.timeout)} -> {_format_timeout(new.timeout)}"
     if old.paths and new.paths and old.paths != new.paths:
         yield "rewrite", f"{', '.join(old.paths)} -> {', '.join(new.paths)}"

@@ -1,0 +1,51 @@
+"""Report why an HTTPS request would fail its handshake before it reaches the traced route."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.outcome import Finding
+from ingressctl.core.ports import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.table import Hop
+from ingressctl.core.world import World
+from ingressctl.plan.checks import certificates, runner
+from ingressctl.plan.describe import owner_chain
+from ingressctl.plan.explain.model import Explanation
+from ingressctl.plan.simulate import engine
+
+UNCOVERED_HOSTS_CODE = "IC5801"
+
+
+def check(
+    explanation: Explanation,
+    world: World,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> Iterator[Finding]:
+    """Run the certificate check for the owners of the matched rules, and for this host only."""
+    if explanation.request.scheme != "https" or explanation.private:
+        return
+    if not (owners := frozenset(_iter_owners(explanation, world))):
+        return
+    simulation = engine.run(world, settings, now=now, providers=providers, only=owners)
+    context = runner.build_context(simulation, base=world, settings=settings)
+    host = explanation.request.bare_host
+    for finding in certificates.check(context):
+        args = dict(finding.args)
+        if finding.code != UNCOVERED_HOSTS_CODE:
+            yield finding
+        elif host in str(args["hosts"]).split(", "):
+            yield Finding.of(finding.code, *finding.refs, gateway=args["gateway"], hosts=host)
+
+
+def _iter_owners(explanation: Explanation, world: World) -> Iterator[Ref]:
+    for attempt in explanation.attempts:
+        if isinstance(attempt.answer, Hop) and (obj := world.get(attempt.answer.rule.source)):
+            owner = ref_of(owner_chain.find_root(obj, world))
+            if owner[:2] in engine.SOURCES:
+                yield owner

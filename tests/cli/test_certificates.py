@@ -105,6 +105,25 @@ def test_a_plain_gateway_is_reported_only_if_it_redirects(check):
     assert ["no certificate" in messages[0], "only redirects" in messages[1]] == [True, True]
 
 
+@pytest.mark.parametrize("provider", GATEWAYS)
+def test_an_expired_certificate_is_reported_before_any_service_exists(check, provider):
+    expired = CA.issue_secret("kserve", "tls", "*.example.com", days=-2)
+    (message,) = check([*GATEWAYS[provider], expired], provider)
+    assert "its certificate expired on 20" in message
+
+
+def test_a_secret_annotation_with_a_namespace_is_reported(check):
+    model = annotate(service(), {"serving.kserve.io/ingress-tls-secret": "kserve/tls"})
+    (message,) = check([config(), model], "envoy")
+    assert message.endswith("'kserve/tls' is not the name of a Secret in namespace team-a")
+
+
+def test_a_missing_gateway_secret_is_reported_before_any_service_exists(api, tmp_path):
+    api.objects += GATEWAYS["envoy"]
+    flags = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), "--provider", "envoy")
+    assert list_messages(*flags) == ["the Secret cannot serve HTTPS: it does not exist"]
+
+
 def test_only_referenced_secrets_are_read_from_a_cluster(api, tmp_path):
     flags = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), "--provider", "gateway_api")
     api.objects += [*GATEWAYS["gateway_api"], TAGGED, runtime()]

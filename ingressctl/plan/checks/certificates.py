@@ -9,9 +9,19 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 
+from ingressctl.api import dns
 from ingressctl.api.formats import certificates
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
+from ingressctl.api.refs import (
+    Kind,
+    Raw,
+    Ref,
+    annotations_of,
+    format_annotation_path,
+    labels_of,
+    ref_of,
+)
 from ingressctl.core import knative_hosts, naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
 from ingressctl.core.model import Entry, Route
@@ -27,12 +37,22 @@ CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
-    """Report hosts without a certificate, and the unusable Secrets of the others."""
+    """Report hosts without a certificate, and unusable Secrets even if no route needs them yet."""
     coverage = _Coverage(context)
     for owner, result in context.steps.items():
         for gateway, hosts in coverage.find_uncovered(result.outcome).items():
             yield Finding.of("IC5801", owner, gateway=gateway, hosts=", ".join(hosts))
+        yield from _check_annotation(owner, context.world.get(owner) or {})
+    for secret in tls_listeners.iter_configured_secrets(context.world, context.settings):
+        coverage.get_names(secret)
     yield from coverage.secret_findings
+
+
+def _check_annotation(owner: Ref, obj: Raw) -> Iterator[Finding]:
+    name = annotations_of(obj).get(TLS_ANNOTATION)
+    if name and dns.subdomain_fault(name):
+        text = f"{name[:100]!r} is not the name of a Secret in namespace {owner.namespace}"
+        yield Finding.of("IC5802", owner, path=format_annotation_path(TLS_ANNOTATION), text=text)
 
 
 class _Coverage:
@@ -87,10 +107,14 @@ class _Coverage:
         )
 
     def _may_cover(self, secret: Ref, host: str) -> bool:
+        names = self.get_names(secret)
+        return names is None or certificates.is_covered(host, names)
+
+    def get_names(self, secret: Ref) -> tuple[str, ...] | None:
+        """Return a Secret's names. The first call records a finding if it is unusable."""
         if secret not in self._names:
             self._names[secret] = self._read_names(secret)
-        names = self._names[secret]
-        return names is None or certificates.is_covered(host, names)
+        return self._names[secret]
 
     def _read_names(self, ref: Ref) -> tuple[str, ...] | None:
         """Return the names in a certificate, or None if they are unknown."""
@@ -102,10 +126,15 @@ class _Coverage:
                 self.secret_findings.append(Finding.of("IC5802", ref, text="it does not exist"))
             return None
         try:
-            return certificates.parse_secret(secret).dns_names
+            certificate = certificates.parse_secret(secret)
         except certificates.CertificateError as error:
             self.secret_findings.append(Finding.of("IC5802", ref, text=str(error)))
             return None
+        now = self._context.simulation.now
+        if now and certificate.not_after < now:
+            text = f"its certificate expired on {certificate.not_after:%Y-%m-%d}"
+            self.secret_findings.append(Finding.of("IC5802", ref, text=text))
+        return certificate.dns_names
 
     @cached_property
     def _requested_names(self) -> Mapping[Ref, tuple[str, ...]]:

@@ -36,6 +36,19 @@ def list_gateway_certificates(world: World, settings: Settings) -> tuple[Ref, ..
     return tuple(Ref(*SECRET, *name.split("/")) for name in names)
 
 
+def iter_configured_secrets(world: World, settings: Settings) -> Iterator[Ref]:
+    """Yield the Secrets of the gateways that the ingress settings select."""
+    yield from list_gateway_certificates(world, settings)
+    ingress = _load_ingress(world, settings)
+    for kind, names in (
+        (ISTIO_GATEWAY, ingress.gateways),
+        (GATEWAY, [ingress.kserveIngressGateway]),
+    ):
+        for namespace, _, name in (item.rpartition("/") for item in names):
+            if gateway := world.get(Ref(*kind, namespace, name)):
+                yield from (ref for item in list_listeners(gateway, world) for ref in item.secrets)
+
+
 def list_referenced_secrets(world: World, settings: Settings) -> set[Ref]:
     """Return the TLS Secrets of all gateways and routes."""
     found = set(list_gateway_certificates(world, settings))

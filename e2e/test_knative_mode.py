@@ -14,6 +14,7 @@ from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE, get_local_host, get_public_host
 from e2e.sdk.client import Sdk
+from tests.apiserver.builders import get_condition_status
 
 
 @pytest.fixture(scope="module", params=[network_layers.ISTIO, network_layers.ENVOY], ids=str)
@@ -68,7 +69,8 @@ def deploy(bed, name, version, percents, **predictor):
 
     def find_ready():
         service = client.get(bed, "inferenceservice", name)
-        if not client.is_ready(service):
+        # As in KServe, observedGeneration is the Knative Service's, so it cannot be compared.
+        if get_condition_status(service, "Ready") != "True":
             return None
         targets = service["status"]["components"]["predictor"].get("traffic", ())
         split = {item["revisionName"]: item["percent"] for item in targets if item.get("percent")}

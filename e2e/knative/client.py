@@ -16,6 +16,7 @@ from e2e.knative.network_layers import DOMAIN
 from e2e.load.traffic import Traffic
 from e2e.pods import objects
 from e2e.pods.runtime import PodRuntime
+from tests.apiserver.builders import get_condition_status
 
 NAMESPACE = "team-a"
 SECONDS = 120
@@ -57,10 +58,8 @@ def wait_until(description: str, condition: Callable[[], poll.Value]) -> poll.Va
 
 def is_ready(obj: dict[str, Any]) -> bool:
     """Return whether an object is Ready for its current generation."""
-    status = obj.get("status", {})
-    conditions = {item["type"]: item["status"] for item in status.get("conditions", ())}
-    is_current = status.get("observedGeneration") == obj["metadata"]["generation"]
-    return is_current and conditions.get("Ready") == "True"
+    is_current = obj.get("status", {}).get("observedGeneration") == obj["metadata"]["generation"]
+    return is_current and get_condition_status(obj, "Ready") == "True"
 
 
 def wait_for_zero_pods(bed: Bed, revision: str) -> None:

@@ -16,6 +16,7 @@ from ingressctl.api.knative.autoscaler_config import (
     MIN_WINDOW_SECONDS,
     AutoscalerConfig,
 )
+from ingressctl.api.kserve.inferenceservices import Component
 
 PREFIX = "autoscaling.knative.dev/"
 CONCURRENCY = "concurrency"
@@ -80,6 +81,17 @@ class Annotations:
         except ValueError:
             return default
         return value if math.isfinite(value) else default
+
+
+def build_annotations(component: Component) -> dict[str, str]:
+    """Return annotations for a component's scaling fields that are set, and always min-scale."""
+    scale: dict[str, object] = {
+        "target": component.scaleTarget,
+        "metric": component.scaleMetric,
+        "min-scale": 1 if component.minReplicas is None else component.minReplicas,
+        "max-scale": component.maxReplicas or None,
+    }
+    return {PREFIX + name: str(value) for name, value in scale.items() if value is not None}
 
 
 def validate(values: Mapping[str, str], config: AutoscalerConfig) -> list[AnnotationViolation]:

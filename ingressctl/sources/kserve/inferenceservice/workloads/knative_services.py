@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.knative import autoscaling
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY, Component
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common import metadata
@@ -65,15 +65,4 @@ def _build_template_annotations(workload: Workload, typed: Component) -> dict[st
         key: text for key, text in workload.annotations.items() if key not in SERVICE_ANNOTATIONS
     }
     own.setdefault(f"{AUTOSCALING}class", DEFAULT_CLASS)
-    return {**own, **_build_scaling_annotations(typed)}
-
-
-def _build_scaling_annotations(typed: Component) -> Mapping[str, str]:
-    """Return annotations for the scaling fields that are set, and always min-scale."""
-    scale: dict[str, object] = {
-        "target": typed.scaleTarget,
-        "metric": typed.scaleMetric,
-        "min-scale": 1 if typed.minReplicas is None else typed.minReplicas,
-        "max-scale": typed.maxReplicas or None,
-    }
-    return {f"{AUTOSCALING}{key}": str(value) for key, value in scale.items() if value is not None}
+    return {**own, **autoscaling.build_annotations(typed)}

@@ -1,0 +1,1 @@
+"""The autoscaler: settings, load measurement and the scaling decision, without I/O."""

@@ -1,0 +1,151 @@
+"""Decide how many replicas a revision needs, with the algorithm of Knative's autoscaler.
+
+`recommend` derives a size from the load, and `apply_bounds` limits it. Both are pure.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from ingressctl.core.autoscaling.load import Load
+from ingressctl.core.autoscaling.spec import ScalingSpec
+
+TICK_SECONDS = 2
+"""The interval between decisions. The rate limits apply per decision."""
+
+_MAX_INT32 = 2**31 - 1
+
+
+class Decision(NamedTuple):
+    """A number of replicas and why it was chosen."""
+
+    replicas: int
+    reason: str
+
+    def override(self, replicas: int, cause: str) -> Decision:
+        """Return another number, and add the cause to the reason if the number differs."""
+        return self if replicas == self.replicas else Decision(replicas, f"{self.reason}; {cause}")
+
+
+@dataclass(frozen=True, slots=True)
+class History:
+    """What a recommendation needs to know about earlier ones."""
+
+    last_panic: float | None = None
+    """When the load last exceeded the panic threshold. None outside panic mode."""
+
+    panic_replicas: int = 0
+    peaks: tuple[tuple[int, int], ...] = ()
+    """The ticks and sizes within the scale-down delay that no later size has reached."""
+
+    @classmethod
+    def start(cls, ready: int, now: float) -> History:
+        """Start in panic mode if several replicas run, so that a restart removes none."""
+        return cls(now if ready > 1 else None, ready)
+
+
+class Recommendation(NamedTuple):
+    """The size that the load calls for, before the bounds."""
+
+    decision: Decision
+    excess_burst_capacity: int
+    """The spare capacity beyond the target burst. While negative, the activator is needed."""
+
+    history: History
+
+
+class Activity(NamedTuple):
+    """The state of a revision that its bounds depend on. Durations are in seconds."""
+
+    is_initialized: bool
+    """Whether the revision has ever reached its initial scale."""
+
+    active_for: float
+    """The time since it was scaled up from zero."""
+
+    idle_for: float
+    """The time since the recommendation became zero."""
+
+    requests: int = 0
+
+
+def recommend(
+    spec: ScalingSpec, history: History, load: Load, *, ready: int, now: float
+) -> Recommendation:
+    """Return the size for the load, given the number of ready replicas."""
+    decision = _size_for(spec, load.stable, spec.stable_window, ready)
+    if _count_needed(spec, load.panic) / max(1, ready) >= spec.panic_threshold:
+        history = replace(history, last_panic=now)
+    elif history.last_panic is not None and history.last_panic + spec.stable_window < now:
+        history = replace(history, last_panic=None, panic_replicas=0)
+    if history.last_panic is not None:
+        burst = _size_for(spec, load.panic, spec.panic_window, ready)
+        if burst.replicas > decision.replicas:
+            decision = Decision(burst.replicas, f"panic mode: {burst.reason}")
+        peak = max(history.panic_replicas, decision.replicas)
+        decision = decision.override(peak, "no scale-down in panic mode")
+        history = replace(history, panic_replicas=peak)
+    if spec.is_reachable and spec.scale_down_delay:
+        history = _record_peak(history, decision.replicas, now, spec.scale_down_delay)
+        decision = decision.override(history.peaks[0][1], "held by scale-down-delay")
+    return Recommendation(decision, _compute_excess_capacity(spec, load, ready), history)
+
+
+def apply_bounds(spec: ScalingSpec, decision: Decision, activity: Activity) -> Decision:
+    """Limit a decision to the revision's bounds, and keep the last replica while it is needed."""
+    low, cause = spec.min_scale if spec.is_reachable else 0, "minimum"
+    if spec.is_reachable and not activity.is_initialized and spec.initial_scale > max(low, 1):
+        low, cause = spec.initial_scale, "initial scale"
+    if decision.replicas < low:
+        return decision.override(low, f"the {cause} is {low}")
+    if 0 < spec.max_scale < decision.replicas:
+        return decision.override(spec.max_scale, f"the maximum is {spec.max_scale}")
+    if decision.replicas == 0 and (cause := _explain_last_replica(spec, activity)):
+        return decision.override(1, cause)
+    return decision
+
+
+def _explain_last_replica(spec: ScalingSpec, activity: Activity) -> str:
+    """Return why the revision cannot scale to zero yet, or "" if it can."""
+    if not spec.can_scale_to_zero:
+        return "enable-scale-to-zero is false"
+    if activity.requests:
+        return "requests are in progress"
+    if activity.active_for < spec.stable_window:
+        return f"started less than {spec.stable_window}s ago"
+    if spec.is_reachable and activity.idle_for < spec.retention:
+        return f"the last replica is retained for {spec.retention:g}s"
+    return ""
+
+
+def _count_needed(spec: ScalingSpec, average: float) -> int:
+    return math.ceil(average / spec.target)
+
+
+def _size_for(spec: ScalingSpec, average: float, window: int, ready: int) -> Decision:
+    """Return the size for one window's average, within the rate limits."""
+    needed, current = _count_needed(spec, average), max(1, ready)
+    reason = f"{spec.metric} {average:.4g} over {window}s, target {spec.target:.4g} per replica"
+    decision = Decision(needed, reason if needed else f"no load for {window}s")
+    least = math.floor(current / spec.max_scale_down_rate) if spec.is_reachable else 0
+    most = math.ceil(min(current * spec.max_scale_up_rate, _MAX_INT32))
+    decision = decision.override(max(needed, least), "limited by max-scale-down-rate")
+    decision = decision.override(min(decision.replicas, most), "limited by max-scale-up-rate")
+    if needed > 0 and decision.replicas < spec.activation_scale:
+        return decision.override(spec.activation_scale, "raised to activation-scale")
+    return decision
+
+
+def _record_peak(history: History, replicas: int, now: float, delay: float) -> History:
+    tick, length = math.floor(now / TICK_SECONDS), math.ceil(delay / TICK_SECONDS)
+    higher = ((at, size) for at, size in history.peaks if size > replicas and tick - at < length)
+    return replace(history, peaks=(*higher, (tick, replicas)))
+
+
+def _compute_excess_capacity(spec: ScalingSpec, load: Load, ready: int) -> int:
+    if spec.target_burst_capacity <= 0:
+        return int(spec.target_burst_capacity)
+    total = min(ready * spec.capacity, _MAX_INT32)
+    return math.floor(total - spec.target_burst_capacity - load.panic)

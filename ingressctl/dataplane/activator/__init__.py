@@ -1,0 +1,1 @@
+"""The activator: an Envoy external processor that holds, limits and counts requests."""

@@ -1,0 +1,49 @@
+"""The activator's queue."""
+
+from __future__ import annotations
+
+import asyncio
+
+from ingressctl.dataplane.activator.throttler import Throttler
+
+
+async def enqueue(throttler, count):
+    tasks = [asyncio.create_task(throttler.acquire()) for _ in range(count)]
+    await asyncio.sleep(0)
+    return tasks
+
+
+async def test_requests_are_released_in_order_to_the_least_busy_endpoint():
+    throttler = Throttler(2, 10)
+    tasks = await enqueue(throttler, 6)
+    throttler.set_endpoints(["a", "b"])
+    assert await asyncio.gather(*tasks[:4]) == ["a", "b", "a", "b"]
+    throttler.release("b")
+    (newcomer,) = await enqueue(throttler, 1)
+    assert await tasks[4] == "b"
+    assert not tasks[5].done()
+    throttler.release("a")
+    assert await tasks[5] == "a"
+    assert newcomer.cancel()
+
+
+async def test_a_cancelled_request_never_keeps_a_slot():
+    throttler = Throttler(1, 10)
+    early, late, last = await enqueue(throttler, 3)
+    early.cancel()
+    throttler.set_endpoints(["a"])
+    late.cancel()  # it has the slot, but has not run yet
+    assert await asyncio.wait_for(last, 60) == "a"
+
+
+async def test_a_removed_endpoint_drains_and_gets_no_new_requests():
+    throttler = Throttler(0, 10)
+    throttler.set_endpoints(["a"])
+    await throttler.acquire()
+    throttler.set_endpoints(["b"])
+    drained = asyncio.create_task(throttler.wait_until_drained("a"))
+    throttler.release(await throttler.acquire())
+    await asyncio.sleep(0)
+    assert not drained.done()
+    throttler.release("a")
+    await asyncio.wait_for(drained, 60)

@@ -2,8 +2,8 @@
 
 Starts `up` on the sample manifests, sends 1,000 requests through Envoy and compares the observed
 traffic split with the configured one. Then calls a canary at 0% by tag, runs `explain` and previews
-a canary increase. Exits with 0 if every share is within five standard deviations and every tagged
-request reaches its variant.
+a canary increase. Finally scales a model from zero and back. Exits with 0 if every share is within
+five standard deviations, every tagged request reaches its variant and the model is stopped.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import contextlib
 import http.client
 import json
 import math
+import os
 import shlex
 import signal
 import socket
@@ -21,6 +22,7 @@ import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -31,9 +33,12 @@ from rich.table import Table
 ROOT = Path(__file__).resolve().parents[2]
 FILES = Path("examples/demo")
 TAGGED = Path("examples/tag-routing.yaml")
+SCALED = Path("examples/scale-to-zero.yaml")
+SERVER = Path("examples/model_server.py")
 PROGRAM = [sys.executable, "-m", "ingressctl"]
 REQUESTS = 1000
 START_SECONDS = 30
+IDLE_SECONDS = 90
 
 
 def echo_command(*args: str) -> list[str]:
@@ -53,20 +58,9 @@ def run(*args: str, expect: int) -> str:
 
 
 @contextlib.contextmanager
-def run_gateway(port: int) -> Iterator[None]:
+def run_gateway(port: int, *flags: str) -> Iterator[None]:
     """Run `ingressctl up` in the background and stop it with SIGINT."""
-    args = echo_command(
-        "up",
-        "-f",
-        str(FILES),
-        "-f",
-        str(TAGGED),
-        "--assume",
-        "ready",
-        "--stub",
-        "--port",
-        str(port),
-    )
+    args = echo_command("up", *flags, "--assume", "ready", "--port", str(port))
     process = subprocess.Popen(args, cwd=ROOT)
     try:
         wait_for(port, process)
@@ -192,10 +186,47 @@ def preview(files: str, against: str, *more: str) -> str:
     return run(*args, expect=1)
 
 
+def scale_from_zero() -> None:
+    """Start a model server with a request, add replicas with load, and wait until all stop."""
+    port = free_port()
+    command = f"sleepy-predictor={shlex.quote(os.path.relpath(sys.executable, ROOT))} {SERVER}"
+    with run_gateway(port, "-f", str(SCALED), "--run", command):
+        print("\nNo model server is running. Send one request:", flush=True)
+        print(f"Process {predict(port)} answered.\n\nSend 48 requests, 8 at a time:", flush=True)
+        with ThreadPoolExecutor(8) as pool:
+            counts = Counter(pool.map(predict, [port] * 48))
+        print(f"Responses by process: {dict(counts)}\n\nWait until it is idle:", flush=True)
+        end = time.monotonic() + IDLE_SECONDS
+        while any(map(is_running, counts)):
+            if time.monotonic() > end:
+                sys.exit("demo: the idle model server was not stopped")
+            time.sleep(0.2)
+        print("Every model server has stopped.\n", flush=True)
+
+
+def predict(port: int) -> int:
+    """Send a request to the scaled model and return the ID of the process that answered."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as client:
+        client.request("GET", "/", headers={"Host": "sleepy.demo.example.com"})
+        response = client.getresponse()
+        if response.status != 200:
+            sys.exit(f"demo: status {response.status}: {response.read().decode()}")
+        return int(json.load(response)["pid"])
+
+
+def is_running(pid: int) -> bool:
+    """Return whether a process exists."""
+    try:
+        os.kill(pid, 0)
+    except ProcessLookupError:
+        return False
+    return True
+
+
 def main() -> None:
     """Run the demo."""
     port = free_port()
-    with run_gateway(port):
+    with run_gateway(port, "-f", str(FILES), "-f", str(TAGGED), "--stub"):
         ok = compare(port)
         call_canary_by_tag(port)
         url = "http://iris-demo.example.com/v1/models/iris:predict"
@@ -204,6 +235,7 @@ def main() -> None:
         preview_canary_increase()
     if not ok:
         sys.exit("demo: the observed traffic split does not match the manifests")
+    scale_from_zero()
     print(f"Edit the files in {FILES} and run it again, or keep `up` running while you do.")
 
 

@@ -20,6 +20,8 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.providers.envoy import config_dump
 from ingressctl.proxy.local import backends, envoy
 from ingressctl.proxy.local.backend_manager import LoadedInput
+from ingressctl.proxy.local.command_backends import Command, CommandBackends
+from ingressctl.proxy.local.replica_set import Reporter
 from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
 
 ENVOY = options.ProviderFlags(provider="envoy")
@@ -62,6 +64,15 @@ def command(
             help="Send a Service's traffic to this address (repeatable).",
         ),
     ] = [],  # noqa: B006 - typer copies it
+    run_command: Annotated[
+        list[str],
+        typer.Option(
+            "--run",
+            metavar="SERVICE[.NS]=COMMAND",
+            help="Serve a Service with a shell command that listens on $PORT. It starts on demand, "
+            "scales with load and stops when idle (repeatable).",
+        ),
+    ] = [],  # noqa: B006 - typer copies it
     stub: Annotated[
         bool,
         typer.Option("--stub", help="Start an echo server for each Service that has no --backend."),
@@ -86,6 +97,7 @@ def command(
     Examples:
       ingressctl up -f model.yaml --stub
       ingressctl up -f models/ -R --backend model-predictor.team-a=127.0.0.1:9000
+      ingressctl up -f model.yaml --run 'model-predictor=python serve.py --port $PORT'
       ingressctl up -f model.yaml --dump
     """
     with diagnostics.handle_errors(output_flags) as printer:
@@ -101,6 +113,7 @@ def command(
                 backends=_parse_backends(backend),
                 stub=stub,
                 https_port=https_port,
+                commands=_build_commands(run_command, printer),
             ),
             printer.info,
             printer.warn,
@@ -151,6 +164,19 @@ def _parse_backends(texts: Iterable[str]) -> tuple[backends.Backend, ...]:
     except backends.InvalidBackendError as error:
         remedy = "example: --backend iris-predictor.team-a=127.0.0.1:9000"
         raise CommandError.of(f"--backend {error}", remedy) from None
+
+
+def _build_commands(texts: list[str], printer: Printer) -> CommandBackends | None:
+    if not texts:
+        return None
+    from ingressctl.dataplane.activator.server import ActivatorServer
+
+    try:
+        commands = [Command.parse(text) for text in texts]
+    except ValueError as error:
+        remedy = "example: --run 'iris-predictor=python serve.py --port $PORT'"
+        raise CommandError.of(f"--run {error}", remedy) from None
+    return CommandBackends(commands, ActivatorServer(), Reporter(printer.info, printer.warn))
 
 
 def _parse_address(text: str) -> str:

@@ -33,16 +33,16 @@ def build_cluster(
 ) -> cluster_pb2.Cluster:
     """Return an upstream's cluster. A gateway hop points at the internal listener."""
     if is_gateway_hop(upstream):
-        result = _build_base_cluster(upstream.name, _build_downstream_options())
+        result = build_base_cluster(upstream.name, build_downstream_options())
         result.type = cluster_pb2.Cluster.STATIC
         result.load_assignment.CopyFrom(_build_internal_endpoints(upstream.name))
         return result
     protocol = (
-        _build_http2_options()
+        build_http2_options()
         if upstream.h2
         else _build_http1_options(options.upstream_idle_timeout_seconds)
     )
-    result = _build_base_cluster(upstream.name, protocol)
+    result = build_base_cluster(upstream.name, protocol)
     load_balancing.configure_cluster(result)
     if upstream.tls:
         result.transport_socket.CopyFrom(tls.build_upstream_socket(upstream))
@@ -90,9 +90,10 @@ def build_ads_source() -> config_source_pb2.ConfigSource:
     )
 
 
-def _build_base_cluster(
+def build_base_cluster(
     name: str, options: http_protocol_options_pb2.HttpProtocolOptions
 ) -> cluster_pb2.Cluster:
+    """Return a cluster without endpoints or request limits."""
     packed = any_pb2.Any()
     packed.Pack(options, deterministic=True)
     limits = circuit_breaker_pb2.CircuitBreakers.Thresholds(
@@ -126,7 +127,8 @@ def _build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpP
     return options
 
 
-def _build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+def build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Always use HTTP/2."""
     options = http_protocol_options_pb2.HttpProtocolOptions(
         common_http_protocol_options=_build_common_options()
     )
@@ -134,7 +136,7 @@ def _build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
     return options
 
 
-def _build_downstream_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+def build_downstream_options() -> http_protocol_options_pb2.HttpProtocolOptions:
     """Reuse the client's protocol, so that upgrades and gRPC pass through a hop."""
     options = http_protocol_options_pb2.HttpProtocolOptions(
         common_http_protocol_options=_build_common_options()

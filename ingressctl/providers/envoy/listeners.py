@@ -140,7 +140,7 @@ def _build_chain(
     http.xff_num_trusted_hops = trusted_hops
     http.http2_protocol_options.initial_stream_window_size.value = options.buffer_mib << 20
     if name == names.LOCAL:
-        _lift_limits(http)  # the first hop has already enforced them
+        lift_limits(http)  # the first hop has already enforced them
     else:
         downstream.apply_limits(http, options)
     if options.access_log:
@@ -176,7 +176,7 @@ def _build_connection_manager(name: str, options: GatewayOptions) -> manager.Htt
     return result
 
 
-def _lift_limits(result: manager.HttpConnectionManager) -> None:
+def lift_limits(result: manager.HttpConnectionManager) -> None:
     """Disable stream timeouts and raise the header limits."""
     result.stream_idle_timeout.SetInParent()
     result.request_timeout.SetInParent()

@@ -1,4 +1,4 @@
-"""Run the local backends of `ingressctl up`: echo servers and InferenceGraph routers."""
+"""Run the local backends of `ingressctl up`: commands, echo servers and InferenceGraph routers."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from ingressctl.providers.envoy import snapshot
 from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
 from ingressctl.proxy.local import backends, graph_routers
 from ingressctl.proxy.local.backends import Backend, LocalFacts
+from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.local.graph_routers import RouterPool, StepResolver
 
@@ -34,31 +35,45 @@ class BackendManager:
     """Manages local backends. With `stub`, Services without one get an echo server."""
 
     def __init__(
-        self, overrides: tuple[Backend, ...], *, stub: bool, warn: Callable[[str], None]
+        self,
+        overrides: tuple[Backend, ...],
+        *,
+        stub: bool,
+        warn: Callable[[str], None],
+        commands: CommandBackends | None = None,
     ) -> None:
         self._overrides = overrides
         self.stubs = EchoServers() if stub else None
         self.routers = RouterPool(warn)
+        self._commands = commands
+
+    @property
+    def resources(self) -> snapshot.Resources:
+        """The xDS resources that the backends need besides those of the routes."""
+        return self._commands.resources if self._commands else {}
 
     def build_facts(self, served: ServedRoutes) -> LocalFacts:
         """Return the addresses of the backends that are currently running."""
         world = EndpointSliceResolver.of(served.world)
-        return LocalFacts(world, self._overrides, self.stubs, self.routers)
+        return LocalFacts(world, self._overrides, self.stubs, self.routers, self._commands)
 
     async def start_backends(
         self, served: ServedRoutes, loaded: LoadedInput, port: int
     ) -> LocalFacts:
         """Start the backends that routes and graphs need, and return their addresses.
 
-        `port` is Envoy's port. Raises OSError if an echo server cannot start, and EnvoyError if a
-        router cannot.
+        `port` is Envoy's port. Raises OSError if an echo server cannot start, EnvoyError if a
+        router cannot, and ConfigError if the scaling settings of a command are invalid.
         """
         domain = loaded.settings.cluster_domain
         desired = graph_resolver.resolve_owners(
             served.routes, served.world, loaded.settings, loaded.providers
         )
-        self.routers.allocate(desired)
         facts = self.build_facts(served)
+        if self._commands is not None:
+            services = _list_services(served, desired, facts, domain)
+            await self._commands.serve(services, served.world, loaded.settings.knative_namespace)
+        self.routers.allocate(desired)
         if self.stubs is not None:
             await self.stubs.serve(_list_echo_identities(served, desired, facts, domain))
         resolver = StepResolver(facts.addresses, _build_public_host_lookup(served), port, domain)
@@ -83,10 +98,31 @@ class BackendManager:
         return self.routers.has_graphs
 
     async def stop(self) -> None:
-        """Stop all echo servers and routers."""
+        """Stop all echo servers, commands and routers."""
         if self.stubs is not None:
             await self.stubs.stop()
+        if self._commands is not None:
+            await self._commands.stop()
         await self.routers.stop()
+
+
+def _list_services(
+    served: ServedRoutes, desired: Mapping[Service, ResolvedGraph], facts: LocalFacts, domain: str
+) -> list[Service]:
+    """Return the Services that routes and graph steps send requests to, unless --backend has them.
+
+    A step's call of a Knative Service goes through Envoy to a revision, so it adds no Service.
+    """
+    routes = (route for owned in served.routes.values() for route in owned)
+    targets = (upstream.target for upstream in snapshot.list_upstreams(routes, facts))
+    routed = [target for target in targets if isinstance(target, Service)]
+    knative = set(map(graph_resolver.strip_revision, routed))
+    called = graph_routers.list_called_services(desired.values(), domain)
+    return [
+        service
+        for service in dict.fromkeys((*routed, *(one for one, _ in called if one not in knative)))
+        if not any(backend.matches(service) for backend in facts.backends)
+    ]
 
 
 def _list_echo_identities(

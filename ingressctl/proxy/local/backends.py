@@ -1,4 +1,4 @@
-"""Resolve route targets to local addresses: --backend, EndpointSlices or echo servers."""
+"""Resolve route targets to local addresses: --backend, --run, EndpointSlices or echo servers."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ingressctl.core.model import External, Service
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.service_discovery import Address, EndpointSliceResolver
+from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.local.graph_routers import RouterPool
 
@@ -70,28 +71,34 @@ class LocalFacts:
     backends: tuple[Backend, ...] = ()
     stubs: EchoServers | None = None
     routers: RouterPool | None = None
+    commands: CommandBackends | None = None
 
     def h2(self, service: Service, port: int) -> bool:
         """Return whether the Service port uses HTTP/2. Overrides do not change this."""
         return self.world.h2(service, port)
 
     def addresses(self, target: Service | External, port: int) -> tuple[Address, ...]:
-        """Resolve a target by --backend, graph router, EndpointSlices, then echo server."""
+        """Resolve a target by --backend, --run, graph router, EndpointSlices, then echo server."""
         if isinstance(target, External):
             return ()
         override = next((item for item in self.backends if item.matches(target)), None)
         if override is not None:
             return override.addresses
-        router = self.routers.get_address(target) if self.routers is not None else None
-        if router is not None:
-            return (router,)
-        return self.world.addresses(target, port) or self._find_echo_address(target, port)
+        return (
+            self._find_process_address(target)
+            or self.world.addresses(target, port)
+            or self._find_echo_address(target, port)
+        )
 
     def needs_echo_server(self, service: Service, port: int) -> bool:
         """Return whether nothing else serves the Service port."""
         overridden = any(item.matches(service) for item in self.backends)
-        routed = self.routers is not None and self.routers.get_address(service) is not None
-        return not (overridden or routed or self.world.addresses(service, port))
+        is_local = self._find_process_address(service)
+        return not (overridden or is_local or self.world.addresses(service, port))
+
+    def _find_process_address(self, service: Service) -> tuple[Address, ...]:
+        found = (pool.get_address(service) for pool in (self.commands, self.routers) if pool)
+        return tuple(address for address in found if address)[:1]
 
     def _find_echo_address(self, service: Service, port: int) -> tuple[Address, ...]:
         if self.stubs is None:

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.outcome import Fault, Finding
@@ -24,6 +25,7 @@ from ingressctl.providers.envoy.certificate_selection import LoadResult
 from ingressctl.proxy.local import backends, envoy, file_watcher, https, messages
 from ingressctl.proxy.local.backend_manager import BackendManager, LoadedInput
 from ingressctl.proxy.local.backends import Backend, LocalFacts
+from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.gateway import LocalGateway
 from ingressctl.proxy.xds.resource_store import Nack
 
@@ -66,6 +68,7 @@ class UpOptions:
     backends: tuple[Backend, ...] = ()
     stub: bool = False
     https_port: int | None = None
+    commands: CommandBackends | None = None
 
 
 @dataclass(slots=True)
@@ -92,7 +95,10 @@ class UpRunner:
 
     def __post_init__(self) -> None:
         self.backend_manager = BackendManager(
-            self.options.backends, stub=self.options.stub, warn=self.warn
+            self.options.backends,
+            stub=self.options.stub,
+            warn=self.warn,
+            commands=self.options.commands,
         )
 
     def load_routes(self) -> ServedRoutes:
@@ -161,7 +167,8 @@ class UpRunner:
         gateway = self._gateway = LocalGateway(self._report_nack)
         try:
             facts = await self._start_backends(served)
-            await gateway.start(self._create_resources(served, facts))
+            resources = self._create_resources(served, facts)
+            await gateway.start({**self.backend_manager.resources, **resources})
             for line in await asyncio.to_thread(self.describe_losses, served):
                 self.warn(line)
             self._announce(served)
@@ -225,7 +232,7 @@ class UpRunner:
         assert self._gateway is not None
         before = self._list_public_hosts()
         changes = self._update_resources(served, facts)
-        self._gateway.server.publish(changes)
+        self._gateway.server.publish({**self.backend_manager.resources, **changes})
         self.backend_manager.retire_unused()
         self._report_findings(served)
         if self._input_rejected:
@@ -239,12 +246,15 @@ class UpRunner:
             self._warn_without_hosts(served)
 
     async def _start_backends(self, served: ServedRoutes) -> LocalFacts:
-        """Start echo servers and routers. Raises InvalidInputError or EnvoyError."""
+        """Start the local backends. Raises InvalidInputError or EnvoyError."""
         assert self._input is not None
         try:
             return await self.backend_manager.start_backends(served, self._input, self._port)
         except OSError as error:
             raise InvalidInputError((_describe_echo_failure(error),)) from None
+        except ConfigError as error:
+            problem = InputProblem(str(error), "correct this autoscaling setting or remove it")
+            raise InvalidInputError((problem,)) from None
 
     def _report_nack(self, nack: Nack) -> None:
         resources = ", ".join(nack.names[:3]) or nack.type.rpartition(".")[2]
@@ -317,6 +327,10 @@ class UpRunner:
             self.resource_cache.upstreams, self.resource_cache.facts
         ):
             self.warn(f"warning: --backend {backend}: no route targets this Service")
+        for target in self.options.commands.list_unused() if self.options.commands else ():
+            self.warn(
+                f"warning: --run {target}: no route targets this Service, or --backend has it"
+            )
         for target in backends.list_unserved(
             self.resource_cache.upstreams, self.resource_cache.facts
         ):

@@ -1,0 +1,95 @@
+"""Find the scaling settings of the workload behind a Service, for running it locally."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import NamedTuple
+
+from ingressctl.api.knative import autoscaler_config, autoscaling
+from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Ref, annotations_of
+from ingressctl.core.autoscaling import spec
+from ingressctl.core.autoscaling.spec import ScalingSpec
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.model import Service
+from ingressctl.core.world import World
+from ingressctl.plan.explain.graph_resolver import strip_revision
+
+DEFAULT_MAX_REPLICAS = 4
+"""Applies if a service sets no maximum, because one machine cannot grow like a cluster."""
+
+
+class _Workload(NamedTuple):
+    annotations: Mapping[str, str]
+    container_concurrency: int | None = None
+    timeout: int | None = None
+
+
+def load_config(world: World, namespace: str) -> AutoscalerConfig:
+    """Return config-autoscaler, with an initial scale of 0 by default. Raises ConfigError."""
+    ref = Ref("", "ConfigMap", namespace, autoscaler_config.NAME)
+    data = (world.get(ref) or {}).get("data") or {}
+    try:
+        config = autoscaler_config.parse(data)
+    except ConfigError as error:
+        raise ConfigError(f"{ref}: {error}") from None
+    return config if "initial-scale" in data else replace(config, initial_scale=0)
+
+
+def find_spec(service: Service, world: World, config: AutoscalerConfig) -> ScalingSpec:
+    """Return a Service's settings, or the defaults if it has no workload. Raises ConfigError."""
+    workload = next(_find_workloads(service, world), _Workload({}))
+    values = _drop_foreign_target(workload.annotations)
+    if violations := autoscaling.validate(values, config):
+        raise ConfigError(f"{service.name}.{service.namespace}: {'; '.join(map(str, violations))}")
+    result = spec.resolve(
+        autoscaling.Annotations(values),
+        config,
+        container_concurrency=max(0, workload.container_concurrency or 0),
+        timeout=max(0, workload.timeout or 0),
+    )
+    requested = (result.min_scale, result.initial_scale, result.activation_scale)
+    return replace(result, max_scale=result.max_scale or max(DEFAULT_MAX_REPLICAS, *requested))
+
+
+def _find_workloads(service: Service, world: World) -> Iterator[_Workload]:
+    """Yield the Service's Knative Service, then its InferenceService component."""
+    for name in (service.name, strip_revision(service).name):
+        if obj := world.get(Ref(*KNATIVE_SERVICE, service.namespace, name)):
+            template = (obj.get("spec") or {}).get("template") or {}
+            limits = template.get("spec") or {}
+            yield _Workload(
+                annotations_of(template),
+                limits.get("containerConcurrency"),
+                limits.get("timeoutSeconds"),
+            )
+    for obj in world.list(inferenceservices.KIND, service.namespace):
+        if service.name.startswith(f"{obj['metadata']['name']}-"):
+            yield from _find_component(service.name, inferenceservices.InferenceService(obj))
+
+
+def _find_component(name: str, owner: inferenceservices.InferenceService) -> Iterator[_Workload]:
+    components = {
+        **{owner.canary_name(canary): canary.predictor for canary in owner.canaries},
+        **{owner.object_name(kind): component for kind, component in owner.components},
+    }
+    if (component := components.get(name)) is not None:
+        annotations = {
+            **owner.annotations,
+            **(component.annotations or {}),
+            **autoscaling.build_annotations(component),
+        }
+        yield _Workload(annotations, component.containerConcurrency, component.timeout)
+
+
+def _drop_foreign_target(values: Mapping[str, str]) -> Mapping[str, str]:
+    """Scale on concurrency instead of CPU, memory or a custom metric, which are not measured."""
+    annotations = autoscaling.Annotations(values)
+    is_hpa = annotations.get("class") == autoscaler_config.HPA
+    if not is_hpa and annotations.get("metric") not in ("cpu", "memory"):
+        return values
+    dropped = {annotations.get_key(name) for name in ("metric", "target")}
+    return {key: text for key, text in values.items() if key not in dropped}

@@ -1,0 +1,131 @@
+"""The backends of ``up --run``: commands that start on demand, behind the activator."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import shutil
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from ingressctl.core.autoscaling.interface import Activator
+from ingressctl.core.autoscaling.spec import ScalingSpec
+from ingressctl.core.model import Service
+from ingressctl.core.world import World
+from ingressctl.plan.explain.graph_resolver import strip_revision
+from ingressctl.plan.routing import scaling_specs
+from ingressctl.providers.envoy import activator as activator_config
+from ingressctl.providers.envoy import names, snapshot
+from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.proxy.local import envoy
+from ingressctl.proxy.local.command_process import HOST
+from ingressctl.proxy.local.replica_set import ReplicaSet, Reporter
+
+_SYNTAX = re.compile(r"([a-z0-9][-a-z0-9]*)(?:\.([a-z0-9][-a-z0-9]*))?=\s*(\S.*)", re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True)
+class Command:
+    """A ``SERVICE[.NAMESPACE]=COMMAND`` value. An empty namespace matches all."""
+
+    name: str
+    namespace: str
+    text: str
+
+    @classmethod
+    def parse(cls, text: str) -> Command:
+        """Parse a ``--run`` value. Raises ValueError."""
+        match = _SYNTAX.fullmatch(text.strip())
+        if match is None:
+            # The rest of the value is not repeated, because a command may contain credentials.
+            start = re.split(r"[=\s]", text.strip(), maxsplit=1)[0]
+            raise ValueError(f"value that starts with {start!r} is not SERVICE[.NAMESPACE]=COMMAND")
+        return cls(*match.groups(""))
+
+    @property
+    def target(self) -> str:
+        """The part before the equals sign."""
+        return f"{self.name}.{self.namespace}" if self.namespace else self.name
+
+    def matches(self, service: Service) -> bool:
+        """Return whether the command serves the Service. A Knative Service covers its revisions."""
+        is_named = self.name in (service.name, strip_revision(service).name)
+        return is_named and self.namespace in ("", service.namespace)
+
+
+@dataclass(slots=True)
+class _Backend:
+    address: Address
+    spec: ScalingSpec
+    replicas: ReplicaSet
+
+
+class CommandBackends:
+    """Gives each Service with a command its own replicas and activator listener."""
+
+    def __init__(
+        self, commands: Iterable[Command], activator: Activator, reporter: Reporter
+    ) -> None:
+        # A revision's name is longer than its Knative Service's, so the most specific comes first.
+        self._commands = sorted(commands, key=lambda one: (-len(one.name), not one.namespace))
+        self._activator, self._reporter = activator, reporter
+        self._backends: dict[Service, _Backend] = {}
+        self._directory: Path | None = None
+        self.resources: snapshot.Resources = {}
+        """The xDS resources that the backends need. They are only ever added to."""
+
+    def get_address(self, service: Service) -> Address | None:
+        """Return the address that accepts a Service's requests, or None if it has no command."""
+        backend = self._backends.get(service)
+        return backend.address if backend else None
+
+    def list_unused(self) -> list[str]:
+        """Return the targets of the commands that match no Service."""
+        return [one.target for one in self._commands if not any(map(one.matches, self._backends))]
+
+    async def serve(self, services: Iterable[Service], world: World, namespace: str) -> None:
+        """Serve those of the Services that have a command. Any others scale to zero once idle.
+
+        `namespace` is Knative's. Raises ConfigError before it changes anything.
+        """
+        config = scaling_specs.load_config(world, namespace)
+        specs = {
+            service: scaling_specs.find_spec(service, world, config)
+            for service in services
+            if self._find_command(service)
+        }
+        if specs and self._directory is None:
+            await self._start_activator()
+        for service, backend in self._backends.items():
+            unreachable = replace(backend.spec, is_reachable=False, can_scale_to_zero=True)
+            backend.spec = specs.pop(service, unreachable)
+            backend.replicas.revision.update(backend.spec)
+        for service, spec in specs.items():
+            self._add_backend(service, spec)
+
+    async def stop(self) -> None:
+        """Stop the activator and all commands."""
+        await self._activator.stop()
+        await asyncio.gather(*(backend.replicas.stop() for backend in self._backends.values()))
+        if self._directory is not None:
+            shutil.rmtree(self._directory, ignore_errors=True)
+
+    def _find_command(self, service: Service) -> str:
+        return next((one.text for one in self._commands if one.matches(service)), "")
+
+    async def _start_activator(self) -> None:
+        self._directory = envoy.create_socket_directory()
+        path = str(self._directory / "proc.sock")
+        await self._activator.start(f"unix:{path}")
+        for cluster in activator_config.build_clusters(path):
+            self.resources[names.CLUSTER, cluster.name] = cluster.SerializeToString()
+
+    def _add_backend(self, service: Service, spec: ScalingSpec) -> None:
+        name, address = f"{service.name}.{service.namespace}", Address(HOST, envoy.claim_port(0))
+        listener = activator_config.build_listener(name, address)
+        self.resources[names.LISTENER, listener.name] = listener.SerializeToString()
+        command = self._find_command(service)
+        replicas = ReplicaSet(name, command, spec, self._activator, self._reporter)
+        self._backends[service] = _Backend(address, spec, replicas)
+        self._reporter.info(f"{name} runs on demand: {spec.min_scale} to {spec.max_scale} replicas")

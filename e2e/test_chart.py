@@ -98,8 +98,13 @@ def test_the_runtimes_pass_check(tmp_path: Path) -> None:
     (tmp_path / "all.yaml").write_text(yaml.safe_dump_all(kept))
     flags = ("-f", tmp_path, "--against=none", "--write=routes,workloads", "--fail-on=warning")
     done = cli_runner.run("preview", *flags, "-oyaml", "--exit-zero")
-    for server in ("sklearnserver", "xgbserver", "huggingfaceserver"):
-        assert f"image: kserve/{server}:" in done.out
+    deployments = (obj for obj in yaml.safe_load(done.out)["items"] if obj["kind"] == "Deployment")
+    images = {obj["spec"]["template"]["spec"]["containers"][0]["image"] for obj in deployments}
+    assert {image.partition(":")[0] for image in images} == {
+        "kserve/sklearnserver",
+        "kserve/xgbserver",
+        "kserve/huggingfaceserver",
+    }
     assert cli_runner.run("check", *flags).code == 0
 
 

@@ -230,6 +230,11 @@ def test_the_program_takes_the_arguments(name: str) -> None:
     assert "no kubeconfig found at /nonexistent" in ended.stderr
 
 
+def build_plain_gateway_values(**ingress: Any) -> dict[str, Any]:
+    own = {"beside": "", "configuration": {"create": True, "ingress": ingress}}
+    return {**own, "providers": ["envoy"], "gateway": {"enabled": True}}
+
+
 def build_template_values(definition: str) -> dict[str, Any]:
     files = {"provider.yaml": definition, "read.yaml.j2": ""}
     return {"providers": ["mine"], "templateProviders": {"mine": {"files": files}}}
@@ -246,6 +251,8 @@ def build_template_values(definition: str) -> dict[str, Any]:
         ({"providers": ["nginx"]}, 'unknown provider "nginx"; choose from contour, envoy'),
         ({"runtimes": {"create": True}}, "set runtimes.create to false"),
         ({"tls": {"enabled": True}}, "needs a gateway of this release"),
+        (build_plain_gateway_values(httpsRedirect=True), "would redirect every request"),
+        (build_plain_gateway_values(gatewayCertificates=["a/b"]), "needs tls.enabled"),
         ({"gatewayResource": {"create": True}}, "needs provider istio or gateway_api"),
         ({"knative": {"ingressClasses": ["kourier"]}}, "kourier needs envoy among providers"),
         (build_template_values("name: other"), "must have `name: mine`"),

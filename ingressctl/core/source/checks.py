@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Any, Protocol
 
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -29,6 +30,11 @@ class SimulationView(Protocol):
     @property
     def world(self) -> World:
         """The snapshot after the last pass."""
+        ...
+
+    @property
+    def now(self) -> datetime | None:
+        """The time of the simulation, if one ran."""
         ...
 
 

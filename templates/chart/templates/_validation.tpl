@@ -68,6 +68,15 @@
 {{- if and .Values.tls.enabled (not (or .Values.tls.secretName .Values.configuration.create)) -}}
 {{- fail "tls.secretName is required without configuration.create, because the chart does not know your domains" -}}
 {{- end -}}
+{{- if and .Values.gateway.enabled .Values.configuration.create (not (include "ingressctl.gateway.servesHttps" .)) -}}
+{{- $ingress := .Values.configuration.ingress -}}
+{{- $hasProxies := or .Values.gateway.trustedProxies.hops .Values.gateway.trustedProxies.cidrs -}}
+{{- if $ingress.gatewayCertificates -}}
+{{- fail "configuration.ingress.gatewayCertificates needs tls.enabled, which opens the HTTPS port and lets the controller read the Secrets" -}}
+{{- else if and $ingress.httpsRedirect (not $hasProxies) -}}
+{{- fail "configuration.ingress.httpsRedirect would redirect every request: set tls.enabled, or gateway.trustedProxies if a load balancer terminates TLS" -}}
+{{- end -}}
+{{- end -}}
 {{- if and .Values.gatewayResource.create (not .Values.configuration.create) -}}
 {{- fail "gatewayResource.create needs configuration.create, which selects the Gateway: enable it, or create the Gateway yourself" -}}
 {{- end -}}

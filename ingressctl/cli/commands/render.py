@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Annotated, Literal
 
 import typer
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cli import diagnostics, options, suggestions
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
+from ingressctl.core.kinds import SECRET
 from ingressctl.core.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import provider_output
@@ -92,9 +93,8 @@ def _render(
     elif not result.objects:
         printer.warn("warning: the input generates no objects")
     else:
-        printer.print_objects(
-            [_drop_unresolved_owners(obj) for obj in result.objects], output_format
-        )
+        printable = _drop_secrets(result.objects, printer)
+        printer.print_objects([_drop_unresolved_owners(obj) for obj in printable], output_format)
     diagnostics.exit_command(
         failed=failed, has_changes=False, findings=findings, exit_flags=exit_flags
     )
@@ -105,6 +105,15 @@ def _render_with(provider: str, context: CommandContext) -> RenderResult:
     return provider_output.render(
         context.overlay, settings, now=context.now, providers=context.providers
     )
+
+
+def _drop_secrets(objects: Iterable[Raw], printer: console.Printer) -> Iterator[Raw]:
+    """Omit Secrets instead of masking them, because applying a mask would replace the key."""
+    for obj in objects:
+        if obj.get("kind") == SECRET[1]:
+            printer.warn(f"warning: {ref_of(obj)} is not printed because it has a private key")
+        else:
+            yield obj
 
 
 def _drop_unresolved_owners(obj: Raw) -> Raw:

@@ -84,5 +84,5 @@ def _is_copied(credential: Credential, namespaces: list[str], reads: Reads) -> b
 
 def _invalid(ref: Ref, error: certificates.CertificateError) -> TranslationError:
     return TranslationError(
-        "InvalidSecret", f"failed to decode PEM data for secret {ref.namespace}/{ref.name}: {error}"
+        "SecretInvalid", f"failed to decode PEM data for secret {ref.namespace}/{ref.name}: {error}"
     )

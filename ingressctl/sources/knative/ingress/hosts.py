@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
-from ingressctl.api.refs import Raw, owner_of
+from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Finding
@@ -57,16 +57,29 @@ def list_served_hosts(obj: Raw) -> frozenset[str]:
 
 
 def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reads) -> Iterator[Problem]:
-    """Yield the hosts that belong to another KIngress."""
-    owner = ingress.owner.ref
+    """Yield the hosts that belong to another object."""
     for host in dict.fromkeys(host for rule in ingress.rules for host in rule.hosts or _ANY_HOST):
-        claims = reads.claims(_get_claim_key(ingress_class, host))
-        if claims and (holder := claims[0].holder) != owner:
-            yield Problem(
-                problems.DOMAIN_CONFLICT,
-                f"host {host} belongs to {holder}",
-                Finding.of("IC2503", owner, holder, host=host, holder=str(holder)),
-            )
+        if holder := _find_other_holder(host, ingress, ingress_class, reads):
+            finding = _report_conflict(ingress, host, holder)
+            yield Problem(problems.DOMAIN_CONFLICT, f"host {host} belongs to {holder}", finding)
+
+
+def drop_foreign_tls_hosts(
+    ingress: KIngress, ingress_class: str, reads: Reads
+) -> tuple[KIngress, tuple[Finding, ...]]:
+    """Remove other namespaces' hosts from `spec.tls`, where they would capture HTTPS traffic."""
+    if not (ingress.tls and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)):
+        return ingress, ()
+    foreign = {
+        host: _report_conflict(ingress, host, holder)
+        for entry in ingress.tls
+        for host in entry.hosts
+        if (holder := _find_other_holder(host, ingress, ingress_class, reads))
+        and holder.namespace != ingress.namespace
+    }
+    if not foreign:
+        return ingress, ()
+    return _filter_tls_hosts(ingress, lambda host: host not in foreign), (*foreign.values(),)
 
 
 def hide_local_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[Finding, ...]]:
@@ -104,13 +117,45 @@ def enforce_tenant_policy(ingress: KIngress, reads: Reads) -> tuple[KIngress, tu
         for rule in ingress.rules
         if (hosts := tuple(h for h in rule.hosts or _ANY_HOST if rule.is_local or h not in denied))
     )
+    allowed = _filter_tls_hosts(ingress, lambda host: _is_allowed(host, ingress, reads))
+    annotations = _filter_annotations(ingress, reads)
+    return replace(allowed, rules=rules, annotations=annotations), (*denied.values(),)
+
+
+def _find_other_holder(
+    host: str, ingress: KIngress, ingress_class: str, reads: Reads
+) -> Ref | None:
+    """Return the KIngress, InferenceService or graph with a stronger claim on the host.
+
+    Services and graphs count only in other namespaces, since their own KIngresses have their hosts.
+    """
+    claims = reads.claims(_get_claim_key(ingress_class, host))
+    if claims and claims[0].holder != ingress.owner.ref:
+        return claims[0].holder
+    others = reads.claims(host.lower()) if reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS) else ()
+    if not others or others[0].holder.namespace == ingress.namespace:
+        return None
+    rival = others[0]
+    keeps = claims and _rank(claims[0].serves, claims[0]) < _rank(rival.holds, rival)
+    return None if keeps else rival.holder
+
+
+def _rank(is_serving: bool, claim: Claim) -> tuple[bool, bool, str]:
+    """Sort an object that serves the host first, then the oldest. One not yet created is last."""
+    return not is_serving, not claim.created, claim.created
+
+
+def _report_conflict(ingress: KIngress, host: str, holder: Ref) -> Finding:
+    return Finding.of("IC2503", ingress.owner.ref, holder, host=host, holder=str(holder))
+
+
+def _filter_tls_hosts(ingress: KIngress, is_kept: Callable[[str], bool]) -> KIngress:
     tls = tuple(
         replace(entry, hosts=hosts)
         for entry in ingress.tls
-        if (hosts := tuple(host for host in entry.hosts if _is_allowed(host, ingress, reads)))
+        if (hosts := tuple(filter(is_kept, entry.hosts)))
     )
-    annotations = _filter_annotations(ingress, reads)
-    return replace(ingress, rules=rules, tls=tls, annotations=annotations), (*denied.values(),)
+    return replace(ingress, tls=tls)
 
 
 def _has_only_probe_hosts(ingress: KIngress) -> bool:

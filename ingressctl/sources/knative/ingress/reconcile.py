@@ -89,6 +89,9 @@ class _Reconciler:
         ingress, denied = hosts.enforce_tenant_policy(ingress, self._reads)
         if blockers := self._find_blockers(ingress):
             return self._reject(blockers)
+        ingress, foreign = hosts.drop_foreign_tls_hosts(
+            ingress, self._adapter.ingress_class, self._reads
+        )
         translation = self._adapter.translate(
             ingress, reads=self._reads, has_passed=self._gateways.has_passed
         )
@@ -99,7 +102,7 @@ class _Reconciler:
             shared=translation.shared,
             finalizers=Finalizers(add=() if translation.shared.is_empty else (FINALIZER,)),
             keep=Keep(everything=translation.keeps_stale, hidden=self._base.keep.hidden),
-            findings=(*moved, *translation.findings),
+            findings=(*moved, *foreign, *translation.findings),
         )
         if (error := translation.error) is not None:
             failure = problems.report_failure(self._ref, error.reason, str(error))

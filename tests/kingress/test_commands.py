@@ -69,6 +69,49 @@ def test_preview_shows_copied_secrets_without_their_data(write):
     assert secret["data"]["tls.key"][:60] not in output
 
 
+@pytest.mark.parametrize("output_format", ["yaml", "json"])
+def test_render_leaves_out_copied_secrets(write, output_format):
+    secret = Authority().issue_secret("team-a", "web-tls", "web.team-a.example.com")
+    obj = build_split(10, tls=builders.tls("web.team-a.example.com"))
+    result = run("render", "-f", write("input", obj, secret), "-o", output_format)
+    assert {item["kind"] for item in yaml.safe_load(result.out)["items"]} == {
+        "Gateway",
+        "VirtualService",
+    }
+    assert "Secret istio-system/web-" in result.err
+
+
+@pytest.mark.parametrize("ingress_class", CLASSES)
+def test_check_accepts_tls_and_a_redirect_without_the_gateway(write, ingress_class):
+    tls = builders.tls("web.team-a.example.com")
+    obj = build_split(10, ingress_class, tls=tls, httpOption="Redirected")
+    source = "-f", write("input", obj), "--against", "none"
+    assert "0 errors" in run("check", *source).out
+    assert "False" not in run("get", "routes", "-A", *source).out
+
+
+@pytest.mark.parametrize(("compat", "warns"), [("better", False), ("kserve", True)])
+def test_explain_warns_only_about_retries_that_can_repeat_a_request(write, compat, warns):
+    folder = write("input", build_split(10, "contour", httpOption="Enabled"))
+    result = run("explain", URL, "-f", folder, "--against", "none", "--compat", compat)
+    assert ("IC3311" in result.out + result.err) == warns
+
+
+@pytest.mark.parametrize("ingress_class", ["istio", "gateway-api"])
+def test_explain_and_up_follow_the_second_hop_of_a_domain_mapping(write, ingress_class):
+    gateway = "knative-local-gateway.istio-system.svc.cluster.local"
+    alias = builders.service("web", type="ExternalName", externalName=gateway)
+    mapped = rule("shop.test", splits=[split("web")], rewriteHost="web.team-a.svc.cluster.local")
+    mapping = kingress("shop.test", mapped, ingress_class=ingress_class)
+    backends = builders.service("web-1"), builders.service("web-2")
+    folder = write("input", build_split(10, ingress_class), mapping, alias, *backends)
+    trace = run("explain", "http://shop.test/", "-f", folder, "--against", "none").out
+    assert "10 %  web-2" in trace
+    resources = run("up", "-f", folder, "--dump").out
+    assert "shop.test" in resources
+    assert gateway not in resources
+
+
 def test_check_reports_invalid_specs_misspelled_fields_and_unknown_classes(write):
     typo = kingress("typo", {"visiblity": "ClusterLocal", **rule("typo.example.com")})
     objects = kingress("empty", {"hosts": ["a.b"]}), typo, kingress("other", ingress_class="kourir")

@@ -82,6 +82,8 @@ def discover(reads: Reads) -> GatewayTopology:
         for service in (ingress.localGatewayService, ingress.knativeLocalGatewayService):
             if service:
                 by_host[service] = _normalize(ingress.localGateway)
+    if _uses_only_gateway_api(reads):  # KServe's default names an Istio Gateway for this Service
+        by_host |= {service: name for name, service in knative.local if service}
     by_host |= {service: name for name, service in (*contour.public, *contour.local)}
     if reads.holds(ingresses.KIND):
         envoy = envoy_gateways.get_local(reads.settings)
@@ -94,6 +96,11 @@ def discover(reads: Reads) -> GatewayTopology:
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
     return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads, knative.local)
+
+
+def _uses_only_gateway_api(reads: Reads) -> bool:
+    is_used = gateways.is_class_in_use("gateway-api", reads)
+    return is_used and not gateways.is_class_in_use("istio", reads)
 
 
 def _list_local_istio_gateways(reads: Reads) -> set[str]:

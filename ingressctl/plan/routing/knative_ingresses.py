@@ -10,9 +10,10 @@ from collections.abc import Container, Iterator, Mapping
 from datetime import UTC, datetime
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.kingress import routes
 from ingressctl.core.ports import Emission, Provider
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests import overlay
@@ -67,6 +68,25 @@ def move_to_provider(world: World, name: str, providers: Mapping[str, Provider])
         if name in classes and ingresses.get_class(obj) in classes.values()
     ]
     return world.overlay(moved) if moved else world
+
+
+def repoint_aliases(world: World, gateway_host: str) -> World:
+    """Send each DomainMapping's second hop to `gateway_host` instead of the cluster's gateway."""
+    rules = [rule for obj in world.list(KNATIVE_INGRESS) for rule in ingresses.parse_rules(obj)]
+    local_hosts = {host for rule in rules if rule.is_local for host in rule.hosts}
+    services = (
+        world.get(routes.get_service_ref(split))
+        for rule in rules
+        for path in rule.paths
+        if path.rewrite_host in local_hosts
+        for split in path.splits
+    )
+    aliases = [
+        {**service, "spec": {**service["spec"], "externalName": gateway_host}}
+        for service in services
+        if service is not None and is_alias(service)
+    ]
+    return world.overlay(aliases) if aliases else world
 
 
 def _with_class(obj: Raw, ingress_class: str) -> Raw:

@@ -24,6 +24,7 @@ from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.providers.envoy.knative import gateways
 from ingressctl.sources.knative import traffic
 
 UNSUPPORTED_FEATURE_CODE = "IC4001"
@@ -61,6 +62,7 @@ def compute_routes(
     overlaid, rejections = dry_run.apply(overlaid, settings)
     settings = replace(settings, fresh=settings.fresh | overlaid.fresh)
     world = knative_ingresses.move_to_provider(overlaid.world, provider, providers)
+    world = knative_ingresses.repoint_aliases(world, gateways.get_local(settings).host)
     simulation = engine.run(world, settings, now=now, providers=providers)
     errors = [(result.ref, error) for result in simulation.steps for error in result.errors]
     reads = Reads(simulation.world, settings, providers=providers)

@@ -15,6 +15,8 @@ CLASS_ANNOTATIONS = (CLASS_ANNOTATION, INGRESS_CLASS_ANNOTATION)
 DEFAULT_CLASS = "contour"
 
 NO_TIMEOUT = "infinity"
+SAFE_RETRIES = ("connect-failure", "refused-stream")
+"""The failures after which the backend cannot have seen the request."""
 
 
 def get_class(proxy: Raw) -> str:

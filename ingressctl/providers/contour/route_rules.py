@@ -21,7 +21,7 @@ from ingressctl.core.model import (
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.core.world import Reads
 from ingressctl.providers.contour import conditions
-from ingressctl.providers.contour.http_proxy import read_headers
+from ingressctl.providers.contour.http_proxy import SAFE_RETRIES, read_headers
 
 _ACTIONS = ("services", "requestRedirectPolicy", "directResponsePolicy")
 _NOT_EVALUATED = ("internalRedirectPolicy", "ipAllowPolicy", "ipDenyPolicy", "rateLimitPolicy")
@@ -131,8 +131,11 @@ def _read_timeout(route: Raw) -> str:
 
 
 def _read_retries(route: Raw) -> int:
+    """Count only the retries of requests that a backend may have processed."""
     policy = route.get("retryPolicy")
-    return 0 if policy is None else max(policy.get("count") or 1, 0)
+    if policy is None or all(one in SAFE_RETRIES for one in policy.get("retryOn") or ("5xx",)):
+        return 0
+    return max(policy.get("count") or 1, 0)
 
 
 def _get_path(match: TableMatch) -> PathMatch:

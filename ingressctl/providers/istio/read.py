@@ -158,6 +158,8 @@ def _admit(
         reason = f"exportTo does not include {namespaces}, where the pods of {entry} run"
         builder.refusals.append(Refusal(ref, entry, tuple(hosts), reason))
         return False
+    if aliases.is_generated_binding(obj, gateways.find(entry, builder.reads)):
+        return True
     for host in hosts:
         matching = [server for server in servers if server.can_bind(host, ref.namespace)]
         if any(not server.port or _select_section(obj, server) for server in matching):

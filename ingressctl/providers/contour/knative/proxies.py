@@ -16,17 +16,16 @@ from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.config import ContourConfig, Installation
 from ingressctl.providers.contour.http_proxy import (
     CLASS_ANNOTATION,
+    SAFE_RETRIES,
     build_headers_policy,
     omit_empty,
 )
 from ingressctl.providers.contour.knative import backends, labels
 
 RETRIES = 2
-_SAFE_RETRIES = ("connect-failure", "refused-stream")
-"""The failures after which the backend cannot have seen the request."""
 _ALL_RETRIES = (
     "cancelled",
-    *_SAFE_RETRIES,
+    *SAFE_RETRIES,
     "resource-exhausted",
     "retriable-status-codes",
     "reset",
@@ -118,7 +117,7 @@ def _build_route(
     ingress: KIngress, path: Path, permits_http: bool, config: ContourConfig, reads: Reads
 ) -> Raw:
     headers = {**path.append_headers, **omit_empty(Host=path.rewrite_host)}
-    retry_on = _SAFE_RETRIES if reads.differs(Switch.CONTOUR_SAFE_RETRIES) else _ALL_RETRIES
+    retry_on = SAFE_RETRIES if reads.differs(Switch.CONTOUR_SAFE_RETRIES) else _ALL_RETRIES
     is_exempt = backends.is_challenge(path) and reads.differs(Switch.CONTOUR_SPARE_ACME_PATHS)
     return {
         **omit_empty(conditions=_build_conditions(path), permitInsecure=permits_http or is_exempt),

@@ -41,7 +41,8 @@ def translate(ingress: KIngress, gateway: Ref, reads: Reads) -> Translation:
         findings=_report_local_tls(ingress),
     )
     if stored is None:
-        return replace(translation, error=_report_missing(gateway) if desired else None)
+        is_missing = desired and not _is_assumed(gateway, ingress, reads)
+        return replace(translation, error=_report_missing(gateway) if is_missing else None)
     try:
         edited, findings = listeners.replace_own(ingress, stored, desired, reads)
     except TranslationError as error:
@@ -71,6 +72,13 @@ def _build_grants(
     )
     built = (grants.build(ingress, secret, gateway, reads) for secret in secrets)
     return {ref_of(grant): grant for grant in built}
+
+
+def _is_assumed(gateway: Ref, ingress: KIngress, reads: Reads) -> bool:
+    """Files that have no Gateway of that namespace do not show that this one is missing."""
+    kind = gateway[:2]
+    is_known = kind in reads.settings.listed or reads.holds(kind, gateway.namespace)
+    return not is_known and reads.assumes_ready(ingress.owner.ref)
 
 
 def _report_missing(gateway: Ref) -> TranslationError:

@@ -17,8 +17,7 @@ from ingressctl.providers.istio.knative import config, tls_gateways
 
 def find_configured_gateway(gateway: Raw, reads: Reads) -> str:
     """Return the configured Gateway that a generated one extends, or "" for any other."""
-    controller = controller_ref(gateway)
-    if controller is None or controller[:2] not in (KNATIVE_INGRESS, SECRET):
+    if not _is_generated(gateway):
         return ""
     try:
         configured = config.load(reads)
@@ -32,3 +31,16 @@ def find_configured_gateway(gateway: Raw, reads: Reads) -> str:
         if service is None or gateways.format_selector(service) == selector:
             return candidate.name
     return ""
+
+
+def is_generated_binding(virtual_service: Raw, gateway: Raw | None) -> bool:
+    """Return whether both objects were generated for a KIngress.
+
+    Such a VirtualService lists all hosts and gateways, and each Gateway admits only its own hosts.
+    """
+    return gateway is not None and _is_generated(gateway) and _is_generated(virtual_service)
+
+
+def _is_generated(obj: Raw) -> bool:
+    controller = controller_ref(obj)
+    return controller is not None and controller[:2] in (KNATIVE_INGRESS, SECRET)

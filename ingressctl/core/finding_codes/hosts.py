@@ -155,6 +155,13 @@ DEFINITIONS = (
         "set the annotation to {classes}, unless another adapter serves this class",
     ),
     FindingDefinition(
+        "IC2508",
+        "warning",
+        "traffic target not routable",
+        "Knative keeps the previous traffic of this Route ({reason}): {problem}",
+        "point the target at a ready Revision, or remove it",
+    ),
+    FindingDefinition(
         "IC2610",
         "warning",
         "URL scheme does not match the gateway",

@@ -169,6 +169,16 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "activator",
+        ("-m", "tests.bench.activator", "5000"),
+        (
+            ("held_mb", "5,000 held requests: added memory of Envoy and up", "MB", "< 300"),
+            ("total_mb", "5,000 held requests: total memory of Envoy and up", "MB", ""),
+            ("failed", "5,000 held requests: failures after their release", "", "0"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "first-pass",
         ("-m", "tests.bench.first_pass", "10000"),
         (

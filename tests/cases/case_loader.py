@@ -48,6 +48,10 @@ SUITES = (
     "kingress-gateway-api",
     "kingress-contour",
     "kingress-kourier",
+    "autoscaler",
+    "aggregation",
+    "breaker",
+    "pa-validation",
 )
 """The supported suites. Cases of other suites are reported as not run."""
 
@@ -64,7 +68,7 @@ KEYS = frozenset(
         "name source shows stage notes input expected status error stored updates assert "
         "operation absent_crds compat better difference shipped created_apart part report "
         "parity needs level accepted event statusAbsent retry cluster router conditions "
-        "pod hand_edits unsettled"
+        "kind config series expect pod hand_edits unsettled"
     ).split()
 )
 

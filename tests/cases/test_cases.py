@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tests.cases import evaluation, field_stage, stages
+from tests.cases.autoscaling import runner as autoscaling_runner
 from tests.cases.case_loader import CaseRun
 from tests.cases.kingress import runner as kingress_runner
 from tests.cases.router import stage as router_stage
@@ -16,6 +17,8 @@ def test_case(run: CaseRun) -> None:
         failures = router_stage.evaluate(run)
     elif run.suite in kingress_runner.PROVIDERS:
         failures = kingress_runner.evaluate(run)
+    elif run.suite in autoscaling_runner.SUITES:
+        failures = autoscaling_runner.evaluate(run)
     else:
         failures = evaluation.evaluate(run, stages.run_case(run))
     assert not failures, "\n".join(failures)

@@ -135,7 +135,8 @@ DIFFERENCES = (
     Difference(
         (Switch.KINGRESS_EXCLUSIVE_HOSTS,),
         "Only Kourier rejects a KIngress whose host is taken. Other adapters write both routes.",
-        "A host belongs to one KIngress of each class. The others report DomainConflict.",
+        "A host belongs to one KIngress of each class, or to a service of another namespace. "
+        "Other KIngresses report DomainConflict, and cannot use it in spec.tls.",
         "Otherwise one namespace can take over the traffic of another.",
     ),
     Difference(

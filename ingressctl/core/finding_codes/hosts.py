@@ -124,7 +124,7 @@ DEFINITIONS = (
         "error",
         "KIngress host conflict",
         "host {host} belongs to {holder}",
-        "change the host, or delete the other KIngress",
+        "change the host, or remove it from the other object",
     ),
     FindingDefinition(
         "IC2504",

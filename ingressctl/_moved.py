@@ -3703,7 +3703,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "sources.kserve.components.locations": (
         "sources.kserve.inferenceservice.podspec.storage_uris",
-        {"FOR_PODS": "INIT_CONTAINER", "check(made)": "result"},
+        {
+            "FOR_PODS": "sources.kserve.pods.storage_containers:INIT_CONTAINER",
+            "check(made)": "result",
+        },
     ),
     "sources.kserve.components.made": (
         "sources.kserve.inferenceservice.phase_result",

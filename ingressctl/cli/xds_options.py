@@ -126,7 +126,6 @@ class XdsFlags:
         bool,
         typer.Option(
             "--gateway-ignore-http-option",
-            envvar="KOURIER_HTTPOPTION_DISABLED",
             help="Do not redirect to HTTPS for KIngresses, because a proxy in front of Envoy does.",
         ),
     ] = _SETTINGS.ignore_http_option

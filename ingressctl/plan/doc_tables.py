@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from ingressctl.core import differences, findings
 from ingressctl.core.difference_tables.difference import Difference
 from ingressctl.core.ports import EVERYTHING, EXTENDED, Provider
-from ingressctl.core.source.permissions import READ, PolicyRule
+from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
 from ingressctl.plan import rbac
 
 CAPABILITIES: Mapping[str, str] = {
@@ -78,12 +78,23 @@ def format_roles(providers: Mapping[str, Provider]) -> str:
         (
             f"`{role.name}`",
             SCOPES[role.scope],
-            "; ".join(_format_resource(rule) for rule in role.rules if READ[0] in rule.verbs),
-            "; ".join(_format_writes(rule) for rule in role.rules if _list_write_verbs(rule)),
+            ", ".join(features),
+            "; ".join(_format_resource(rule) for rule in rules if READ[0] in rule.verbs),
+            "; ".join(_format_writes(rule) for rule in rules if _list_write_verbs(rule)),
         )
         for role in rbac.list_roles(providers.values())
+        for features, rules in _group_by_features(role).items()
     ]
-    return format_table(("role", "scope", "reads", "writes"), rows)
+    return format_table(("role", "scope", "only with", "reads", "writes"), rows)
+
+
+def _group_by_features(role: rbac.Role) -> dict[tuple[str, ...], list[PolicyRule]]:
+    """Group rules by the features that they need, apart from not being a dry run."""
+    groups: dict[tuple[str, ...], list[PolicyRule]] = {}
+    for rule in role.rules:
+        features = {*role.when, *rule.when} - {WRITES, ROUTES}
+        groups.setdefault(tuple(sorted(features)), []).append(rule)
+    return groups
 
 
 def _list_write_verbs(rule: PolicyRule) -> list[str]:

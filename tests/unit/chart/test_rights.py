@@ -16,6 +16,7 @@ from ingressctl.core.world import Kind
 from ingressctl.plan import kinds, rbac
 from ingressctl.plan.simulate import engine
 from ingressctl.providers.envoy import service_discovery
+from ingressctl.sources import registry
 from tests import worlds
 from tests.unit.chart import files
 
@@ -35,6 +36,13 @@ FETCHED_ELSEWHERE = {
 }
 """Its model lies where only a ClusterStorageContainer could fetch it."""
 
+STORAGE_CONTAINER = {
+    "apiVersion": "serving.kserve.io/v1alpha1",
+    "kind": "ClusterStorageContainer",
+    "metadata": {"name": "mine"},
+    "spec": {"container": {"name": "download"}, "supportedUriFormats": [{"prefix": "my://"}]},
+}
+
 each_provider = pytest.mark.parametrize("provider", sorted(PROVIDERS))
 each_part = pytest.mark.parametrize("write", [ROUTES, BOTH], ids=["routes", "both"])
 
@@ -49,7 +57,9 @@ def steps(provider: str, write: frozenset[Part]) -> tuple[engine.ReconcileResult
     given = {provider: PROVIDERS[provider]}
     found: list[engine.ReconcileResult] = []
     for seed in range(WORLDS):
-        world = worlds.generate(seed, graphs=True).world.overlay([FETCHED_ELSEWHERE])
+        world = worlds.generate(seed, graphs=True).world.overlay(
+            [FETCHED_ELSEWHERE, STORAGE_CONTAINER]
+        )
         for passes in (1, 2):
             done = engine.run(world, settings, now=NOW, providers=given, passes=passes)
             found += done.steps
@@ -58,7 +68,7 @@ def steps(provider: str, write: frozenset[Part]) -> tuple[engine.ReconcileResult
 
 def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
     """Kinds of which reconciles, or the envoy provider's facts, asked for an object."""
-    yield from engine.SOURCES
+    yield from (kind for kind, source in registry.BY_KIND.items() if not source.feature)
     if provider == "envoy":
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):

@@ -85,7 +85,7 @@ def test_names_and_ids_select_the_same_switch() -> None:
 
 
 def test_every_constant_is_described() -> None:
-    assert [row.id for row in (*differences.TABLE, *differences.ALWAYS)] == list(Switch)
+    assert sorted(row.id for row in (*differences.TABLE, *differences.ALWAYS)) == sorted(Switch)
 
 
 def test_a_misspelled_name_gets_a_suggestion() -> None:

@@ -101,8 +101,10 @@ def test_the_chart_has_the_table() -> None:
 @each_provider
 @each_part
 def test_what_is_looked_at_is_what_may_be_read(provider: str, write: frozenset[Part]) -> None:
+    # Pods are watched only with the pod webhook. Without it, the lookup finds none.
+    expected = set(looked_at(provider, write)) - {("", "Pod")}
     for verb in READ:
-        assert with_verb(verb, granted(provider, write)) == set(looked_at(provider, write))
+        assert with_verb(verb, granted(provider, write)) == expected
 
 
 def _written(step: engine.ReconcileResult, write: frozenset[Part]) -> Iterator[Ref]:

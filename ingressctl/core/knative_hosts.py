@@ -11,7 +11,13 @@ from collections.abc import Mapping
 from ingressctl.api import dns
 from ingressctl.api.formats import gotemplate
 from ingressctl.api.knative import network_config
-from ingressctl.api.knative.network_config import Domain, NetworkConfig
+from ingressctl.api.knative.network_config import (
+    HOST_MAPS,
+    HOST_STRINGS,
+    TAG_STRINGS,
+    Domain,
+    NetworkConfig,
+)
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
 from ingressctl.core.world import Reads
@@ -19,10 +25,6 @@ from ingressctl.core.world import Reads
 VISIBILITY = "networking.knative.dev/visibility"
 CLUSTER_LOCAL = "cluster-local"
 ASSUMED_DOMAIN = "example.com"
-
-_HOST_STRINGS = frozenset({"Name", "Namespace", "Domain"})
-_HOST_MAPS = frozenset({"Annotations", "Labels"})
-_TAG_STRINGS = frozenset({"Name", "Tag"})
 
 
 def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
@@ -54,7 +56,7 @@ def render_tagged_name(name: str, tag: str, *, reads: Reads) -> str:
         return name
     template = load_network_config(reads).tag_template
     try:
-        return gotemplate.parse(template, _TAG_STRINGS).render({"Name": name, "Tag": tag})
+        return gotemplate.parse(template, TAG_STRINGS).render({"Name": name, "Tag": tag})
     except gotemplate.TemplateError as error:
         raise naming.NameFault(f"error rendering tag-template: {error}") from None
 
@@ -131,7 +133,7 @@ def load_network_config(reads: Reads) -> NetworkConfig:
 
 def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:
     try:
-        return gotemplate.parse(template, _HOST_STRINGS, _HOST_MAPS).render(values)
+        return gotemplate.parse(template, HOST_STRINGS, HOST_MAPS).render(values)
     except gotemplate.TemplateError as error:
         raise naming.NameFault(f"error rendering domain-template: {error}") from None
 

@@ -12,10 +12,27 @@ from functools import lru_cache
 
 import yaml
 
+from ingressctl.api.formats import gotemplate
+from ingressctl.api.knative import serving_config
+from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 
 DOMAIN_TEMPLATE = "{{.Name}}.{{.Namespace}}.{{.Domain}}"
 TAG_TEMPLATE = "{{.Tag}}-{{.Name}}"
+HOST_STRINGS = frozenset({"Name", "Namespace", "Domain"})
+HOST_MAPS = frozenset({"Annotations", "Labels"})
+TAG_STRINGS = frozenset({"Name", "Tag"})
+"""The fields of the two templates."""
+
+_SAMPLE_VALUES: Mapping[str, gotemplate.Value] = {
+    **dict.fromkeys(HOST_STRINGS | TAG_STRINGS, "sample"),
+    **{name: {} for name in HOST_MAPS},
+}
+_CHOICES = {
+    "http-protocol": ("enabled", "redirected", "disabled"),
+    "cluster-local-domain-tls": ("enabled", "disabled"),
+    "system-internal-tls": ("enabled", "disabled"),
+}
 
 Pairs = tuple[tuple[str, str], ...]
 
@@ -81,3 +98,27 @@ def parse_network(data: Pairs) -> NetworkConfig:
         get("default-external-scheme", "defaultExternalScheme", "http"),
         tls.lower() == "enabled",
     )
+
+
+def validate_network(data: Mapping[str, str]) -> None:
+    """Raise ConfigKeyError if Knative would reject this config-network."""
+    serving_config.parse_integer(data, "rollout-duration", 0)
+    for key, choices in _CHOICES.items():
+        if data.get(key, "").lower() not in ("", *choices):
+            raise ConfigKeyError(key, f"is {data[key]!r}; use {' or '.join(choices)}")
+    _render_sample(data, "tag-template", TAG_STRINGS, frozenset())
+    host = _render_sample(data, "domain-template", HOST_STRINGS, HOST_MAPS)
+    if host is not None and (not host or "/" in host):
+        raise ConfigKeyError("domain-template", f"must produce a host name, not {host!r}")
+
+
+def _render_sample(
+    data: Mapping[str, str], key: str, strings: frozenset[str], maps: frozenset[str]
+) -> str | None:
+    """Render the template at a key, or return None if the key is absent."""
+    if key not in data:
+        return None
+    try:
+        return gotemplate.parse(data[key], strings, maps).render(_SAMPLE_VALUES)
+    except gotemplate.TemplateError as error:
+        raise ConfigKeyError(key, f"is not a valid template: {error}") from None

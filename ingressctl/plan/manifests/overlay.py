@@ -17,6 +17,7 @@ from ingressctl.core.world import World
 from ingressctl.plan import kinds
 from ingressctl.plan.manifests import last_applied
 from ingressctl.plan.manifests.loader import Diagnostic, Document
+from ingressctl.sources import registry
 
 SET_FLAG_ORIGIN = Origin("--set")
 """The origin of a ConfigMap changed by --set, which does not count as a duplicate."""
@@ -175,7 +176,7 @@ def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnosti
     unknown: dict[tuple[str, str], list[Document]] = {}
     for document in documents:
         ref = ref_of(document.obj)
-        if not kinds.is_known((ref.group, ref.kind)):
+        if not kinds.is_known(ref[:2]) and ref[:2] not in registry.ADMISSION:
             unknown.setdefault((ref.group, ref.kind), []).append(document)
     for (group, kind), found in unknown.items():
         if kinds.suggest_kind(group, kind) or (group, kind) in kinds.ROUTELESS:

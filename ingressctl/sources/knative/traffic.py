@@ -8,8 +8,8 @@ precedence over spec.traffic, and is the only place where gradual rollouts appea
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import replace
+from functools import partial
 
 from ingressctl.api.refs import (
     Raw,
@@ -39,22 +39,14 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.world import Kind, Reads
-from ingressctl.sources.knative import gateways
+from ingressctl.sources.knative import gateways, resolution
+from ingressctl.sources.knative.resolution import TrafficTarget
 
 KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
-REVISION: Kind = ("serving.knative.dev", "Revision")
+REVISION = resolution.REVISION
 ROUTE_LABEL = "serving.knative.dev/route"
 TAG_HEADER = "Knative-Serving-Tag"
 HTTP1_PORT, H2C_PORT = 80, 81
-
-
-@dataclass(frozen=True, slots=True)
-class TrafficTarget:
-    """A traffic target resolved to a revision."""
-
-    revision: str
-    percent: int
-    tag: str = ""
 
 
 def build_route(obj: Raw, *, reads: Reads) -> Route | None:
@@ -81,21 +73,30 @@ def get_route_name(service: Ref) -> str:
 
 
 def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
-    """Resolve traffic targets to revisions, skipping those that have none."""
+    """Resolve a Service's traffic targets to revisions, skipping those that have none."""
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
     is_current = status.get("observedGeneration") == meta.get("generation", object())
     desired = (obj.get("spec") or {}).get("traffic") or [{"latestRevision": True, "percent": 100}]
-    latest = get_latest_ready_revision(obj, reads=reads)
-    found = (
-        TrafficTarget(
-            str(entry.get("revisionName") or latest),
-            int(entry.get("percent") or 0),
-            str(entry.get("tag") or ""),
-        )
+    entries = (
+        {**entry, "configurationName": ref_of(obj).name}
         for entry in (served if is_current and served else desired)
     )
-    return tuple(target for target in found if target.revision)
+    return resolution.resolve(entries, partial(_predict_child, obj, reads)).targets
+
+
+def _predict_child(service: Raw, reads: Reads, kind: Kind, name: str) -> Raw:
+    """Stand in for a Service's Configuration or Revision, which snapshots rarely include."""
+    if kind == resolution.CONFIGURATION:
+        return {
+            "status": {"latestReadyRevisionName": get_latest_ready_revision(service, reads=reads)}
+        }
+    stored = reads.get(Ref(*kind, ref_of(service).namespace, name)) or {}
+    template = (service.get("spec") or {}).get("template") or {}
+    return {
+        "spec": stored.get("spec") or template.get("spec"),
+        "status": {"conditions": [{"type": "Ready", "status": "True"}]},
+    }
 
 
 def get_latest_ready_revision(obj: Raw, *, reads: Reads) -> str:
@@ -144,13 +145,8 @@ def group_by_tag(table: Iterable[TrafficTarget]) -> Mapping[str, tuple[TrafficTa
 
 
 def _merge_by_revision(found: Iterable[TrafficTarget]) -> tuple[TrafficTarget, ...]:
-    sums: dict[str, TrafficTarget] = {}
-    for target in found:
-        before = sums.get(target.revision)
-        percent = target.percent + (before.percent if before else 0)
-        sums[target.revision] = TrafficTarget(target.revision, percent, (before or target).tag)
-    kept = tuple(sums.values())
-    return (TrafficTarget(kept[0].revision, 100, kept[0].tag),) if len(kept) == 1 else kept
+    kept = resolution.merge(found, key=lambda target: target.revision)
+    return (replace(kept[0], percent=100),) if len(kept) == 1 else kept
 
 
 def _build_rules(
@@ -158,12 +154,10 @@ def _build_rules(
 ) -> tuple[Rule, ...]:
     """Return the rules for one tag's hosts, including tag header rules if enabled."""
     if not _is_tag_header_routing_enabled(reads):
-        return (_build_rule(obj, "traffic", by_name[tag], "tag" if tag else "revision", reads),)
+        return (_build_rule(obj, "traffic", by_name[tag], "tag" if tag else "revision"),)
     if tag:
         header_filter = SetHeaders(((TAG_HEADER, tag),))
-        return (
-            _build_rule(obj, "traffic", by_name[tag], "tag", reads, header_filter=header_filter),
-        )
+        return (_build_rule(obj, "traffic", by_name[tag], "tag", header_filter=header_filter),)
     header_filter = SetHeaders((("Knative-Serving-Default-Route", "true"),))
     return (
         *(
@@ -172,13 +166,12 @@ def _build_rules(
                 f"tag-{name}",
                 by_name[name],
                 "tag",
-                reads,
                 matches=(Match(headers=(HeaderMatch(TAG_HEADER, "exact", name),)),),
             )
             for name in sorted(by_name)
             if name
         ),
-        _build_rule(obj, "traffic", by_name[""], "revision", reads, header_filter=header_filter),
+        _build_rule(obj, "traffic", by_name[""], "revision", header_filter=header_filter),
     )
 
 
@@ -187,7 +180,6 @@ def _build_rule(
     name: str,
     found: tuple[TrafficTarget, ...],
     role: Role,
-    reads: Reads,
     *,
     matches: tuple[Match, ...] = ANY,
     header_filter: SetHeaders | None = None,
@@ -196,7 +188,9 @@ def _build_rule(
     return Rule(
         name=name,
         matches=matches,
-        splits=tuple(_build_split(obj, target, role, reads) for target in found if target.percent),
+        splits=tuple(
+            _build_split(ref.namespace, target, role) for target in found if target.percent
+        ),
         filters=(header_filter,) if header_filter else (),
         retries=Retries(0),
         reason=f"traffic of {ref}",
@@ -204,30 +198,16 @@ def _build_rule(
     )
 
 
-def _build_split(obj: Raw, target: TrafficTarget, role: Role, reads: Reads) -> Split:
-    namespace = ref_of(obj).namespace
+def _build_split(namespace: str, target: TrafficTarget, role: Role) -> Split:
     return Split(
         Service(namespace, target.revision),
-        H2C_PORT if _is_h2c(obj, target.revision, reads) else HTTP1_PORT,
+        H2C_PORT if target.is_h2c else HTTP1_PORT,
         target.percent,
         (
             ("Knative-Serving-Revision", target.revision),
             ("Knative-Serving-Namespace", namespace),
         ),
         role,
-    )
-
-
-def _is_h2c(obj: Raw, revision: str, reads: Reads) -> bool:
-    """Check the container port name in the Revision, or else in the Service's template."""
-    found = reads.get(Ref(*REVISION, ref_of(obj).namespace, revision))
-    spec: Any = (found or {}).get("spec") or ((obj.get("spec") or {}).get("template") or {}).get(
-        "spec"
-    )
-    return any(
-        str(port.get("name") or "").startswith("h2c")
-        for container in (spec or {}).get("containers") or ()
-        for port in container.get("ports") or ()
     )
 
 

@@ -1,0 +1,1 @@
+"""Defaulting and validation of Knative Serving's kinds, as Knative's webhook performs them."""

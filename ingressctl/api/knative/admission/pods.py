@@ -1,0 +1,62 @@
+"""Validate the spec of a revision: a restricted pod spec, timeouts and concurrency."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api import dns
+from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.knative.admission import containers, fields, volumes
+from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.knative.serving_config import DEFAULTS, Defaults, Features
+
+_GATES = {
+    key: f"kubernetes.podspec-{key.lower()}"
+    for key in "affinity dnsConfig dnsPolicy hostAliases hostIPC hostNetwork hostPID nodeSelector "
+    "priorityClassName runtimeClassName schedulerName shareProcessNamespace tolerations "
+    "topologySpreadConstraints".split()
+}
+_FIELDS = frozenset(
+    "automountServiceAccountToken containerConcurrency containers enableServiceLinks "
+    "idleTimeoutSeconds imagePullSecrets initContainers responseStartTimeoutSeconds "
+    "securityContext serviceAccountName timeoutSeconds volumes".split()
+).union(_GATES)
+_SECURITY_FLAG = "kubernetes.podspec-securitycontext"
+_IDS = ("runAsUser", "runAsGroup", "fsGroup")
+_SECURITY_FIELDS = (*_IDS, "runAsNonRoot", "seccompProfile", "supplementalGroups")
+_STANDARD_PROFILES = tuple(
+    {"seccompProfile": {"type": name}} for name in ("RuntimeDefault", "Unconfined")
+)
+
+
+def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[Refusal]:
+    """Validate a revision spec."""
+    yield from fields.check_fields(spec, _FIELDS)
+    yield from fields.check_gates(spec, _GATES, features)
+    yield from containers.validate(spec, features)
+    yield from volumes.validate(spec, features)
+    yield from _validate_security_context(spec, features)
+    account = spec.get_text("serviceAccountName")
+    if account and dns.subdomain_fault(account):
+        yield spec.refuse_value("serviceAccountName", "use the name of a ServiceAccount")
+    remedy = f"use a value in that range, or change the limit in ConfigMap {DEFAULTS}"
+    yield from fields.check_range(spec, "timeoutSeconds", 0, defaults.max_timeout, remedy)
+    yield from fields.check_range(
+        spec, "containerConcurrency", defaults.min_concurrency, defaults.max_concurrency, remedy
+    )
+
+
+def _validate_security_context(spec: Node, features: Features) -> Iterator[Refusal]:
+    context = spec.get_child("securityContext")
+    if not (features.has_secure_defaults and context.data in ({}, *_STANDARD_PROFILES)):
+        yield from fields.check_gates(spec, {"securityContext": _SECURITY_FLAG}, features)
+    yield from fields.check_fields(context, _SECURITY_FIELDS)
+    for key in _IDS:
+        yield from fields.check_range(context, key, 0)
+    groups = context.data.get("supplementalGroups") or []
+    if not isinstance(groups, list) or not all(map(_is_group_id, groups)):
+        yield context.refuse_value("supplementalGroups", f"list IDs from 0 to {fields.MAX_INT32}")
+
+
+def _is_group_id(value: object) -> bool:
+    return isinstance(value, int) and 0 <= value <= fields.MAX_INT32

@@ -1,0 +1,76 @@
+"""Default and validate the probes of a container.
+
+A readiness probe without periodSeconds is Knative's own: the queue-proxy repeats it rapidly.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.knative.admission import fields
+from ingressctl.api.knative.admission.fields import Node
+
+PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
+
+_HANDLERS = {
+    "httpGet": ("host", "httpHeaders", "path", "port", "scheme"),
+    "tcpSocket": ("host", "port"),
+    "exec": ("command",),
+    "grpc": ("port", "service"),
+}
+_FIELDS = frozenset(
+    "failureThreshold initialDelaySeconds periodSeconds successThreshold "
+    "terminationGracePeriodSeconds timeoutSeconds".split()
+).union(_HANDLERS)
+_PERIODIC_DEFAULTS = {"failureThreshold": 3, "timeoutSeconds": 1}
+
+
+def default(container: Node, *, is_serving: bool) -> None:
+    """Give the serving container a readiness probe, and complete the probes that exist."""
+    if is_serving:
+        probe = container.ensure_child("readinessProbe")
+        if not any(map(probe.has, _HANDLERS)):
+            probe.data["tcpSocket"] = {"port": 0}
+    if container.has("readinessProbe"):
+        probe = container.get_child("readinessProbe")
+        periodic = _PERIODIC_DEFAULTS if probe.get_number("periodSeconds") else {}
+        for key, value in {"successThreshold": 1, **periodic}.items():
+            probe.data[key] = probe.get_number(key) or value
+    for key in PROBES:
+        if container.get_child(key).has("grpc"):
+            container.get_child(key).get_child("grpc").set_default("service", "")
+
+
+def validate(container: Node, *, port_name: str | None) -> Iterator[Refusal]:
+    """Validate the liveness and readiness probes. `port_name` is None for a sidecar."""
+    if container.has("livenessProbe"):
+        yield from _validate_handler(container.get_child("livenessProbe"), port_name)
+    if container.has("readinessProbe"):
+        yield from _validate_handler(container.get_child("readinessProbe"), port_name)
+        yield from _validate_timing(container.get_child("readinessProbe"))
+
+
+def _validate_handler(probe: Node, port_name: str | None) -> Iterator[Refusal]:
+    yield from fields.check_fields(probe, _FIELDS)
+    yield from fields.require_one_of(probe, *_HANDLERS)
+    for key, allowed in _HANDLERS.items():
+        yield from fields.check_fields(probe.get_child(key), allowed)
+    for handler in map(probe.get_child, filter(probe.has, ("httpGet", "tcpSocket"))):
+        port = handler.data.get("port")
+        if port_name is None and not port:
+            yield handler.refuse_absence("port", "set the port that the sidecar listens on")
+        elif port_name and isinstance(port, str) and port not in ("", port_name):
+            yield handler.refuse_value("port", f"use the container's port, {port_name}, or none")
+
+
+def _validate_timing(probe: Node) -> Iterator[Refusal]:
+    yield from fields.check_range(probe, "periodSeconds", 0)
+    yield from fields.check_range(probe, "initialDelaySeconds", 0)
+    yield from fields.check_range(probe, "successThreshold", 1)
+    for key in _PERIODIC_DEFAULTS:
+        if probe.get_number("periodSeconds"):
+            yield from fields.check_range(probe, key, 1)
+        elif probe.get_number(key):
+            message = f"{key} is disallowed when periodSeconds is zero"
+            yield probe.refuse(key, message, f"set periodSeconds, or remove {key}")

@@ -1,0 +1,153 @@
+"""Validate a Service, Configuration, Revision, Route or DomainMapping after defaulting."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.formats import quantities
+from ingressctl.api.knative.admission import defaulting, fields, metadata, pods, traffic
+from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.knative.serving_config import Defaults, Features
+from ingressctl.api.refs import Raw
+
+CREATOR = "serving.knative.dev/creator"
+LAST_MODIFIER = "serving.knative.dev/lastModifier"
+
+
+@dataclass(frozen=True, slots=True)
+class Config:
+    """The cluster's settings that validation depends on."""
+
+    defaults: Defaults
+    features: Features
+    autoscaler: AutoscalerConfig
+    cluster_domain: str
+
+
+def validate(obj: Raw, *, old: Raw | None, config: Config) -> tuple[Refusal, ...]:
+    """Return the errors of a create, or of an update of `old`. Raises WrongTypeError."""
+    root, kind = Node(dict(obj)), obj["kind"]
+    refusals = list(_VALIDATORS[kind](root, config))
+    if kind == "Revision" and old is None:
+        refusals += pods.validate(root.get_child("spec"), config.defaults, config.features)
+    if old is not None:
+        refusals += _validate_update(root, Node(dict(old)), config)
+    return tuple(refusals)
+
+
+def _validate_service(root: Node, config: Config) -> Iterator[Refusal]:
+    meta, spec = root.get_child("metadata"), root.get_child("spec")
+    yield from metadata.validate_name(meta)
+    yield from metadata.refuse_autoscaling_annotations(meta)
+    yield from metadata.validate_rollout_duration(meta)
+    yield from fields.check_fields(spec, ("template", "traffic"))
+    yield from _validate_template(spec.get_child("template"), meta, config)
+    yield from traffic.validate(spec, is_service=True)
+
+
+def _validate_configuration(root: Node, config: Config) -> Iterator[Refusal]:
+    meta, spec = root.get_child("metadata"), root.get_child("spec")
+    yield from metadata.validate_name(meta)
+    yield from metadata.refuse_autoscaling_annotations(meta)
+    yield from metadata.validate_owner_label(meta, "Service")
+    yield from fields.check_fields(spec, ("template",))
+    yield from _validate_template(spec.get_child("template"), meta, config)
+
+
+def _validate_revision(root: Node, config: Config) -> Iterator[Refusal]:
+    meta = root.get_child("metadata")
+    yield from metadata.validate_name(meta)
+    yield from metadata.validate_owner_label(meta, "Configuration")
+    yield from metadata.validate_autoscaling_annotations(meta, config.autoscaler)
+
+
+def _validate_route(root: Node, _: Config) -> Iterator[Refusal]:
+    meta, spec = root.get_child("metadata"), root.get_child("spec")
+    yield from metadata.validate_name(meta)
+    yield from metadata.refuse_autoscaling_annotations(meta)
+    yield from metadata.validate_owner_label(meta, "Service")
+    yield from metadata.validate_rollout_duration(meta)
+    yield from fields.check_fields(spec, ("traffic",))
+    yield from traffic.validate(spec, is_service=False)
+
+
+def _validate_domain_mapping(root: Node, config: Config) -> Iterator[Refusal]:
+    meta, spec = root.get_child("metadata"), root.get_child("spec")
+    yield from metadata.validate_domain_name(meta, config.cluster_domain)
+    yield from fields.check_fields(spec, ("ref", "tls"))
+    target, namespace = spec.get_child("ref"), meta.get_text("namespace")
+    yield from fields.check_fields(target, ("address", "apiVersion", "kind", "name", "namespace"))
+    yield from fields.require(target, "apiVersion", "kind", "name")
+    if namespace and target.get_text("namespace") not in ("", namespace):
+        remedy = "create the DomainMapping in the namespace of its target"
+        yield target.refuse("namespace", "mismatched namespaces", remedy)
+
+
+def _validate_template(template: Node, parent: Node, config: Config) -> Iterator[Refusal]:
+    yield from fields.check_fields(template, ("metadata", "spec"))
+    meta = template.get_child("metadata")
+    yield from metadata.validate_template(meta, parent)
+    yield from metadata.validate_autoscaling_annotations(meta, config.autoscaler)
+    yield from pods.validate(template.get_child("spec"), config.defaults, config.features)
+
+
+def _validate_update(root: Node, old: Node, config: Config) -> Iterator[Refusal]:
+    kind, meta = root.get_text("kind"), root.get_child("metadata")
+    spec, old_spec = _normalize_spec(root, config), _normalize_spec(old, config)
+    if kind == "Revision":
+        if spec != old_spec:
+            message = "Immutable fields changed (-old +new)"
+            yield root.refuse("spec", message, "change the template of its Service instead")
+        return
+    if defaulting.keeps_revision_name(root, old) and (
+        spec.get_child("template") != old_spec.get_child("template")
+    ):
+        message = "Saw the following changes without a name change (-old +new)"
+        template = spec.get_child("template").get_child("metadata")
+        yield template.refuse("name", message, "give the new revision another name, or none")
+    if kind in ("Service", "DomainMapping") or not meta.list_children("ownerReferences"):
+        yield from _validate_users(meta, old.get_child("metadata"), is_changed=spec != old_spec)
+
+
+def _normalize_spec(root: Node, config: Config) -> Node:
+    """Return the spec in a form that is equal for a manifest and the object stored from it."""
+    defaulted = defaulting.default(
+        root.data, old=None, defaults=config.defaults, features=config.features
+    )
+    return Node(_drop_empty(defaulted.get("spec")) or {}, "spec")
+
+
+def _drop_empty(value: Any) -> Any:
+    """Drop the empty values that Go adds or omits, and write quantities canonically."""
+    if isinstance(value, list):
+        return [_drop_empty(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+    items = {key: _drop_empty(item) for key, item in value.items()}
+    for side in ("limits", "requests"):
+        if isinstance(items.get(side), dict):
+            items[side] = {name: quantities.canonicalize(one) for name, one in items[side].items()}
+    return {key: item for key, item in items.items() if item}
+
+
+def _validate_users(meta: Node, old_meta: Node, *, is_changed: bool) -> Iterator[Refusal]:
+    new, old = meta.get_child("annotations"), old_meta.get_child("annotations")
+    remedy = "remove the annotation from the manifest; Knative maintains it"
+    if new.get_text(CREATOR) != old.get_text(CREATOR):
+        yield new.refuse(CREATOR, "annotation value is immutable", remedy)
+    if not is_changed and new.get_text(LAST_MODIFIER) != old.get_text(LAST_MODIFIER):
+        yield new.refuse_value(LAST_MODIFIER, remedy)
+
+
+_VALIDATORS: Mapping[str, Callable[[Node, Config], Iterator[Refusal]]] = {
+    "Service": _validate_service,
+    "Configuration": _validate_configuration,
+    "Revision": _validate_revision,
+    "Route": _validate_route,
+    "DomainMapping": _validate_domain_mapping,
+}
+KINDS = tuple(_VALIDATORS)

@@ -1,0 +1,1 @@
+"""Runners for the suites of Knative Serving's API."""

@@ -14,11 +14,10 @@ from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.model import Service
 from ingressctl.core.world import World
 from ingressctl.plan.explain.graph_resolver import strip_revision
-from ingressctl.plan.routing import scaling_specs
 from ingressctl.providers.envoy import activator as activator_config
 from ingressctl.providers.envoy import names, snapshot
 from ingressctl.providers.envoy.service_discovery import Address
-from ingressctl.proxy.local import envoy
+from ingressctl.proxy.local import envoy, scaling_specs
 from ingressctl.proxy.local.command_process import HOST
 from ingressctl.proxy.local.replica_set import ReplicaSet, Reporter
 

@@ -52,6 +52,9 @@ SUITES = (
     "aggregation",
     "breaker",
     "pa-validation",
+    "knative-validation",
+    "knative-domains",
+    "knative-traffic",
 )
 """The supported suites. Cases of other suites are reported as not run."""
 

@@ -6,6 +6,7 @@ from tests.cases import evaluation, field_stage, stages
 from tests.cases.autoscaling import runner as autoscaling_runner
 from tests.cases.case_loader import CaseRun
 from tests.cases.kingress import runner as kingress_runner
+from tests.cases.knative import runner as knative_runner
 from tests.cases.router import stage as router_stage
 
 
@@ -19,6 +20,8 @@ def test_case(run: CaseRun) -> None:
         failures = kingress_runner.evaluate(run)
     elif run.suite in autoscaling_runner.SUITES:
         failures = autoscaling_runner.evaluate(run)
+    elif run.suite in knative_runner.SUITES:
+        failures = knative_runner.evaluate(run)
     else:
         failures = evaluation.evaluate(run, stages.run_case(run))
     assert not failures, "\n".join(failures)

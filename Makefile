@@ -36,7 +36,7 @@ endif
 
 # The traffic tests mostly wait, so they run beside the others, in their own network namespace.
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE
-TRAFFIC_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds))
+TRAFFIC_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds knative install))
 
 e2e-traffic:
 	$(E2E) $(TRAFFIC_TESTS)

@@ -238,7 +238,8 @@ async def test_a_renewed_certificate_is_taken_without_a_restart(
 
 def test_the_bootstrap_knows_what_up_tells_its_envoy() -> None:
     """What the one Envoy needs to be told beside its sockets, the other needs as well."""
-    config = charts.find_object(charts.render(VALUES), "ConfigMap", "ingressctl-gateway")
+    objects = charts.render(charts.SETS["knative"])
+    config = charts.find_object(objects, "ConfigMap", "ingressctl-gateway")
     given = yaml.safe_load(config["data"]["envoy.yaml"])
     for key, wanted in bootstrap.build_bootstrap(Path("/")).items():
         if key not in ("node", "admin", "static_resources", "dynamic_resources"):

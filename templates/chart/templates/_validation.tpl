@@ -56,6 +56,9 @@
 {{- if and .Values.gateway.enabled (has "kourier" .Values.knative.ingressClasses) (not .Values.gateway.internal.enabled) -}}
 {{- fail "the kourier ingress class needs gateway.internal.enabled, because every Knative Service has a cluster-local host" -}}
 {{- end -}}
+{{- if and (has "kingress" .Values.controllers) (not .Values.knative.ingressClasses) -}}
+{{- fail "the kingress controller needs a class in knative.ingressClasses, such as kourier or istio" -}}
+{{- end -}}
 {{- if and .Values.gatewayResource.create (not (has .Values.provider (list "istio" "gateway_api"))) -}}
 {{- fail "gatewayResource.create needs provider istio or gateway_api: set provider, or set gatewayResource.create to false" -}}
 {{- end -}}

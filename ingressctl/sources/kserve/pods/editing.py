@@ -76,7 +76,9 @@ def mount(
     options = {"readOnly": read_only, "subPath": sub_path}
     for container in containers:
         mounts = container.get("volumeMounts") or ()
-        taken = next((str(item.get("name")) for item in mounts if item.get("mountPath") == path), None)
+        taken = next(
+            (str(item.get("name")) for item in mounts if item.get("mountPath") == path), None
+        )
         if taken is None:
             added = {key: value for key, value in options.items() if value}
             container["volumeMounts"] = [*mounts, {"name": name, "mountPath": path, **added}]

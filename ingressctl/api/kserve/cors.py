@@ -11,8 +11,6 @@ from typing import Annotated, Literal, Self
 
 from pydantic import (
     AfterValidator,
-    BaseModel,
-    ConfigDict,
     Field,
     StrictBool,
     StrictInt,
@@ -23,6 +21,7 @@ from pydantic import (
 
 from ingressctl.api import dns
 from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.kserve.closed_model import ClosedModel
 
 MAX_ITEMS = 64
 
@@ -66,10 +65,8 @@ _Method = Literal["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 _LIMIT, _UNIQUE = Field(max_length=MAX_ITEMS), AfterValidator(_deduplicate)
 
 
-class CorsConfig(BaseModel):
+class CorsConfig(ClosedModel):
     """A CORS policy, with the field names of Gateway API. Without origins, CORS is off."""
-
-    model_config = ConfigDict(frozen=True, extra="forbid", defer_build=True)
 
     allowOrigins: Annotated[tuple[_Origin, ...], _LIMIT, _UNIQUE]
     allowMethods: Annotated[tuple[_Method, ...], _LIMIT, _UNIQUE] = ("GET", "POST")

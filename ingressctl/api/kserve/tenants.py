@@ -6,9 +6,10 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import Annotated
 
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StrictStr
+from pydantic import AfterValidator, Field, StrictStr
 
 from ingressctl.api import dns
+from ingressctl.api.kserve.closed_model import ClosedModel
 
 NAMESPACE_PLACEHOLDER = "{namespace}"
 
@@ -27,14 +28,12 @@ def _normalize_suffix(text: str) -> str:
     return suffix
 
 
-class TenantPolicy(BaseModel):
+class TenantPolicy(ClosedModel):
     """The limits for a set of namespaces. A limit that is None does not apply.
 
     Unknown fields are errors, because a misspelled limit would otherwise allow everything.
     Namespaces and annotations are glob patterns.
     """
-
-    model_config = ConfigDict(frozen=True, extra="forbid", defer_build=True)
 
     namespaces: Annotated[tuple[StrictStr, ...], Field(min_length=1)]
     hostSuffixes: tuple[Annotated[StrictStr, AfterValidator(_normalize_suffix)], ...] | None = None

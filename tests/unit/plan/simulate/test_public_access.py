@@ -60,7 +60,7 @@ def test_json_annotation():
         ("https://a|b.com", "is not an origin"),
         (",".join(f"https://{n}.com" for n in range(65)), "at most 64"),
         ("{", "Invalid JSON"),
-        ('{"allowOrigin": ["*"]}', "allowOrigin"),
+        ('{"allowOrigin": ["*"]}', "unknown field 'allowOrigin'; did you mean allowOrigins"),
         ('{"allowOrigins": ["*"], "allowCredentials": true}', "cannot be combined"),
         ('{"allowOrigins": ["*"], "allowHeaders": ["a\\r\\nb: c"]}', "is not a header name"),
     ],

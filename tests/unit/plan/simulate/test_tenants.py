@@ -46,7 +46,11 @@ def test_suffixes(suffix, host, allowed):
 @pytest.mark.parametrize(
     ("policy", "message"),
     [
-        ({"namespaces": ["*"], "hostSuffix": ["a.com"]}, "tenants.0.hostSuffix: Extra inputs"),
+        (
+            {"namespaces": ["*"], "hostSuffix": ["a.com"]},
+            "tenants.0: unknown field 'hostSuffix'; did you mean hostSuffixes",
+        ),
+        ({"namespaces": ["*"], "x": 1}, "unknown field 'x'; use namespaces, hostSuffixes"),
         ({"hostSuffixes": ["a.com"]}, "tenants.0.namespaces: Field required"),
         ({"namespaces": ["*"], "hostSuffixes": ["*.a.com"]}, "is not a host suffix"),
         ({"namespaces": ["*"], "hostSuffixes": [""]}, "is not a host suffix"),

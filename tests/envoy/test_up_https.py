@@ -52,3 +52,12 @@ def test_the_dump_has_no_private_key(tmp_path):
 async def test_a_redirect_without_a_certificate_is_reported(tmp_path):
     async with test_up.running(write(tmp_path / "model.yaml")) as run:
         await run.says("warning: requests are redirected to HTTPS, but there is no certificate")
+
+
+async def test_https_is_announced_only_once_there_is_a_certificate(tmp_path):
+    path = write(tmp_path / "model.yaml")
+    async with test_up.running(path, https_port=claim_port(0)) as run:
+        await run.says("warning: requests are redirected to HTTPS, but there is no certificate")
+        assert not any("serving HTTPS" in line for line in run.lines)
+        write(path, SECRET)
+        await run.says("serving HTTPS at")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ingressctl.api.formats.certificates import CHAIN_FIELD
@@ -9,6 +10,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
+from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.certificate_selection import LoadResult
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
@@ -42,6 +44,12 @@ class LocalHttps:
             except envoy.EnvoyError:
                 self.claim_port(0)
         return replace(self._config.load(world), https_port=self.port, redirect_port=self.port)
+
+
+def is_serving(resources: Iterable[tuple[str, str]]) -> bool:
+    """Return whether the xDS resources include a certificate for the public listener."""
+    prefix = names.format_secret(names.PUBLIC, "")
+    return any(kind == names.SECRET and name.startswith(prefix) for kind, name in resources)
 
 
 def describe_error(result: LoadResult) -> str:

@@ -276,8 +276,7 @@ class UpRunner:
     def _announce_https(self) -> None:
         """Print the HTTPS address once there is a certificate to serve."""
         assert self.resource_cache is not None
-        key = (names.LISTENER, names.format_https_listener(names.PUBLIC))
-        if key in self.resource_cache.resources and not self._https_announced:
+        if not self._https_announced and https.is_serving(self.resource_cache.resources):
             self._https_announced = True
             report = self.info if self.options.https_port else self.warn
             netloc = self._format_netloc(self.resource_cache.options.https_port)

@@ -13,7 +13,7 @@ from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.sources.kserve.pods import credentials, editing, names
-from ingressctl.sources.kserve.pods.context import PodContext
+from ingressctl.sources.kserve.pods.context import PodContext, PodError
 from ingressctl.sources.kserve.pods.editing import Container, PodSpec
 from ingressctl.sources.kserve.pods.names import INTERNAL
 
@@ -180,7 +180,10 @@ def _find_log_storage(
     """Return the component's logger.storage. The ConfigMap's applies if it has no logger."""
     ref = Ref(*inferenceservices.KIND, context.namespace, labels[names.SERVICE_LABEL])
     spec = (context.reads.get(ref) or {}).get("spec") or {}
-    own = (spec.get(labels.get("component")) or {}).get("logger")
+    component = spec.get(labels.get("component"))
+    own = component.get("logger") if isinstance(component, Mapping) else None
     if own and own.get("storage"):
+        if not isinstance(own["storage"], Mapping):
+            raise PodError(f"logger.storage of {ref} must be an object with a path")
         return configmaps.validate(LogStorage, own["storage"], key="logger.storage")
     return config.storage if (spec.get("predictor") or {}).get("logger") is None else None

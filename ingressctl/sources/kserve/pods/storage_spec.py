@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
+
+import orjson
 
 from ingressctl.api.kserve.pod_config import CredentialsConfig
 from ingressctl.core.kinds import SECRET
@@ -55,8 +56,8 @@ def _find_entry(parameters: Mapping[str, str], context: PodContext) -> tuple[str
 
 def _parse_object(text: str, origin: str) -> dict[str, str]:
     try:
-        value = json.loads(text)
-    except (ValueError, RecursionError):
+        value = orjson.loads(text)
+    except orjson.JSONDecodeError:
         value = None
     if not isinstance(value, dict):
         raise PodError(f"{origin} must be a JSON object")

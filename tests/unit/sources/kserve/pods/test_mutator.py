@@ -19,6 +19,7 @@ from tests.unit.sources.kserve.pods.builders import (
     storage_container,
 )
 
+LONE_SURROGATE = r'{"bucket": "\ud800"}'
 QUEUE_PROXY = {"name": "queue-proxy", "env": [{"name": "USER_PORT", "value": "8080"}]}
 
 
@@ -53,6 +54,11 @@ def test_a_partial_key_keeps_the_other_defaults():
     [
         (pod("s3://b"), [config(storageInitializer={"cpuLimit": "lots"})], "cpuLimit"),
         (pod("pvc://"), [], "does not name a claim"),
+        (
+            pod("s3://b", internal={"storage-spec": "true", "storage-spec-param": LONE_SURROGATE}),
+            [],
+            "storage.parameters must be a JSON object",
+        ),
         (pod("oci://a'; rm -r /"), [], "does not name an image"),
         (pod("s3://b", server={"name": "main"}), [], "no container is named kserve-container"),
         (
@@ -154,14 +160,29 @@ def test_the_logger_knows_the_generated_pod_name():
     }
 
 
-def test_the_logger_writes_to_an_object_store():
-    logger = {"storage": {"path": "/logs", "parameters": {"format": "json"}}}
-    service = {
+def with_logger(logger, **spec):
+    return {
         "apiVersion": "serving.kserve.io/v1beta1",
         "kind": "InferenceService",
         "metadata": {"name": "iris", "namespace": "team-a"},
-        "spec": {"predictor": {"logger": logger}},
+        "spec": {"predictor": {"logger": logger}, **spec},
     }
+
+
+def test_logger_storage_of_the_wrong_type_refuses_the_pod():
+    result = mutate(pod(internal={"logger": "true"}), with_logger({"storage": "s3://logs"}))
+    assert "logger.storage of InferenceService team-a/iris must be an object" in result.refusal
+
+
+def test_a_component_label_that_names_another_field_is_ignored():
+    original = pod(internal={"logger": "true"})
+    original["metadata"]["labels"]["component"] = "canary"
+    result = mutate(original, with_logger({}, canary=[{"trafficPercent": 10}]))
+    assert flags(result)["--component"] == "canary"
+
+
+def test_the_logger_writes_to_an_object_store():
+    service = with_logger({"storage": {"path": "/logs", "parameters": {"format": "json"}}})
     objects = account("s", name="logger-sa"), secret("s", {"AWS_SECRET_ACCESS_KEY": "x"})
     tls = config(logger={"caBundle": "ca"})
     result = mutate(pod(internal={"logger": "true"}), service, tls, *objects)

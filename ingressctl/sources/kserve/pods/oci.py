@@ -69,6 +69,9 @@ def _add_modelcar(spec: PodSpec, image: str, path: str, suffix: str, context: Po
     config = context.load_config(StorageInitializerConfig)
     # The kubelet turns $$ into $, so the shell sees $$, its own process ID.
     link = f"ln -sf /proc/$$$$/root/models {shlex.quote(path)} && sleep infinity"
+    if path != names.MODEL_PATH:
+        # The directory is a mount point, but a command other than KServe's restarts adopted pods.
+        link = f"mkdir -p {shlex.quote(posixpath.dirname(path))} && {link}"
     sidecar = _build_modelcar(f"modelcar{suffix}", image, link, config)
     sidecar = editing.add_named(spec, "containers", sidecar)
     prefetch = _build_modelcar(f"modelcar-init{suffix}", image, _build_prefetch(image), config)

@@ -74,7 +74,7 @@ def _add_claims_and_downloads(
     keeps_sub_path = context.reads.differs(Switch.MOUNT_CLAIM_SUBPATH)
     for uri, path in models:
         if uri.startswith(PVC):
-            source = uri if keeps_sub_path else PVC + uri.removeprefix(PVC).partition("/")[0]
+            source = uri if keeps_sub_path else PVC + parse_claim(uri)[0]
             _mount_claim(spec, source, path, editing.build_volume_name(path), context)
     if downloads := [model for model in models if not model[0].startswith(PVC)]:
         parent = posixpath.commonpath(posixpath.join("/", path) for _, path in downloads)
@@ -92,10 +92,16 @@ def _is_read_only(context: PodContext) -> bool:
     return context.annotations.get(READ_ONLY_ANNOTATION) != "false"
 
 
-def _mount_claim(spec: PodSpec, uri: str, path: str, name: str, context: PodContext) -> None:
+def parse_claim(uri: str) -> tuple[str, str]:
+    """Return the claim and the path of a pvc:// URI. Raises PodError."""
     claim, _, sub_path = uri.removeprefix(PVC).partition("/")
     if not claim:
         raise PodError(f"{uri!r} does not name a claim; use pvc://CLAIM[/PATH]")
+    return claim, sub_path
+
+
+def _mount_claim(spec: PodSpec, uri: str, path: str, name: str, context: PodContext) -> None:
+    claim, sub_path = parse_claim(uri)
     volume = {"name": name, "persistentVolumeClaim": {"claimName": claim}}
     servers = editing.list_servers(spec)
     editing.mount(spec, servers, volume, path, read_only=_is_read_only(context), sub_path=sub_path)

@@ -15,7 +15,7 @@ from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.pods import storage_containers, strategic_merge
+from ingressctl.sources.kserve.pods import storage, storage_containers, strategic_merge
 from ingressctl.sources.kserve.pods.context import PodError
 
 STORAGE_CONTAINER = storage_containers.KIND
@@ -50,6 +50,8 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
         return
     if component == "predictor" and strategic_merge.has_storage_path(raw.get("model") or {}):
         raise ComponentError(TWO_LOCATIONS)
+    if uri.startswith(storage.PVC):
+        _check_claim(scope, component, uri)
     name = raw.get("storageContainerName")
     if name and scope.reads.differs(Switch.VALIDATE_STORAGE_CONTAINER):
         _check_named_container(scope, component, uri, str(name))
@@ -59,6 +61,16 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
         result.findings.append(Finding.of("IC1204", scope.service.ref, uri=uri))
     elif storage_containers.select(uri, None, scope.reads) is None:
         raise ComponentError(_format_unsupported(uri), component)
+
+
+def _check_claim(scope: ServiceScope, component: str, uri: str) -> None:
+    """A controller that writes only routes leaves this error to the owner of the pods."""
+    if not scope.assumes_ready and "workloads" not in scope.reads.settings.write:
+        return
+    try:
+        storage.parse_claim(uri)
+    except PodError as error:
+        raise ComponentError(f"storageUri: {error}", component) from None
 
 
 def _check_named_container(scope: ServiceScope, component: str, uri: str, name: str) -> None:

@@ -8,10 +8,10 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.cli.output import describe_format
-from ingressctl.core import conditions
+from ingressctl.core import conditions, findings
 from ingressctl.core.kinds import POD
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads
+from ingressctl.core.world import Reads, World
 from ingressctl.plan import cache_filter
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import inspector
@@ -56,6 +56,11 @@ def test_images_claims_and_downloads_can_be_mixed():
     ]
 
 
+def test_a_modelcar_at_another_path_has_the_command_that_kserve_writes():
+    sidecar = pod_spec(Simulation(with_uris("oci://r/a:1")))["containers"][1]
+    assert sidecar["args"][2].startswith("mkdir -p /mnt/0 && ln -sf ")
+
+
 @pytest.mark.parametrize(
     ("compat", "own", "uris"),
     [
@@ -88,6 +93,13 @@ def test_an_error_in_storage_uris_in_knative_mode(compat, status):
     cluster = Simulation(with_uris("my://m", mode="Knative"), compat=compat)
     put(cluster, storage_container("mine", "my://", {"name": "storage-initializer"}))
     assert get_condition(cluster)["status"] == status
+
+
+@pytest.mark.parametrize("uri", ["pvc://", "pvc:///models"])
+def test_a_uri_without_a_claim_is_reported(uri):
+    cluster = Simulation(service(predictor={"model": {**SKLEARN, "storageUri": uri}}))
+    assert "does not name a claim" in get_condition(cluster)["message"]
+    assert cluster.world.get(DEPLOYMENT) is None
 
 
 def test_credentials_that_kserve_wrote_stay_until_the_uris_change():
@@ -256,6 +268,14 @@ def list_warnings(cluster, *objects, **settings):
     after = engine.run(world, settings, now=NOW, providers=plugins.load_providers())
     found = runner.collect_findings(after, base=world, settings=settings)
     return [(item.code, item.refs[0].kind) for item in found if item.code.startswith("IC14")]
+
+
+def test_check_reports_a_uri_without_a_claim_even_if_only_routes_are_written():
+    world = World.of([service(predictor={"model": {**SKLEARN, "storageUri": "pvc://"}})])
+    settings = Settings(assume="ready")
+    after = engine.run(world, settings, now=NOW, providers=plugins.load_providers())
+    found = runner.collect_findings(after, base=world, settings=settings)
+    assert any("does not name a claim" in findings.format_message(item) for item in found)
 
 
 @pytest.mark.parametrize("kind", ["TrainedModel", "LLMInferenceService", "LocalModelCache"])

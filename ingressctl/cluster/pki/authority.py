@@ -37,7 +37,7 @@ _EXTENDED_KEY_USAGES: Mapping[str, ObjectIdentifier] = {
 
 @dataclass(frozen=True, slots=True)
 class Profile:
-    """What a Secret holds: a CA that is named after `purpose`, and a key pair for each role."""
+    """The contents of a Secret: a CA named after `purpose`, and a key pair for each role."""
 
     purpose: str
     roles: tuple[str, ...]

@@ -22,11 +22,11 @@ LOG = logging.getLogger("ingressctl.webhook")
 
 PROFILE = authority.Profile("webhook", (authority.SERVER,))
 RETIRE_AFTER_SECONDS = 120.0
-"""How long a replaced CA stays trusted, so that every replica can switch certificates first."""
+"""The time that a replaced CA stays trusted, so that every replica can switch certificates."""
 
 
 class CertificateSource(Protocol):
-    """Where serving certificates come from."""
+    """A source of serving certificates."""
 
     async def refresh(self, serving: ServingCertificate) -> None:
         """Load the newest certificate. Raises CertificateError, ApiStatusError, TransportError."""

@@ -8,7 +8,7 @@ from pathlib import Path
 
 @dataclass(frozen=True, slots=True)
 class WebhookOptions:
-    """Where the webhooks listen and where their certificate comes from."""
+    """The webhook server's port and the source of its certificate."""
 
     port: int
     configuration: str = "ingressctl"

@@ -30,7 +30,7 @@ from ingressctl.core.source.interface import Source
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AdmissionConfig:
-    """What the admission service reviews and watches."""
+    """The objects that the admission service reviews and watches."""
 
     options: WebhookOptions
     settings: Settings

@@ -1,4 +1,4 @@
-"""What `check` learns about the ingressctl installation in a cluster."""
+"""The state of the ingressctl installation in a cluster, as read by `check`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the sources register for admission: the kinds to intercept and the kinds to cache."""
+"""List the kinds that the admission webhooks intercept and cache for the sources."""
 
 from __future__ import annotations
 

@@ -21,11 +21,11 @@ from ingressctl.core.source.permissions import WORKLOADS, WRITES
 from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
+from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
 DEPLOYMENT: Kind = ("apps", "Deployment")
 CLUSTER_RUNTIME: Kind = ("serving.kserve.io", "ClusterServingRuntime")
 KSERVE_MANAGER = {"control-plane": "kserve-controller-manager"}
-POD_LABEL = "serving.kserve.io/inferenceservice"
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -124,5 +124,5 @@ def _list_injected(component: Raw) -> Iterator[str]:
 
 def _mutates_pods(obj: Raw) -> bool:
     return obj["kind"] == "MutatingWebhookConfiguration" and any(
-        POD_LABEL in list_selected_labels(webhook) for webhook in obj.get("webhooks") or ()
+        SERVICE_LABEL in list_selected_labels(webhook) for webhook in obj.get("webhooks") or ()
     )

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import heapq
+import math
 import time
 from collections import deque
 from collections.abc import Callable
@@ -172,11 +173,11 @@ class WorkQueue:
         """Forget an object's earlier failures."""
         self._backoffs.pop(ref, None)
 
-    def add_with_backoff(self, ref: Ref, at_least: float = 0.0) -> float:
+    def add_with_backoff(self, ref: Ref, at_least: float = 0.0, *, cap: float = math.inf) -> float:
         """Requeue a failed object with backoff and return the delay in seconds."""
         self._on_retry(ref)
         backoff = self._backoffs.setdefault(ref, Backoff(*self._retry))
-        delay = backoff.next(at_least)
+        delay = backoff.next(at_least, cap=cap)
         self.add_after(ref, delay)
         return delay
 

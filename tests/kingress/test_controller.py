@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import contextlib
+import logging
 import re
 from dataclasses import dataclass
 
 import pytest
 import pytest_asyncio
+from aiohttp import web
 
 from ingressctl.api.knative import ingresses
-from ingressctl.cluster.controller import pod_prober
+from ingressctl.cluster.controller import pod_prober, reconcile_loop, reconcile_reporter
 from ingressctl.core.settings import Settings
 from ingressctl.plan import cache_filter
 from ingressctl.plan.simulate import engine
@@ -225,6 +227,30 @@ async def test_listeners_join_and_leave_a_shared_gateway_without_touching_others
             cluster.server.delete(KINGRESS, name)
         await eventually("the deletions", lambda: not any(map(cluster.get, names)))
     assert list_listeners() == [own]
+
+
+async def test_losing_races_for_a_shared_gateway_neither_backs_off_nor_warns(
+    cluster, monkeypatch, caplog
+):
+    monkeypatch.setattr(reconcile_loop, "STALE_RETRY_SECONDS", 0.01)
+    monkeypatch.setattr(reconcile_reporter.LOG, "handlers", [caplog.handler])
+    caplog.set_level(logging.DEBUG, reconcile_reporter.LOG.name)
+    server, api = cluster.server, "gateway.networking.k8s.io/v1"
+    spec = {"gatewayClassName": "istio", "listeners": []}
+    server.put(builders.build(api, "Gateway", "knative-gateway", "istio-system", spec=spec))
+    server.put(Authority().issue_secret("team-a", "web-tls", "web.example.com"))
+    server.put(kingress(ingress_class="gateway-api", tls=builders.tls("web.example.com")))
+
+    def lose_race(*request):
+        if request == ("patch", "gateways") and server.refused(*request) < 15:
+            return web.json_response({"message": "lost race"}, status=409)
+        return None
+
+    server.faults.append(lose_race)
+    async with cluster.run(configure("gateway-api")):
+        await eventually("the edit", lambda: server.counts["patch", "gateways"] > 15)
+    levels = {item.levelno for item in caplog.records if "lost race" in str(vars(item))}
+    assert levels == {logging.DEBUG}
 
 
 def test_only_the_data_of_certificates_is_cached():

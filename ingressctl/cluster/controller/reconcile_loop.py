@@ -7,6 +7,7 @@ not the leader also reconcile, so that they can serve proxies, but write nothing
 from __future__ import annotations
 
 import asyncio
+import math
 import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -24,7 +25,12 @@ from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
 from ingressctl.cluster.controller.status_delay import StatusDelay
-from ingressctl.cluster.controller.writer import NotLeaderError, PlanWriter, WriteResult
+from ingressctl.cluster.controller.writer import (
+    NotLeaderError,
+    PlanWriter,
+    StaleWriteError,
+    WriteResult,
+)
 from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
@@ -47,6 +53,9 @@ BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"), ("", "S
 
 COOLDOWN_SECONDS = 0.05
 """Minimum interval between reconciles of one object, unless a user edited it."""
+
+STALE_RETRY_SECONDS = 1.0
+"""Maximum backoff after losing a race to another writer, such as for a shared Gateway."""
 
 DEBOUNCE_SECONDS = 0.5
 """Window for coalescing updates while an object's status is deferred.
@@ -213,6 +222,9 @@ class Controller:
             await self._reconcile(ref)
         except NotLeaderError:
             self._reporter.count_result(ref, "success")
+        except StaleWriteError as error:
+            delay = self._schedule_retry(ref, cap=STALE_RETRY_SECONDS)
+            self._reporter.report_api_error(ref, error, delay)
         except (ApiStatusError, TransportError) as error:
             at_least = error.retry_after if isinstance(error, ApiStatusError) else 0.0
             delay = self._schedule_retry(ref, at_least)
@@ -222,10 +234,10 @@ class Controller:
             delay = self._schedule_retry(ref)
             self._reporter.report_internal_error(ref, bug, delay)
 
-    def _schedule_retry(self, ref: Ref, at_least: float = 0.0) -> float:
+    def _schedule_retry(self, ref: Ref, at_least: float = 0.0, *, cap: float = math.inf) -> float:
         """Reset the status delay, requeue with backoff and return the delay in seconds."""
         self._status_delay.forget(ref)
-        return self.queue.add_with_backoff(ref, at_least)
+        return self.queue.add_with_backoff(ref, at_least, cap=cap)
 
     async def _reconcile(self, ref: Ref) -> None:
         obj = self.cache.store.get(ref)

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 from prometheus_client import Counter, Histogram
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.cluster.controller.writer import REJECTION_REASONS, WriteResult
+from ingressctl.cluster.controller.writer import REJECTION_REASONS, StaleWriteError, WriteResult
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
@@ -84,10 +84,11 @@ class ReconcileReporter:
         self._results(_get_controller_name(ref), result).inc()
 
     def report_api_error(self, ref: Ref, error: Exception, delay: float) -> None:
-        """Report an API request that failed and will be retried."""
+        """Report an API request that failed and will be retried. Stale writes are routine."""
         self.count_result(ref, "error")
         self._metrics.errors.labels(_get_controller_name(ref)).inc()
-        LOG.warning(
+        LOG.log(
+            logging.DEBUG if isinstance(error, StaleWriteError) else logging.WARNING,
             "API request failed; requeuing the object",
             extra=_build_log_extra(ref, error=str(error), retry_in_seconds=round(delay, 2)),
         )

@@ -59,6 +59,10 @@ class NotLeaderError(Exception):
     """The replica is no longer allowed to write."""
 
 
+class StaleWriteError(ApiStatusError):
+    """Another writer changed the object after it was read. The cache has been refreshed."""
+
+
 @dataclass(slots=True)
 class WriteResult:
     """The findings, rejected objects and number of writes from executing a plan."""
@@ -181,6 +185,8 @@ class PlanWriter:
         except ApiStatusError as error:
             if error.is_transient or error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
                 await self.refresh(ref, api_version)
+                if error.status == api_errors.CONFLICT:
+                    raise StaleWriteError(error.status, error.message, reason="Stale") from None
                 raise
             result.refused.append(ref)
             text = f"{subresource} update: {error.message}".lstrip()
@@ -296,7 +302,8 @@ class PlanWriter:
             apply.uid and error.status == api_errors.NOT_FOUND
         ):
             await self.refresh(apply.ref, str(apply.body.get("apiVersion")))
-            raise ApiStatusError(error.status, error.message, reason="Stale")
+            error_type = StaleWriteError if apply.version else ApiStatusError
+            raise error_type(error.status, error.message, reason="Stale")
         result.refused.append(apply.ref)
         result.findings.append(
             Finding.of("IC7104", apply.ref, object=str(apply.ref), text=error.message)

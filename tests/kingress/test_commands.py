@@ -121,6 +121,37 @@ def test_check_reports_invalid_specs_misspelled_fields_and_unknown_classes(write
     assert "set the annotation to kourier.ingress.networking.knative.dev" in output
 
 
+@pytest.mark.parametrize(
+    ("url", "code"),
+    [(URL, 0), ("http://other.test/", 0), ("http://bad.test/", 2), ("http://a.bad.example/", 2)],
+)
+def test_explain_fails_only_for_the_hosts_of_a_rejected_kingress(write, url, code):
+    broken = kingress("bad", {"hosts": ["bad.test", "*.bad.example"]})
+    result = run("explain", url, "-f", write("input", build_split(30), broken), "--against", "none")
+    assert (result.code, "IC2501" in result.err) == (code, bool(code))
+
+
+def test_explain_fails_if_the_second_hop_is_rejected(write):
+    gateway = "knative-local-gateway.istio-system.svc.cluster.local"
+    alias = builders.service("web", type="ExternalName", externalName=gateway)
+    target = "web.team-a.svc.cluster.local"
+    mapping = kingress("shop.test", rule("shop.test", splits=[split("web")], rewriteHost=target))
+    broken = kingress("web", {"hosts": [target], "visibility": "ClusterLocal"})
+    folder = write("input", broken, mapping, alias, *builders.istio_gateways())
+    assert run("explain", "http://shop.test/", "-f", folder, "--against", "none").code == 2
+
+
+def test_get_routes_lists_a_local_host_once_and_never_at_the_public_gateway(write):
+    def list_lines(*flags):
+        output = run("get", "routes", "-f", folder, "--against", "none", *flags).out
+        return [line.split() for line in output.splitlines() if line.startswith("web.team-a ")]
+
+    folder = write("input", kingress())
+    assert len(list_lines()) == 1
+    entries = [line[-2] for line in list_lines("-o", "wide")]
+    assert entries == ["knative-serving/knative-local-gateway", "mesh"]
+
+
 def test_get_and_describe_show_hosts_and_splits(write):
     source = "-n", "team-a", "-f", write("input", build_split(30)), "--against", "none"
     assert "istio   web.team-a.example.com" in run("get", "kingress", "-o", "wide", *source).out

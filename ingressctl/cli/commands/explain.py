@@ -22,11 +22,12 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer, sanitize
 from ingressctl.core.table import Request, Table
-from ingressctl.core.world import World
+from ingressctl.core.world import Reads, World
 from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
 from ingressctl.plan.explain import certificate_checks, graph_resolver, no_route_hints, tracer
-from ingressctl.plan.routing import cluster_dns, effective_state
+from ingressctl.plan.explain.model import walk as walk_hops
+from ingressctl.plan.routing import cluster_dns, effective_state, knative_ingresses
 from ingressctl.plan.simulate import dry_run
 
 _TOKEN = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
@@ -106,6 +107,7 @@ def command(
             explanation,
             findings=diagnostics.drop_ignored(explanation.findings, context, exit_flags),
         )
+        state = _drop_unrelated_errors(state, explanation, context)
         graph_runs = (
             _run_graphs(explanation, state.world, context, graph_input) if graph_input else {}
         )
@@ -295,3 +297,20 @@ def _reconcile_relevant(
     others = tuple(item for item in context.overlay.inputs if item.ref not in kept)
     _, rejections = dry_run.apply(replace(context.overlay, inputs=others), context.settings)
     return replace(state, rejections=(*state.rejections, *rejections))
+
+
+def _drop_unrelated_errors(
+    state: effective_state.EffectiveState, explanation: tracer.Explanation, context: CommandContext
+) -> effective_state.EffectiveState:
+    """Ignore the errors of KIngresses that have no host of any hop of the request."""
+    requests = (hop.request for attempt in explanation.attempts for hop in walk_hops(attempt))
+    hosts = {request.bare_host for request in (explanation.request, *requests)}
+    reads = Reads(state.world, context.settings, providers=context.providers)
+    unrelated = {
+        ref for ref, _ in state.errors if knative_ingresses.is_unrelated(ref, hosts, reads)
+    }
+    return replace(
+        state,
+        failures=tuple(item for item in state.failures if unrelated.isdisjoint(item.refs[:1])),
+        errors=tuple(item for item in state.errors if item[0] not in unrelated),
+    )

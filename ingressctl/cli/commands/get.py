@@ -319,6 +319,8 @@ def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterabl
     """Yield one table of routes, or one table per kind."""
     if query.are_routes:
         rows = query.list_rows()
+        if not wide:
+            rows = route_rows.drop_mesh_copies(rows, query.reads)
         if rows:
             yield printer_columns.build_route_table(rows, all_namespaces=all_namespaces, wide=wide)
         return

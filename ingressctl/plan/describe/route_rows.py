@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
 from ingressctl.core.table import (
     Refusal,
@@ -102,6 +102,18 @@ def add_tag_rows(
     return tuple(sorted((*rows, *added), key=lambda row: (row.source.namespace, row.host)))
 
 
+def drop_mesh_copies(rows: Iterable[RouteRow], reads: Reads) -> tuple[RouteRow, ...]:
+    """Keep one of the rows that a KIngress has once for its gateways and once for the mesh."""
+    unique: dict[RouteRow, RouteRow] = {}
+    for row in rows:
+        owner = controller_ref(reads.get(row.source) or {})
+        if owner is not None and owner[:2] == ingresses.KIND:
+            unique.setdefault(replace(row, source=owner, gateways=()), row)
+        else:
+            unique[row] = row
+    return tuple(unique.values())
+
+
 def _merge_rows(first: RouteRow, other: RouteRow) -> RouteRow:
     """Merge one rule's rows from two gateways, preferring an accepted row."""
     kept = other if first.reason and not other.reason else first
@@ -138,6 +150,7 @@ def _expand_rule(
 ) -> Iterator[RouteRow]:
     ready = _get_ready(rule.source, reads)
     rejected = {item.split: item for item in rule.refused}
+    entries = _list_entries(virtual_host, rule)
     for host in virtual_host.hosts:
         if rule.matches and all(_is_for_other_host(match, host) for match in rule.matches):
             continue
@@ -151,13 +164,17 @@ def _expand_rule(
                 share,
                 provider,
                 "False" if rejection else ready,
-                virtual_host.entries,
+                entries,
                 rejection.reason if rejection else "",
             )
         if not rule.shares():
-            yield RouteRow(
-                *prefix, _format_direct_response(rule), None, provider, ready, virtual_host.entries
-            )
+            yield RouteRow(*prefix, _format_direct_response(rule), None, provider, ready, entries)
+
+
+def _list_entries(virtual_host: VirtualHost, rule: TableRule) -> tuple[str, ...]:
+    """Return the host's gateways, or none if the rule cannot match there."""
+    is_unused = rule.matches and all(one.never and not one.undecided for one in rule.matches)
+    return () if is_unused else virtual_host.entries
 
 
 def _is_for_other_host(match: TableMatch, host: str) -> bool:

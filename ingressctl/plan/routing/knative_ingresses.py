@@ -6,15 +6,16 @@ KIngress yet, and for predicting how Knative would rewrite one.
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Collection, Container, Iterator, Mapping
 from datetime import UTC, datetime
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, names
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress import routes
 from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.table import host_matches
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.simulate import engine
@@ -57,6 +58,17 @@ def emit_missing_objects(host: str, reads: Reads) -> Iterator[Raw]:
         is_served = ingresses.is_ready(obj) or not overlay.is_live(obj)
         if is_served and not reads.owned(owner_of(obj)) and _has_host(obj, host):
             yield from _emit(obj, reads).objects
+
+
+def is_unrelated(ref: Ref, hosts: Collection[str], reads: Reads) -> bool:
+    """Return whether `ref` is a KIngress that serves none of the hosts. A malformed one might."""
+    obj = reads.get(ref) if ref[:2] == KNATIVE_INGRESS else None
+    rules = ingresses.parse_rules(obj) if obj else ()
+    if not (rules and all(rule.hosts for rule in rules)):
+        return False
+    listed = [host.lower() for rule in rules for host in rule.hosts]
+    served = (*listed, *names.expand_hosts(listed, reads.settings.cluster_domain))
+    return not any(host_matches(pattern, host) for pattern in served for host in hosts)
 
 
 def move_to_provider(world: World, name: str, providers: Mapping[str, Provider]) -> World:

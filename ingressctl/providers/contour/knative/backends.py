@@ -9,8 +9,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import service_protocols
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.kingress import routes
-from ingressctl.core.kingress.adapter import read_config
+from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.world import Reads
 from ingressctl.providers.contour.http_proxy import build_headers_policy, omit_empty
@@ -24,7 +23,7 @@ CA_SECRET = "routing-serving-certs"
 def build(ingress: KIngress, path: Path, split: Split, reads: Reads) -> Raw:
     """Return the service for a split. An ACME solver speaks neither TLS nor HTTP/2."""
     is_solver = is_challenge(path)
-    is_encrypted = not is_solver and _has_internal_tls(reads)
+    is_encrypted = not is_solver and lookups.has_internal_tls(reads)
     return omit_empty(
         name=split.service_name,
         port=routes.resolve_port(split, reads),
@@ -41,16 +40,8 @@ def is_challenge(path: Path) -> bool:
 
 
 def list_missing(names: Iterable[str], namespace: str, reads: Reads) -> list[str]:
-    """Return the Services that do not exist. Input without any Service says nothing about them."""
-    absent = [name for name in names if not reads.exists(Ref(*SERVICE, namespace, name))]
-    is_complete = reads.world.probes is not None or SERVICE in reads.settings.listed
-    return absent if absent and (is_complete or reads.holds(SERVICE, namespace)) else []
-
-
-def _has_internal_tls(reads: Reads) -> bool:
-    network = read_config("config-network", reads)
-    value = network.get("system-internal-tls") or network.get("internal-encryption", "")
-    return value.lower() in ("enabled", "true")
+    """Return the Services that are known not to exist."""
+    return [name for name in names if lookups.is_missing(Ref(*SERVICE, namespace, name), reads)]
 
 
 def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) -> str:
@@ -60,7 +51,9 @@ def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) 
         return "h2c"
     service = reads.get(Ref(*SERVICE, ingress.namespace, split.service_name))
     names = [port.get("name") for port in service_protocols.list_ports(service)]
-    if not _has_internal_tls(reads) or (path.rewrite_host and labels.is_endpoint_probe(ingress)):
+    if not lookups.has_internal_tls(reads) or (
+        path.rewrite_host and labels.is_endpoint_probe(ingress)
+    ):
         return "h2c" if H2C_PORT_NAME in names else ""
     considered = names if reads.differs(Switch.CONTOUR_ANY_HTTP2_PORT) else names[:1]
     return "h2" if H2C_PORT_NAME in considered else "tls"

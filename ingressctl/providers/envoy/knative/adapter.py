@@ -9,6 +9,7 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SECRET
+from ingressctl.core.kingress import lookups
 from ingressctl.core.kingress.adapter import (
     Access,
     HasPassed,
@@ -64,7 +65,7 @@ def _check_secrets(ingress: KIngress, reads: Reads) -> None:
     """Raise TranslationError if a certificate problem prevents any change to the routes."""
     if not _is_known(SECRET, ingress, reads):
         return
-    if trust.is_enabled(reads) and not trust.read_bundle(reads):
+    if lookups.has_internal_tls(reads) and not trust.read_bundle(reads):
         raise TranslationError(
             "TrustBundleNotFound",
             "failed to build trust-chain for system-internal-tls: put a valid CA in ca.crt of "
@@ -95,8 +96,7 @@ def _wait_for_backends(ingress: KIngress, reads: Reads) -> Pending | None:
 
 def _is_known(kind: Kind, ingress: KIngress, reads: Reads) -> bool:
     """Return whether an object of this kind that is missing from the snapshot does not exist."""
-    is_listed = reads.world.probes is not None or kind in reads.settings.listed
-    return is_listed and not reads.assumes_ready(ingress.owner.ref)
+    return lookups.is_listed(kind, reads) and not reads.assumes_ready(ingress.owner.ref)
 
 
 def _build_probes(ingress: KIngress, reads: Reads) -> Iterator[Probe]:

@@ -9,13 +9,13 @@ from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.api.switches import Switch
 from ingressctl.core import service_protocols
-from ingressctl.core.kingress import routes
+from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.model import External, Split
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.providers.envoy import service_discovery
-from ingressctl.providers.envoy.knative import gateways, trust
+from ingressctl.providers.envoy.knative import gateways
 
 DISABLE_HTTP2 = "kourier.knative.dev/disable-http2"
 
@@ -27,7 +27,7 @@ def resolve(
     ref = routes.get_service_ref(source)
     service = reads.get(ref)
     # A rewritten request returns to the gateway, whose internal port has no TLS.
-    uses_tls = trust.is_enabled(reads) and not path.rewrite_host
+    uses_tls = lookups.has_internal_tls(reads) and not path.rewrite_host
     if service is None:
         return replace(split, protocol="https" if uses_tls else "")
     spec = service.get("spec") or {}

@@ -8,19 +8,10 @@ from contextlib import suppress
 from ingressctl.api.formats import certificates
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
-from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.world import Reads
 
 SECRET_NAME = "routing-serving-certs"
 BUNDLE_LABEL = "networking.knative.dev/trust-bundle"
-
-
-def is_enabled(reads: Reads) -> bool:
-    """Return whether config-network asks for TLS between the gateway and its backends."""
-    data = read_config("config-network", reads)
-    if mode := data.get("system-internal-tls"):
-        return mode.lower() == "enabled"
-    return data.get("internal-encryption", "").lower() == "true"
 
 
 def read_bundle(reads: Reads) -> bytes:

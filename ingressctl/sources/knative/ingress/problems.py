@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.formats import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
-from ingressctl.core.kinds import SECRET, SERVICE
-from ingressctl.core.kingress import routes
+from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import Value
 from ingressctl.core.world import Reads
@@ -50,11 +49,9 @@ def find_unresolved_ports(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
 
 
 def find_missing_services(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
-    """Yield the backends that do not exist. Input without any Service says nothing about them."""
+    """Yield the backends that do not exist."""
     for service in dict.fromkeys(map(routes.get_service_ref, ingress.iter_splits())):
-        if not reads.exists(service) and (
-            _is_listed(service, reads) or reads.holds(SERVICE, service.namespace)
-        ):
+        if lookups.is_missing(service, reads):
             yield _report_missing_service(ingress.owner.ref, service)
 
 
@@ -67,13 +64,8 @@ def find_invalid_secrets(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
                 certificates.parse_secret(secret)
             except certificates.CertificateError as error:
                 yield _report_secret(ingress.owner.ref, "SecretInvalid", f"{ref}: {error}")
-        elif _is_listed(ref, reads) or reads.holds(SECRET, ref.namespace):
+        elif lookups.is_missing(ref, reads):
             yield _report_secret(ingress.owner.ref, "SecretNotFound", f"{ref} does not exist")
-
-
-def _is_listed(ref: Ref, reads: Reads) -> bool:
-    """Return whether the snapshot would have the object if it existed."""
-    return reads.world.probes is not None or ref[:2] in reads.settings.listed
 
 
 def _report_missing_service(owner: Ref, service: Ref) -> Problem:

@@ -160,7 +160,7 @@ class Split(Value, frozen=True):
     subset: str = ""
     """The DestinationRule subset of a backend that was read from a VirtualService."""
     protocol: Literal["", "http", "h2c", "https", "h2"] = ""
-    """How the envoy provider connects to the backend. "" detects it from the Service port."""
+    """The envoy provider's protocol to the backend. "" detects it from the Service port."""
 
 
 class Retries(Value, frozen=True):

@@ -36,7 +36,7 @@ Number = TypeVar("Number", int, float)
 
 
 class AnnotationViolation(NamedTuple):
-    """What is wrong, and the annotations that it concerns."""
+    """A validation message and the annotations that it concerns."""
 
     message: str
     keys: tuple[str, ...]

@@ -31,7 +31,7 @@ class Decision(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """What a recommendation needs to know about earlier ones."""
+    """The state that is carried from one recommendation to the next."""
 
     last_panic: float | None = None
     """When the load last exceeded the panic threshold. None outside panic mode."""

@@ -14,7 +14,7 @@ DEFAULT_TIMEOUT_SECONDS = 300
 
 @dataclass(frozen=True, slots=True)
 class ScalingSpec:
-    """How one revision scales. Durations are in seconds."""
+    """The autoscaling settings of one revision. Durations are in seconds."""
 
     metric: str
     target: float
@@ -43,7 +43,7 @@ class ScalingSpec:
     activation_scale: int
     can_scale_to_zero: bool
     retention: float
-    """How long the last replica is kept after the revision has become idle."""
+    """The seconds for which the last replica is kept after the revision has become idle."""
 
     is_reachable: bool
     """Whether any route leads to the revision."""

@@ -73,7 +73,7 @@ class Pending(Value, frozen=True):
 
 
 class Translation(Value, frozen=True):
-    """What serves one KIngress.
+    """The objects, gateway addresses and probes for one KIngress.
 
     `objects` are in its namespace and have its owner reference. Other owned objects of the
     adapter's `kinds` are deleted. A provider that serves proxies itself returns `routes` instead.

@@ -24,7 +24,7 @@ from ingressctl.providers.gateway_api.knative.transitions import Step
 
 
 class RuleRoutes(NamedTuple):
-    """What serves one rule. It `is_settled` once its final version is stored."""
+    """The HTTPRoutes and probe of one rule. `is_settled` means its final version is stored."""
 
     objects: tuple[Raw, ...]
     probe: Probe

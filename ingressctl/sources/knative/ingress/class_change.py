@@ -12,7 +12,7 @@ from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 
 GRACE_SECONDS = 60.0
-"""How long the previous class keeps serving after the new one is Ready, for cached DNS answers."""
+"""Time for which the previous class keeps serving once the new one is Ready, for DNS caches."""
 
 
 def retire_previous_routes(obj: Raw, outcome: Outcome, reads: Reads, now: datetime) -> Outcome:

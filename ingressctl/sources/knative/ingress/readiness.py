@@ -29,7 +29,7 @@ class Readiness(Value, frozen=True):
 
 
 class Gateways(Protocol):
-    """What is known about the gateways that serve one KIngress."""
+    """The probe results of the gateways that serve one KIngress."""
 
     def has_passed(self, key: str, version: str) -> bool:
         """Return whether the probes with this key and version passed on every pod."""

@@ -95,6 +95,13 @@ DIFFERENCES = (
         "gRPC must not depend on the order of a Service's ports.",
     ),
     Difference(
+        (Switch.CONTOUR_SKIP_REJECTED_PROBE,),
+        "With an extension service, net-contour waits for an endpoint probe that Contour rejects "
+        "unless it has TLS.",
+        "An endpoint probe that Contour would reject is skipped.",
+        "A KIngress with external authorization must be able to become Ready.",
+    ),
+    Difference(
         (Switch.CONTOUR_SPARE_ACME_PATHS,),
         "With httpOption Redirected, net-contour also redirects ACME HTTP-01 challenges.",
         "Challenges are served over plain HTTP.",

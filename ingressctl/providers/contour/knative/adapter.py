@@ -53,7 +53,9 @@ class ContourAdapter:
             if labels_of(one).get(labels.GENERATION) == str(ingress.generation)
         ]
         is_warm = (
-            current or labels.is_endpoint_probe(ingress) or has_passed(ENDPOINTS_KEY, ingress.hash)
+            current
+            or labels.is_endpoint_probe(ingress)
+            or (has_passed(ENDPOINTS_KEY, ingress.hash) and not _is_stuck(ingress, settings, reads))
         )
         if not is_warm and (waiting := _wait_for_endpoints(ingress, stored, settings, reads)):
             return waiting
@@ -78,6 +80,12 @@ class ContourAdapter:
         return SharedChanges()
 
 
+def _is_stuck(ingress: KIngress, settings: ContourConfig, reads: Reads) -> bool:
+    """Return whether the stored child can never become Ready, so no simulation may assume it."""
+    child = reads.get(endpoint_probe.get_ref(ingress))
+    return child is not None and endpoint_probe.is_rejected(child, settings)
+
+
 def _wait_for_endpoints(
     ingress: KIngress, stored: Sequence[Raw], settings: ContourConfig, reads: Reads
 ) -> Translation | None:
@@ -85,6 +93,9 @@ def _wait_for_endpoints(
     desired = endpoint_probe.build(ingress, stored, settings, reads)
     if desired is None:
         return None
+    is_rejected = endpoint_probe.is_rejected(desired, settings)
+    if is_rejected and reads.differs(Switch.CONTOUR_SKIP_REJECTED_PROBE):
+        return None  # without authorization, the child's hosts would expose the backends
     child = reads.get(endpoint_probe.get_ref(ingress)) or {}
     is_current = ingress.owner.controls(child) and child.get("spec") == desired["spec"]
     if is_current and ingresses.is_ready(child):

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Visibility
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import children
 from ingressctl.core.model import ACME_PATH
@@ -62,6 +62,15 @@ def build(
         ),
         "spec": {"rules": rules, **_build_tls(ingress, rules, config)},
     }
+
+
+def is_rejected(child: Raw, config: ContourConfig) -> bool:
+    """Return whether the child has authorization on a host without TLS, which Contour rejects."""
+    if labels.EXTENSION_SERVICE not in annotations_of(child):
+        return False
+    has_local_host = any(rule.is_local for rule in ingresses.parse_rules(child))
+    has_certificate = config.default_secret and not has_local_host
+    return not (has_certificate or (child.get("spec") or {}).get("tls"))
 
 
 def _collect_backends(
@@ -123,7 +132,7 @@ def _build_rule(ingress: KIngress, name: str, backend: _Backend, visibility: Vis
 
 
 def _build_tls(ingress: KIngress, rules: list[Raw], config: ContourConfig) -> Raw:
-    """Where only HTTPS is served, the child uses the parent's certificates."""
+    """Return the child's TLS fields. It uses the parent's certificates if HTTP is redirected."""
     entries = ingress.select_tls(EXTERNAL)
     if not (ingress.is_redirected and (entries or config.default_secret)):
         return {"httpOption": "Enabled"}

@@ -7,6 +7,7 @@ import pytest
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import HTTP_PROXY, KNATIVE_INGRESS
 from ingressctl.providers.contour.knative import adapter, labels
+from tests.cli.cli_runner import run
 from tests.unit.providers.kingress_cluster import (
     HOST,
     KIngressCluster,
@@ -179,3 +180,39 @@ def test_an_invalid_configuration_keeps_the_proxies(data, message):
     cluster.step()
     assert message in cluster.ready["message"]
     assert send(cluster) == "app"
+
+
+def start_with_authorization(compat):
+    cluster = start(compat=compat, annotations={labels.EXTENSION_SERVICE: "auth"})
+    cluster.edit(rule(path("v1")), tls=[tls(HOST)])
+    cluster.step(hosts_pass)
+    return cluster
+
+
+def test_authorization_skips_the_endpoint_probe_that_contour_would_reject():
+    cluster = start_with_authorization("better")
+    (proxy,) = cluster.world.list(HTTP_PROXY)
+    assert proxy["spec"]["virtualhost"]["authorization"] == {"extensionRef": {"name": "auth"}}
+    assert find_child(cluster) is None
+    assert cluster.ready["status"] == "True"
+
+
+def test_a_simulation_of_net_contour_stays_stuck_on_the_rejected_endpoint_probe():
+    cluster = start_with_authorization("kserve")
+    cluster.step(passed=True)
+    assert cluster.result.settlement.is_empty
+    assert cluster.ready["reason"] == "EndpointsNotReady"
+
+
+def test_preview_of_a_cluster_that_is_stuck_on_the_endpoint_probe_shows_no_change(tmp_path):
+    cluster = start_with_authorization("kserve")
+    child = find_child(cluster)
+    cluster.store({**child, "metadata": {**child["metadata"], "uid": "child", "generation": 1}})
+    cluster.step(ref=ref_of(child))
+    for name, objects in (("all", cluster.world), ("input", cluster.world.list(KNATIVE_INGRESS))):
+        dump = {"apiVersion": "v1", "kind": "List", "items": list(objects)}
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "dump.json").write_text(json.dumps(dump))
+    source = "-f", tmp_path / "input", "--against", tmp_path / "all"
+    output = run("preview", *source, "--compat=kserve").out
+    assert "0 to create, 0 to change, 0 to remove" in output

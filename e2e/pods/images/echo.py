@@ -22,6 +22,8 @@ from ingressctl.proxy.local import echo_h2, echo_servers
 
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 PREFACE = b"PRI * HTTP/2.0"
+PROBE_HASH = "K-Network-Hash"
+"""Echoed as Knative's queue-proxy does, so that a probe can tell old routes from new ones."""
 
 
 class Echo:
@@ -94,6 +96,9 @@ class Echo:
 
     async def _handle_echo(self, request: web.Request) -> web.Response:
         body = await request.read()
+        headers = {"X-Pod": self.name}
+        if PROBE_HASH in request.headers:
+            headers[PROBE_HASH] = request.headers[PROBE_HASH]
         return web.json_response(
             {
                 "pod": self.name,
@@ -108,7 +113,7 @@ class Echo:
                 "body": body.decode(errors="replace"),
             },
             status=self._status,
-            headers={"X-Pod": self.name},
+            headers=headers,
         )
 
 

@@ -23,6 +23,10 @@ INTERVAL_SHARE = 0.25
 MAX_SLOW_RETRIES_PER_SECOND = 50
 """With so many owners waiting that they would exceed this rate, `MAX_INTERVAL` is stretched."""
 
+MAX_RETRIES_PER_SECOND = 200
+"""Bounds the retries after a burst of changes, which would otherwise starve the xDS server that
+has to deliver those changes."""
+
 QUIET_SECONDS = 2.0
 """Failures are normal while a change propagates, and are reported at most this often."""
 
@@ -83,15 +87,16 @@ class PodProber:
         await asyncio.gather(*tasks, return_exceptions=True)
 
     async def _probe_until_passed(self, ref: Ref, probing: _Probing) -> None:
-        started = time.monotonic()
+        started, min_interval = time.monotonic(), MIN_INTERVAL
         while pending := probing.list_pending():
-            interval = max(MIN_INTERVAL, (time.monotonic() - started) * INTERVAL_SHARE)
+            interval = max(min_interval, (time.monotonic() - started) * INTERVAL_SHARE)
             limit = max(MAX_INTERVAL, len(self._owners) / MAX_SLOW_RETRIES_PER_SECOND)
             if await _sleep_until_set(probing.wake, min(interval, limit)):
                 started = time.monotonic()
             answers = await asyncio.gather(*map(self._send, pending))
             if _record(probing, dict(zip(pending, answers, strict=True))):
                 self._requeue(ref)
+            min_interval = max(MIN_INTERVAL, len(self._owners) / MAX_RETRIES_PER_SECOND)
 
     async def _send(self, request: ProbeRequest) -> ProbeResult:
         slots = self._slots.setdefault(request.address, asyncio.Semaphore(MAX_REQUESTS_PER_POD))

@@ -85,17 +85,15 @@ class DeltaSession:
         if self._is_initializing:
             return 0
         draining = self.draining
-        revisions = [
-            *self._warming_clusters.values(),
-            *self._warming_scopes.values(),
-            *(response.revision for response in self._in_flight.values()),
-            *(
-                revision
-                for kind, subscription in self._subscriptions.items()
-                for name, revision in subscription.dirty.items()
-                if not (kind in BACKEND_TYPES and name in draining)
-            ),
-        ]
+        # Every reconcile asks, and a burst leaves thousands pending, so avoid a loop over them.
+        pending = [self._warming_clusters, self._warming_scopes]
+        for kind, subscription in self._subscriptions.items():
+            dirty = subscription.dirty
+            if draining and kind in BACKEND_TYPES:
+                dirty = {name: dirty[name] for name in dirty.keys() - draining}
+            pending.append(dirty)
+        revisions = [min(by_name.values()) for by_name in pending if by_name]
+        revisions += (response.revision for response in self._in_flight.values())
         return min(revisions, default=None)
 
     def has_nacked(self, revision: int) -> bool:

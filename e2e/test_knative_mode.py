@@ -64,7 +64,7 @@ def deploy(bed, name, version, percents, **predictor):
     expected = {
         f"{name}-predictor-{number:05d}": percent
         for number, percent in enumerate(percents, start=1)
-        if percent
+        if percent or number == len(percents)  # the latest revision keeps its tag at 0 percent
     }
 
     def find_ready():
@@ -73,7 +73,7 @@ def deploy(bed, name, version, percents, **predictor):
         if get_condition_status(service, "Ready") != "True":
             return None
         targets = service["status"]["components"]["predictor"].get("traffic", ())
-        split = {item["revisionName"]: item["percent"] for item in targets if item.get("percent")}
+        split = {item["revisionName"]: item.get("percent", 0) for item in targets}
         return service if split == expected else None
 
     return client.wait_until(f"{name} is Ready with {expected}", find_ready)

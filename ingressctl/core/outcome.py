@@ -11,6 +11,7 @@ from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.model import Route
 from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.settings import Part
 from ingressctl.core.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.values import Value, replace
 
@@ -54,14 +55,28 @@ class Child(Value, frozen=True):
     """An owned object to apply once the objects in `after` exist.
 
     `assumed` is the status it receives when readiness is assumed. The object then counts as
-    applied, regardless of which controller manages it.
+    applied, regardless of which controller manages it. A child that `is_pinned` copies fields
+    from the stored object, so it is updated only if that has not changed since it was read.
     """
 
     ref: Ref
     body: Raw
-    part: Literal["routes", "workloads"]
+    part: Part
     after: tuple[Ref, ...] = ()
     assumed: Mapping[str, Any] | None = None
+    is_pinned: bool = False
+
+
+class Patch(Value, frozen=True):
+    """A JSON merge patch of an existing object, or of its `subresource`.
+
+    With a `version`, the patch applies only to that resourceVersion.
+    """
+
+    ref: Ref
+    body: Raw
+    subresource: Literal["", "scale"] = ""
+    version: str = ""
 
 
 class Event(Value, frozen=True):
@@ -179,6 +194,7 @@ class Outcome(Value, frozen=True):
     route_kinds: tuple[Kind, ...] = ()
     """The kinds of owned objects that are pruned if they are missing from `objects`."""
     probes: tuple[ProbeRequest, ...] = ()
+    patches: tuple[Patch, ...] = ()
     shared: SharedChanges = SharedChanges()
     finalizers: Finalizers = Finalizers()
     report_rejection: ReportRejection | None = None

@@ -10,7 +10,8 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.differences import BETTER, Compat
 
 Assume = Literal["ready", "observed"]
-Part = Literal["routes", "workloads"]
+Part = Literal["routes", "workloads", "serving"]
+"""The objects that a controller can manage. "serving" is those of Knative Serving."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,3 +44,5 @@ class Settings:
     """Kinds listed cluster-wide, so that an object missing from the snapshot does not exist."""
     ingress_classes: frozenset[str] | None = None
     """The Knative ingress classes to serve, or None for every class that has a provider."""
+    activator_service: str = "knative-serving/activator-service"
+    """The Service (``namespace/name``) whose pods hold requests for revisions without capacity."""

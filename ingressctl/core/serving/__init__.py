@@ -1,0 +1,1 @@
+"""What Knative Serving's reconcilers, autoscaler and activator share."""

@@ -1,0 +1,116 @@
+"""The state and steps that all of Knative Serving's reconcilers have in common."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref, owner_of
+from ingressctl.core import conditions
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Child, Event, Fault, Finding, Outcome, Patch
+from ingressctl.core.world import Reads
+
+
+class NotOwnedError(Exception):
+    """An object with a child's name exists and has another controller."""
+
+    def __init__(self, ref: Ref) -> None:
+        super().__init__(f'There is an existing {ref.kind} "{ref.name}" that we do not own.')
+        self.ref = ref
+
+
+class Reconciliation:
+    """One reconcile of one object. `dependents` are the conditions that determine Ready."""
+
+    def __init__(self, obj: Raw, dependents: tuple[str, ...], reads: Reads, now: datetime) -> None:
+        self.obj, self.reads, self.now = obj, reads, now
+        self.owner = owner_of(obj)
+        self.name, self.namespace = self.owner.ref.name, self.owner.ref.namespace
+        self.spec: Raw = obj.get("spec") or {}
+        self.status: dict[str, Any] = dict(obj.get("status") or {})
+        stored = self.status.get("conditions") or ()
+        self.conditions = conditions.Conditions.load(dependents, stored)
+        self.conditions.initialise()
+        self.children: list[Child] = []
+        self.obsolete: list[Ref] = []
+        self.patches: list[Patch] = []
+        self.events: list[Event] = []
+        self.findings: list[Finding] = []
+        self.faults: list[Fault] = []
+        self._delay: float | None = None
+
+    def get(self, resource: Resource, name: str) -> Raw | None:
+        """Return an object of the same namespace, or None."""
+        return self.reads.get(Ref(*resource.identity, self.namespace, name))
+
+    def get_child(self, resource: Resource, name: str) -> Raw | None:
+        """Return a child, or None if it does not exist. Raises NotOwnedError."""
+        child = self.get(resource, name)
+        if child is not None and not self.owner.controls(child):
+            raise NotOwnedError(Ref(*resource.identity, self.namespace, name))
+        return child
+
+    def add_child(
+        self,
+        resource: Resource,
+        name: str,
+        labels: Mapping[str, str],
+        annotations: Mapping[str, str],
+        *,
+        is_pinned: bool = False,
+        **fields: object,
+    ) -> Raw:
+        """Declare a desired child with the given top-level `fields`, and return it."""
+        optional = {"labels": dict(labels), "annotations": dict(annotations)}
+        metadata = {
+            "name": name,
+            "namespace": self.namespace,
+            **{key: value for key, value in optional.items() if value},
+            "ownerReferences": [self.owner.reference()],
+        }
+        version = resource.api_version(resource.versions[0])
+        body = {"apiVersion": version, "kind": resource.kind, "metadata": metadata, **fields}
+        ref = Ref(*resource.identity, self.namespace, name)
+        self.children.append(Child(ref, body, "serving", is_pinned=is_pinned))
+        return body
+
+    def requeue_after(self, seconds: float) -> None:
+        """Reconcile again within this time."""
+        self._delay = seconds if self._delay is None else min(seconds, self._delay)
+
+    def finish(self) -> Outcome:
+        """Return the outcome. Existing children are deleted only if they are `obsolete`."""
+        status = {**self.status, "conditions": self.conditions.dump()}
+        if generation := self.obj["metadata"].get("generation"):
+            status["observedGeneration"] = generation
+        return Outcome(
+            children=tuple(self.children),
+            gone=tuple(self.obsolete),
+            patches=tuple(self.patches),
+            objects=(),
+            status=status,
+            events=tuple(self.events),
+            findings=tuple(self.findings),
+            faults=tuple(self.faults),
+            again=self._delay,
+        )
+
+
+def read_config_map(name: str, reads: Reads) -> Mapping[str, str]:
+    """Return the data of one of Knative's ConfigMaps. A missing ConfigMap has none."""
+    config_map = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))
+    return (config_map or {}).get("data") or {}
+
+
+def is_observed(obj: Raw) -> bool:
+    """Return whether the object's status describes its current spec."""
+    observed = (obj.get("status") or {}).get("observedGeneration") or 0
+    return bool(observed == (obj["metadata"].get("generation") or 0))
+
+
+def get_readiness(obj: Raw) -> str:
+    """Return "True" or "False" if the current spec is ready or has failed, else "Unknown"."""
+    ready = conditions.get_status(obj.get("status") or {}, "Ready")
+    return ready if ready and is_observed(obj) else "Unknown"

@@ -11,6 +11,7 @@ from ingressctl.core import conditions
 from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Child, Event, Fault, Finding, Outcome, Patch
 from ingressctl.core.world import Reads
+from ingressctl.sources.knative.condition_set import READY, ConditionSet
 
 
 class NotOwnedError(Exception):
@@ -30,9 +31,10 @@ class Reconciliation:
         self.name, self.namespace = self.owner.ref.name, self.owner.ref.namespace
         self.spec: Raw = obj.get("spec") or {}
         self.status: dict[str, Any] = dict(obj.get("status") or {})
-        stored = self.status.get("conditions") or ()
-        self.conditions = conditions.Conditions.load(dependents, stored)
-        self.conditions.initialise()
+        self.conditions = ConditionSet(dependents, self.status.get("conditions") or ())
+        if not is_observed(obj):
+            message = "unsuccessfully observed a new generation"
+            self.conditions.set(READY, "Unknown", "NewObservedGenFailure", message)
         self.children: list[Child] = []
         self.obsolete: list[Ref] = []
         self.patches: list[Patch] = []
@@ -76,6 +78,10 @@ class Reconciliation:
         self.children.append(Child(ref, body, "serving", is_pinned=is_pinned))
         return body
 
+    def copy_ready(self, kind: str, child: Raw) -> None:
+        """Set a condition from the child's Ready condition, if the child has one."""
+        self.conditions.copy(kind, conditions.get_condition(child.get("status") or {}, READY))
+
     def requeue_after(self, seconds: float) -> None:
         """Reconcile again within this time."""
         self._delay = seconds if self._delay is None else min(seconds, self._delay)
@@ -112,5 +118,5 @@ def is_observed(obj: Raw) -> bool:
 
 def get_readiness(obj: Raw) -> str:
     """Return "True" or "False" if the current spec is ready or has failed, else "Unknown"."""
-    ready = conditions.get_status(obj.get("status") or {}, "Ready")
+    ready = conditions.get_status(obj.get("status") or {}, READY)
     return ready if ready and is_observed(obj) else "Unknown"

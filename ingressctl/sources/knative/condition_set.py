@@ -1,0 +1,107 @@
+"""Conditions whose Ready condition follows Knative Serving's rules exactly."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, cast
+
+from ingressctl.core.conditions import Status
+
+READY = "Ready"
+
+
+class ConditionSet:
+    """The conditions of one object during one reconcile. `dependents` determine Ready.
+
+    Unlike in `core.conditions.Conditions`, Ready is updated by every call of `set`, so the order
+    of the calls decides which reason it reports.
+    """
+
+    def __init__(self, dependents: tuple[str, ...], stored: Iterable[Mapping[str, Any]]) -> None:
+        self.dependents = dependents
+        self.by_type = {item["type"]: dict(item) for item in stored if "type" in item}
+        self._change_order: dict[str, int] = {}
+        self._changes = 0
+        initial: Status = "True" if self.is_true(READY) else "Unknown"
+        for kind in (READY, *dependents):
+            if not self.has(kind):
+                self._store(kind, initial)
+
+    def get(self, kind: str) -> Mapping[str, Any]:
+        """Return the condition, or an empty mapping if it is missing."""
+        return self.by_type.get(kind) or {}
+
+    def has(self, kind: str) -> bool:
+        """Return whether the condition exists."""
+        return kind in self.by_type
+
+    def status(self, kind: str) -> str:
+        """Return "True", "False" or "Unknown". A missing condition is Unknown."""
+        return str(self.get(kind).get("status") or "Unknown")
+
+    def is_true(self, kind: str) -> bool:
+        """Return whether the condition is True."""
+        return self.status(kind) == "True"
+
+    def set(self, kind: str, status: Status, reason: str = "", message: str = "") -> None:
+        """Set a condition and update Ready.
+
+        Ready takes the reason of a dependent that is set to False, or to Unknown while no
+        dependent is False. After True, it reports the latest condition that is not True.
+        """
+        self._store(kind, status, reason, message)
+        if status == "True":
+            self._derive_ready()
+        elif status == "Unknown" and "False" in map(self.status, self.dependents):
+            if self.status(READY) != "False":
+                self._store(READY, "False", reason, message)
+        elif kind in self.dependents:
+            self._store(READY, status, reason, message)
+
+    def copy(self, kind: str, source: Mapping[str, Any]) -> None:
+        """Set a condition from one of a child's. A missing condition changes nothing."""
+        if source.get("status") == "True":
+            self.set(kind, "True")
+        elif source:
+            self.set(kind, *_unpack(source))
+
+    def drop(self, kind: str) -> None:
+        """Remove a condition that Ready does not depend on."""
+        self.by_type.pop(kind, None)
+
+    def dump(self) -> list[dict[str, Any]]:
+        """Return the conditions sorted by type, as Knative stores them."""
+        return [self.by_type[kind] for kind in sorted(self.by_type)]
+
+    def _derive_ready(self) -> None:
+        blocking = [
+            kind
+            for kind in sorted(self.by_type)
+            if kind != READY and not self.get(kind).get("severity") and not self.is_true(kind)
+        ]
+        if blocking:
+            self._store(READY, *_unpack(self.get(max(blocking, key=self._get_precedence))))
+        elif not self.is_true(READY):
+            self._store(READY, "True")
+
+    def _get_precedence(self, kind: str) -> tuple[bool, int, str]:
+        stored_time = str(self.get(kind).get("lastTransitionTime") or "")
+        return self.status(kind) == "False", self._change_order.get(kind, 0), stored_time
+
+    def _store(self, kind: str, status: Status, reason: str = "", message: str = "") -> None:
+        old = self.get(kind)
+        optional = {
+            "reason": reason,
+            "message": message,
+            "severity": "" if kind == READY or kind in self.dependents else "Info",
+            "lastTransitionTime": old.get("status") == status and old.get("lastTransitionTime"),
+        }
+        new = {"type": kind, "status": status, **{k: v for k, v in optional.items() if v}}
+        if new != old:
+            self._changes += 1
+            self.by_type[kind], self._change_order[kind] = new, self._changes
+
+
+def _unpack(condition: Mapping[str, Any]) -> tuple[Status, str, str]:
+    status = cast("Status", condition.get("status") or "Unknown")
+    return status, condition.get("reason") or "", condition.get("message") or ""

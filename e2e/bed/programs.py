@@ -64,10 +64,27 @@ INGRESS_TEST_IMAGES = tuple(
     Program(name, "knative", f"knative.dev/networking/test/test_images/{name}")
     for name in ("grpc-ping", "httpproxy", "retry", "runtime", "timeout", "wsserver")
 )
+API_CONFORMANCE = Program(
+    "api-conformance", "knative", "knative.dev/serving/test/conformance/api/v1", is_test=True
+)
+# The prefix keeps these apart from the ingress suite's images, one of which is also `timeout`.
+API_TEST_IMAGES = tuple(
+    Program(
+        f"serving-{path.rpartition('/')[2]}",
+        "knative",
+        f"knative.dev/serving/test/test_images/{path}",
+    )
+    for path in (
+        *("autoscale", "failing", "hellovolume", "helloworld", "pizzaplanetv1", "pizzaplanetv2"),
+        *("singlethreaded", "timeout", "volumes"),
+        *("multicontainer/servingcontainer", "multicontainer/sidecarcontainer"),
+    )
+)
 # Contour uses the same Kubernetes libraries as Knative, so one module compiles them once.
 CONTOUR = Program("contour", "knative", "github.com/projectcontour/contour/cmd/contour")
 
 ALL = (
     *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, ISTIOD, HELM),
     *(*KNATIVE, INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
+    *(API_CONFORMANCE, *API_TEST_IMAGES),
 )

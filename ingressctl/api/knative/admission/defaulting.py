@@ -25,14 +25,17 @@ def default(obj: Raw, *, old: Raw | None, defaults: Defaults, features: Features
         if old is None and defaults.enable_service_links is not None:
             revision.set_default("enableServiceLinks", defaults.enable_service_links)
     spec = root.get_child("spec")
-    if kind == "Service" and not spec.list_children("traffic"):
-        spec.data["traffic"] = [{"percent": 100}]
-    for target in spec.list_children("traffic"):
-        target.set_default("latestRevision", not target.get_text("revisionName"))
-        target.set_default("percent", 0)
+    _default_traffic(spec, is_service=kind == "Service")
     if kind == "DomainMapping" and not spec.get_child("ref").get_text("namespace"):
         spec.get_child("ref").data["namespace"] = root.get_child("metadata").get_text("namespace")
     return root.data
+
+
+def default_service_traffic(spec: Raw) -> list[Raw]:
+    """Return a defaulted copy of the traffic targets in a Service's spec."""
+    node = Node({"traffic": _copy(spec.get("traffic"))}, "spec")
+    _default_traffic(node, is_service=True)
+    return list(node.data["traffic"])
 
 
 def keeps_revision_name(root: Node, old: Node) -> bool:
@@ -59,6 +62,14 @@ def _find_revision_spec(root: Node, old: Node | None) -> Node | None:
     if kind in ("Service", "Configuration") and not (old and keeps_revision_name(root, old)):
         return root.ensure_child("spec").ensure_child("template").ensure_child("spec")
     return None
+
+
+def _default_traffic(spec: Node, *, is_service: bool) -> None:
+    if is_service and not spec.list_children("traffic"):
+        spec.data["traffic"] = [{"percent": 100}]
+    for target in spec.list_children("traffic"):
+        target.set_default("latestRevision", not target.get_text("revisionName"))
+        target.set_default("percent", 0)
 
 
 def _default_revision(spec: Node, parent: Node, defaults: Defaults, features: Features) -> None:

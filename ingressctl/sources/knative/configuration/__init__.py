@@ -1,0 +1,1 @@
+"""The reconciler of Configurations, which creates and deletes Revisions."""

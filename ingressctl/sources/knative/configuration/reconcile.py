@@ -1,0 +1,115 @@
+"""Reconcile a Configuration: one Revision per generation, and the latest that is ready."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.core import conditions
+from ingressctl.core.outcome import Event, Fault, Outcome
+from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.condition_set import READY
+from ingressctl.sources.knative.configuration import garbage_collection, revisions
+from ingressctl.sources.knative.reconciliation import Reconciliation, get_readiness
+
+LATEST_CREATED, LATEST_READY = "latestCreatedRevisionName", "latestReadyRevisionName"
+
+_FAILED = "RevisionFailed"
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the Revision to create, the Revisions to delete and the status."""
+    if obj["metadata"].get("deletionTimestamp"):
+        return Outcome(objects=())
+    state = Reconciliation(obj, (), reads, now)
+    owned = [child for child in reads.owned(state.owner) if ref_of(child)[:2] == REVISION.identity]
+    try:
+        current = _sync_revision(state, revisions.choose_name(state, owned))
+    except ConfigError as error:
+        _mark_creation_failed(state, str(error))
+        state.faults.append(Fault(str(error), "config"))
+        current = None
+    if current is not None:
+        _report_latest_created(state, current)
+        _report_latest_ready(state, current, owned)
+        garbage_collection.collect(state, owned)
+    labeler.remove_stale_routes(state)
+    report = partial(_report_rejection, obj, reads, now)
+    return replace(state.finish(), report_rejection=report)
+
+
+def _sync_revision(state: Reconciliation, name: str) -> Raw | None:
+    """Return the current Revision, or None if another Revision has its name."""
+    revision = state.get(REVISION, name)
+    if revision is None:
+        state.events.append(Event("Normal", "Created", f'Created Revision "{name}"'))
+        return revisions.create(state, name)
+    is_owned = state.owner.controls(revision)
+    if is_owned and revisions.is_reusable(state, state.obj, revision):
+        return revision
+    if not is_owned and controller_ref(revision) == state.owner.ref:
+        message = f'Waiting for Revision "{name}" of a deleted Configuration to be deleted.'
+        state.conditions.set(READY, "Unknown", "NotOwned", message)
+    else:
+        _mark_creation_failed(state, f'revisions.serving.knative.dev "{name}" already exists')
+    return None
+
+
+def _mark_creation_failed(state: Reconciliation, cause: str) -> None:
+    message = f"Revision creation failed with message: {cause}."
+    state.conditions.set(READY, "False", _FAILED, message)
+
+
+def _report_rejection(
+    obj: Raw, reads: Reads, now: datetime, _: Ref, cause: str
+) -> Mapping[str, Any]:
+    """Return the status after a rejected write, which does not name the missing Revision."""
+    state = Reconciliation(obj, (), reads, now)
+    _mark_creation_failed(state, cause)
+    return state.finish().status or {}
+
+
+def _report_latest_created(state: Reconciliation, revision: Raw) -> None:
+    name = state.status[LATEST_CREATED] = ref_of(revision).name
+    was_ready = state.status.get(LATEST_READY) == name
+    ready = conditions.get_condition(revision.get("status") or {}, READY)
+    if ready.get("status") == "False":
+        message = f'Revision "{name}" failed with message: {ready.get("message") or ""}.'
+        if state.conditions.get(READY).get("message") != message:
+            reason = "LatestReadyFailed" if was_ready else "LatestCreatedFailed"
+            state.events.append(Event("Warning", reason, message))
+        state.conditions.set(READY, "False", _FAILED, message)
+    elif not was_ready or not state.conditions.is_true(READY):
+        state.conditions.set(READY, "Unknown")
+
+
+def _report_latest_ready(state: Reconciliation, current: Raw, owned: Sequence[Raw]) -> None:
+    previous = state.status.get(LATEST_READY)
+    candidates = (current, *_list_fallbacks(state, owned))
+    latest = next((item for item in candidates if get_readiness(item) == "True"), None)
+    if latest is None:
+        return
+    name = state.status[LATEST_READY] = ref_of(latest).name
+    if latest is current:
+        state.conditions.set(READY, "True")
+    if not previous:
+        state.events.append(Event("Normal", "ConfigurationReady", "Configuration becomes ready"))
+    if name != previous:
+        message = f'LatestReadyRevisionName updated to "{name}"'
+        state.events.append(Event("Normal", "LatestReadyUpdate", message))
+
+
+def _list_fallbacks(state: Reconciliation, owned: Sequence[Raw]) -> list[Raw]:
+    """Return the Revisions, newest first, that are not older than the latest ready one."""
+    get_generation = labeler.get_configuration_generation
+    latest_ready = state.status.get(LATEST_READY)
+    oldest = next((get_generation(item) for item in owned if ref_of(item).name == latest_ready), 0)
+    newer = (item for item in owned if get_generation(item) >= oldest)
+    return sorted(newer, key=get_generation, reverse=True)

@@ -1,0 +1,75 @@
+"""Find or create the Revision for a Configuration's current generation."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.knative import keys, names
+from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
+from ingressctl.core.serving.resources import REVISION
+from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.configuration import templates
+from ingressctl.sources.knative.reconciliation import Reconciliation
+
+
+def get_generation(configuration: Raw) -> int:
+    """Return metadata.generation. An object from a file is in its first generation."""
+    return int(configuration["metadata"].get("generation") or 1)
+
+
+def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:
+    """Return the name of the current generation's Revision, which may not exist yet.
+
+    Old versions of Knative generated random names, so the label takes precedence.
+    """
+    generation = get_generation(state.obj)
+    existing = (
+        str(revision["metadata"]["name"])
+        for revision in revisions
+        if labeler.get_configuration_generation(revision) == generation
+    )
+    generated = names.build_child_name(state.name, f"-{generation:05d}")
+    return templates.get_revision_name(state.obj) or next(existing, generated)
+
+
+def is_reusable(state: Reconciliation, configuration: Raw, revision: Raw) -> bool:
+    """Return whether one of a Configuration's Revisions matches it. Raises ConfigError."""
+    if labeler.get_configuration_generation(revision) == get_generation(configuration):
+        return True
+    spec = templates.get_template(configuration).get("spec")
+    return templates.is_equivalent(state, {"spec": spec}, {"spec": revision.get("spec")})
+
+
+def create(state: Reconciliation, name: str) -> Raw:
+    """Declare and return a new Revision. Raises ConfigError."""
+    template = templates.apply_defaults(state, templates.get_template(state.obj))
+    return state.add_child(
+        REVISION,
+        name,
+        {**labels_of(template), **_build_labels(state.obj)},
+        {**annotations_of(template), **_build_annotations(state)},
+        spec=template["spec"],
+    )
+
+
+def _build_labels(configuration: Raw) -> dict[str, str]:
+    """A Revision of a routed Configuration starts as active, so that it is scaled up at once."""
+    is_routed = bool(labeler.get_routes(configuration))
+    labels = {
+        keys.CONFIGURATION: configuration["metadata"]["name"],
+        keys.CONFIGURATION_GENERATION: str(get_generation(configuration)),
+        keys.CONFIGURATION_UID: uid_of(configuration),
+        keys.SERVICE: labels_of(configuration).get(keys.SERVICE),
+        keys.SERVICE_UID: labels_of(configuration).get(keys.SERVICE_UID),
+        keys.ROUTING_STATE: labeler.ACTIVE if is_routed else labeler.PENDING,
+    }
+    return {key: value for key, value in labels.items() if value}
+
+
+def _build_annotations(state: Reconciliation) -> dict[str, str]:
+    annotations = {
+        keys.CREATOR: annotations_of(state.obj).get(keys.LAST_MODIFIER),
+        keys.ROUTES: annotations_of(state.obj).get(keys.ROUTES),
+        keys.ROUTING_STATE_MODIFIED: labeler.format_time(state.now),
+    }
+    return {key: value for key, value in annotations.items() if value}

@@ -1,0 +1,34 @@
+"""The source declaration for Configurations."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.configuration import reconcile
+
+CONFIGURATION = Source(
+    resource=resources.CONFIGURATION,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(resources.CONFIGURATION, SERVING),
+        replace(permissions.allow_write(resources.CONFIGURATION, SERVING), verbs=("patch",)),
+        permissions.allow_read(resources.REVISION, SERVING),
+        permissions.allow_write(resources.REVISION, SERVING),
+        permissions.allow_read(resources.ROUTE, SERVING),
+        permissions.allow_read(resources.KSERVICE, SERVING),
+        permissions.allow_read(resources.KINGRESS, SERVING),
+    ),
+    feature=SERVING,
+    short_names=("config", "cfg"),
+    columns=(
+        Column("LATESTCREATED", build_status_cell(reconcile.LATEST_CREATED)),
+        Column("LATESTREADY", build_status_cell(reconcile.LATEST_READY)),
+        "READY",
+        "REASON",
+    ),
+)

@@ -1,0 +1,72 @@
+"""Declare the Configuration and the Route of a Knative Service."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api.knative import keys
+from ingressctl.api.knative.admission import defaulting, normalization
+from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Event
+from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
+from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.configuration import templates
+from ingressctl.sources.knative.reconciliation import Reconciliation, is_observed
+
+
+def sync_configuration(state: Reconciliation) -> Raw | None:
+    """Return the Configuration once its status is current. Raises NotOwnedError or ConfigError."""
+    stored = state.get_child(CONFIGURATION, state.name)
+    template = templates.get_template(state.obj)
+    if stored and templates.is_equivalent(state, template, templates.get_template(stored)):
+        spec = stored.get("spec") or {}
+    else:
+        spec = {"template": templates.apply_defaults(state, template)}
+    labels = {**labels_of(state.obj), keys.SERVICE: state.name}
+    if state.owner.uid:
+        labels[keys.SERVICE_UID] = state.owner.uid
+    annotations = _copy_annotations(state.obj, keys.LAST_APPLIED, *keys.ROLLOUT_DURATION)
+    routes = labeler.get_routes(stored or {}) | {state.name}
+    annotations[keys.ROUTES] = labeler.format_routes(routes)
+    return _sync(state, CONFIGURATION, labels, annotations, spec)
+
+
+def sync_route(state: Reconciliation) -> Raw | None:
+    """Return the Route once its status is current. Raises NotOwnedError."""
+    stored = state.get_child(ROUTE, state.name) or {}
+    spec: Raw = {"traffic": build_traffic(state)}
+    if spec == normalization.normalize(stored.get("spec") or {}):
+        spec = stored["spec"]
+    labels = {**labels_of(state.obj), keys.SERVICE: state.name}
+    return _sync(state, ROUTE, labels, _copy_annotations(state.obj, keys.LAST_APPLIED), spec)
+
+
+def build_traffic(state: Reconciliation) -> list[dict[str, Any]]:
+    """Return the defaulted traffic targets of the Service's Route."""
+    targets = map(normalization.normalize, defaulting.default_service_traffic(state.spec))
+    return [
+        target if "revisionName" in target else {**target, "configurationName": state.name}
+        for target in targets
+    ]
+
+
+def _copy_annotations(obj: Raw, *excluded: str) -> dict[str, str]:
+    return {key: value for key, value in annotations_of(obj).items() if key not in excluded}
+
+
+def _sync(
+    state: Reconciliation,
+    resource: Resource,
+    labels: Mapping[str, str],
+    annotations: Mapping[str, str],
+    spec: Raw,
+) -> Raw | None:
+    """Declare a child. It is pinned because it may copy the stored spec and `routes`."""
+    stored = state.get(resource, state.name)
+    state.add_child(resource, state.name, labels, annotations, is_pinned=True, spec=spec)
+    if stored is None:
+        state.events.append(Event("Normal", "Created", f'Created {resource.kind} "{state.name}"'))
+        return None
+    return stored if spec == stored.get("spec") and is_observed(stored) else None

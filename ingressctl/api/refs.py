@@ -101,6 +101,11 @@ def version_of(obj: Raw) -> str:
     return str((obj.get("metadata") or {}).get("resourceVersion") or "")
 
 
+def is_terminating(obj: Raw) -> bool:
+    """Return whether the object is being deleted and waits for its finalizers."""
+    return bool((obj.get("metadata") or {}).get("deletionTimestamp"))
+
+
 def controller_of(obj: Raw) -> Raw | None:
     """Return the owner reference with ``controller: true``, or None."""
     owners: Iterable[Raw] = (obj.get("metadata") or {}).get("ownerReferences") or ()

@@ -7,7 +7,7 @@ controller uses those records to decide what to re-queue.
 from __future__ import annotations
 
 import bisect
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of World
@@ -89,10 +89,23 @@ class World:
         labels: Mapping[str, str] | None = None,
     ) -> tuple[Raw, ...]:
         """Return the objects of a kind, sorted. A namespace of None means all namespaces."""
-        found = (self._objects[ref] for ref in self.index.list_refs(kind, namespace))
         if not labels:
-            return tuple(found)
+            return tuple(self._objects[ref] for ref in self.index.list_refs(kind, namespace))
+        label, value = next(iter(labels.items()))
+        found = self._group_by_label(kind, namespace, label).get(value, ())
         return tuple(obj for obj in found if labels.items() <= labels_of(obj).items())
+
+    def _group_by_label(
+        self, kind: Kind, namespace: str | None, label: str
+    ) -> Mapping[str, Sequence[Raw]]:
+        key = ("by label", kind, namespace, label)
+        if key not in self.memo:
+            self.memo[key] = {}
+            for obj in self.list(kind, namespace):
+                if label in labels_of(obj):
+                    self.memo[key].setdefault(str(labels_of(obj)[label]), []).append(obj)
+        groups: Mapping[str, Sequence[Raw]] = self.memo[key]
+        return groups
 
     def holds(self, kind: Kind, namespace: str | None = None) -> bool:
         """Return whether any object of a kind exists. None means in any namespace."""

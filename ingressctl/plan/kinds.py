@@ -10,6 +10,7 @@ from functools import lru_cache
 
 from ingressctl.api.formats import spelling
 from ingressctl.core.kinds import Resource
+from ingressctl.core.serving import resources as serving
 from ingressctl.core.world import Kind
 from ingressctl.sources import registry
 
@@ -19,7 +20,7 @@ INFERENCE_SERVICE: Kind = ("serving.kserve.io", "InferenceService")
 _ISTIO = ("v1", "v1beta1", "v1alpha3")
 _GATEWAY = ("v1", "v1beta1")
 
-RESOURCES: tuple[Resource, ...] = (
+_ROUTING_RESOURCES = (
     Resource("", "ConfigMap", "configmaps", ("v1",)),
     Resource("", "Namespace", "namespaces", ("v1",), namespaced=False),
     Resource("", "Secret", "secrets", ("v1",)),
@@ -28,14 +29,8 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("discovery.k8s.io", "EndpointSlice", "endpointslices", ("v1",)),
     Resource("networking.k8s.io", "Ingress", "ingresses", ("v1",)),
     *registry.RESOURCES,
-    Resource("serving.knative.dev", "DomainMapping", "domainmappings", ("v1beta1", "v1alpha1")),
-    Resource(
-        "networking.internal.knative.dev",
-        "ClusterDomainClaim",
-        "clusterdomainclaims",
-        ("v1alpha1",),
-        namespaced=False,
-    ),
+    serving.DOMAIN_MAPPING,
+    serving.DOMAIN_CLAIM,
     Resource("networking.istio.io", "VirtualService", "virtualservices", _ISTIO),
     Resource("networking.istio.io", "Gateway", "gateways", _ISTIO),
     Resource("networking.istio.io", "DestinationRule", "destinationrules", _ISTIO),
@@ -65,6 +60,19 @@ RESOURCES: tuple[Resource, ...] = (
     Resource("traefik.io", "IngressRoute", "ingressroutes", ("v1alpha1",)),
     Resource("traefik.io", "Middleware", "middlewares", ("v1alpha1",)),
 )
+_SERVING_RESOURCES = (
+    serving.CONFIGURATION,
+    serving.REVISION,
+    serving.ROUTE,
+    serving.POD_AUTOSCALER,
+    serving.METRIC,
+    serving.CERTIFICATE,
+    serving.ENDPOINTS,
+)
+SERVING_ONLY = frozenset(resource.identity for resource in _SERVING_RESOURCES)
+"""The kinds that affect routing only if ingressctl replaces Knative Serving."""
+
+RESOURCES: tuple[Resource, ...] = tuple(dict.fromkeys((*_ROUTING_RESOURCES, *_SERVING_RESOURCES)))
 
 _registered = {resource.identity: resource for resource in RESOURCES}
 BY_IDENTITY: Mapping[Kind, Resource] = _registered
@@ -97,7 +105,7 @@ ROUTELESS: tuple[Kind, ...] = (
 _IGNORED_KINDS: Mapping[str, str] = {
     "serving.kserve.io": "LLMInferenceService LLMInferenceServiceConfig LocalModelCache "
     "LocalModelNamespaceCache LocalModelNode LocalModelNodeGroup TrainedModel",
-    "serving.knative.dev": "Configuration Revision Route",
+    "serving.knative.dev": "",
     "networking.istio.io": "EnvoyFilter ProxyConfig Sidecar WorkloadEntry WorkloadGroup",
     "gateway.networking.k8s.io": "BackendLBPolicy BackendTLSPolicy BackendTrafficPolicy "
     "TCPRoute TLSRoute UDPRoute XBackendTrafficPolicy XListenerSet XMesh",

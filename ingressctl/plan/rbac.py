@@ -24,6 +24,7 @@ from ingressctl.core.source.permissions import (
     KNATIVE,
     READ,
     ROUTES,
+    SERVING,
     WORKLOADS,
     WRITES,
     Feature,
@@ -110,10 +111,20 @@ BASE = Role(
     "everywhere",
     (
         *(rule for source in registry.PRIMARY for rule in source.permissions),
-        *(permissions.allow_read(item) for source in registry.SOURCES for item in source.related),
+        *(
+            permissions.allow_read(item, *filter(None, (source.feature,)))
+            for source in registry.SOURCES
+            for item in source.related
+        ),
         _allow_read(_SERVICE),
         _allow_read(_DEPLOYMENT),
         *(rule for source in registry.SECOND_HOPS for rule in source.permissions),
+        *dict.fromkeys(
+            rule
+            for source in registry.SERVING
+            if source.feature == SERVING
+            for rule in source.permissions
+        ),
         PolicyRule("events.k8s.io", "events", ("create",), (WRITES,)),
     ),
 )

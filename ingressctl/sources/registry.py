@@ -8,23 +8,33 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
 from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.kserve import source as kserve
 from ingressctl.sources.pod_addressability import source as pod_addressability
 
+SERVING: tuple[Source, ...] = (
+    knative.SERVICE,
+    pod_addressability.SERVERLESS_SERVICE,
+)
+"""The sources that replace Knative Serving. Some also have a job beside Knative."""
+
 SOURCES: tuple[Source, ...] = (
     kserve.INFERENCE_SERVICE,
     kserve.INFERENCE_GRAPH,
-    knative.SERVICE,
     kingress.INGRESS,
-    pod_addressability.SERVERLESS_SERVICE,
+    *SERVING,
 )
 """All sources, in the order in which a simulation reconciles them."""
 
 BY_KIND: Mapping[Kind, Source] = {source.resource.identity: source for source in SOURCES}
-PRIMARY = tuple(source for source in SOURCES if not source.is_second_hop)
+PRIMARY = tuple(
+    source
+    for source in SOURCES
+    if not source.is_second_hop and source.feature != permissions.SERVING
+)
 SECOND_HOPS = tuple(source for source in SOURCES if source.is_second_hop)
 OPTIONAL: Mapping[Kind, str] = {kind: one.feature for kind, one in BY_KIND.items() if one.feature}
 """The kinds that the controller reconciles only with a feature."""

@@ -135,10 +135,9 @@ class ClusterCache:
 
     def select_version(self, kind: Kind, rendered: str) -> str:
         """Return the API version to write a kind in, preferring `rendered` if it is served."""
-        served = self._served_versions.get(kind)
+        served, known = self._served_versions.get(kind), cache_filter.get_versions(kind)
         if not served or rendered in served:
-            return rendered or "v1"
-        known = cache_filter.get_versions(kind)
+            return rendered or (known[0] if known else "v1")
         return next((version for version in known if version in served), rendered)
 
     def put(self, item: StoreItem, *, whatever_was: bool = False) -> None:

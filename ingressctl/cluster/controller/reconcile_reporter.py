@@ -120,6 +120,7 @@ class ReconcileReporter:
             extra=_build_log_extra(
                 ref,
                 apply=[str(apply.ref) for stage in plan.stages for apply in stage],
+                patch=[str(patch.ref) for patch in plan.patches],
                 delete=[str(delete.ref) for delete in plan.deletes],
                 status=plan.status is not None,
                 waiting=[str(pending) for pending in plan.waiting],
@@ -139,7 +140,8 @@ class ReconcileReporter:
         if write_result.writes:
             self._metrics.writes.labels(_get_controller_name(ref)).inc(write_result.writes)
         for event in plan.events:
-            self._recorder.record(obj, event)
+            if event.type == "Warning" or not write_result.refused:
+                self._recorder.record(obj, event)
         before, now = self._reported.get(ref, frozenset()), frozenset(found)
         for finding in found:
             if finding not in before:

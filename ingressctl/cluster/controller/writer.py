@@ -16,13 +16,14 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any
 
+from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of, uid_of, version_of
 from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, decode_response
 from ingressctl.core import conditions, findings, route_status
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.outcome import Finding
+from ingressctl.core.outcome import Finding, Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 from ingressctl.plan import kinds, rbac
@@ -32,7 +33,6 @@ from ingressctl.plan.apply.write_conflicts import (
     ConflictTracker,
     WriteAction,
     build_cleanup_patch,
-    build_merge_patch,
 )
 from ingressctl.plan.apply.write_plan import Apply, Edit, WritePlan
 from ingressctl.plan.simulate import sync_and_prune, workload_updates
@@ -72,6 +72,11 @@ class WriteResult:
     writes: int = 0
     skipped_ports: list[Ref] = field(default_factory=list)
     """Services whose ports were not updated because of a conflict with another writer."""
+
+    def reject(self, ref: Ref, text: str) -> None:
+        """Record a write that the API server rejected."""
+        self.refused.append(ref)
+        self.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
 
 
 CacheUpdater = Callable[[Ref, StoreItem | None], None]
@@ -131,8 +136,11 @@ class PlanWriter:
         )
         if plan.finalizers.add:
             obj = await self._patch_finalizers(obj, plan.finalizers.add, (), result)
-        for stage in () if result.refused and plan.finalizers.add else plan.stages:
-            await run_all(partial(self._apply, apply, owner_of(obj), result) for apply in stage)
+        patches = [partial(self._send_patch, patch, manager, result) for patch in plan.patches]
+        for stage in () if result.refused and plan.finalizers.add else plan.stages or ((),):
+            applies = (partial(self._apply, apply, owner_of(obj), result) for apply in stage)
+            await run_all((*patches, *applies))
+            patches = []
             if plan.routed:  # routes must not move to ports that were not written
                 result.refused += result.skipped_ports
             if result.refused:
@@ -188,14 +196,36 @@ class PlanWriter:
                 if error.status == api_errors.CONFLICT:
                     raise StaleWriteError(error.status, error.message, reason="Stale") from None
                 raise
-            result.refused.append(ref)
-            text = f"{subresource} update: {error.message}".lstrip()
-            result.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
+            result.reject(ref, f"{subresource} update: {error.message}".lstrip())
             return None
         new = _decode_item(response, api_version, ref)
         result.writes += 1
         self._update_cache(ref, new)
         return serialization.deserialize(new)
+
+    async def _send_patch(self, patch: Patch, manager: str, result: WriteResult) -> None:
+        try:
+            stored = await self._merge(patch, manager)
+        except ApiStatusError as error:
+            if error.is_transient:
+                raise
+            if error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
+                await self.refresh(patch.ref, "")
+                raise StaleWriteError(error.status, error.message, reason="Stale") from None
+            result.reject(patch.ref, error.message)
+            return
+        result.writes += 1
+        if not patch.subresource:  # the response of a subresource has another kind
+            self._update_cache(patch.ref, stored)
+
+    async def _merge(self, patch: Patch, manager: str) -> StoreItem:
+        api_version, path = self._resolve_path(patch.ref, "")
+        url, body = f"{path}/{patch.subresource}".removesuffix("/"), patch.body
+        if patch.version:
+            meta = {**body.get("metadata", {}), "resourceVersion": patch.version}
+            body = {**body, "metadata": meta}
+        response = await self._send("PATCH", url, {"fieldManager": manager}, body, MERGE_PATCH)
+        return _decode_item(response, api_version, patch.ref)
 
     async def _apply(self, apply: Apply, owner: Owner, result: WriteResult) -> None:
         if await self._has_uncached_conflict(apply, owner):
@@ -211,9 +241,7 @@ class PlanWriter:
                 result.skipped_ports.append(apply.ref)
             return
         try:
-            stored = await self._apply_over_stale_fields(apply, manager)
-            if action == "trim" and apply.uid:
-                stored = await self._remove_leftover_fields(apply, stored, manager)
+            stored = await self._write_object(apply, action, manager)
         except ApiStatusError as error:
             self._conflicts.forget(apply.ref)
             if error.is_transient:
@@ -226,13 +254,31 @@ class PlanWriter:
         result.writes += 1
         self._record_write(apply.ref, stored, action)
 
+    async def _write_object(self, apply: Apply, action: WriteAction, manager: str) -> StoreItem:
+        if apply.method == "apply":
+            stored = await self._apply_over_stale_fields(apply, manager)
+            if action == "trim" and apply.uid:
+                return await self._remove_leftover_fields(apply, stored, manager)
+            return stored
+        if apply.method == "patch":
+            body = build_merge_patch(apply.whole or {}, apply.stored or {})
+            body["metadata"] = {**body.get("metadata", {}), "uid": apply.uid}
+            return await self._merge(Patch(apply.ref, body, version=apply.version), manager)
+        if apply.method == "recreate":
+            await self._send_delete(Delete(apply.ref, apply.uid))
+        api_version, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
+        query = {"fieldManager": manager, "fieldValidation": "Ignore"}
+        body = {**apply.body, "apiVersion": api_version}
+        response = await self._send("POST", path.rpartition("/")[0], query, body)
+        return _decode_item(response, api_version, apply.ref)
+
     async def _has_uncached_conflict(self, apply: Apply, owner: Owner) -> bool:
         """Return whether another owner's uncached object has the name of one to create.
 
         This can happen for kinds that are watched by label. Server-side apply would not detect it,
         because it merges objects whose fields do not conflict.
         """
-        if apply.uid or apply.ref[:2] not in rbac.WATCH_LABELS:
+        if apply.uid or apply.method != "apply" or apply.ref[:2] not in rbac.WATCH_LABELS:
             return False
         stored = await self._read(apply.ref, str(apply.body.get("apiVersion")))
         return stored is not None and not owner.controls(stored)
@@ -302,12 +348,11 @@ class PlanWriter:
             apply.uid and error.status == api_errors.NOT_FOUND
         ):
             await self.refresh(apply.ref, str(apply.body.get("apiVersion")))
-            error_type = StaleWriteError if apply.version else ApiStatusError
+            error_type = (
+                StaleWriteError if apply.version or apply.method != "apply" else ApiStatusError
+            )
             raise error_type(error.status, error.message, reason="Stale")
-        result.refused.append(apply.ref)
-        result.findings.append(
-            Finding.of("IC7104", apply.ref, object=str(apply.ref), text=error.message)
-        )
+        result.reject(apply.ref, error.message)
 
     async def refresh(self, ref: Ref, api_version: str) -> None:
         """Reread an object that another client changed, and update the cache."""
@@ -345,32 +390,30 @@ class PlanWriter:
     async def _delete(self, delete: Delete, result: WriteResult) -> None:
         if self._deleted.get(delete.ref) == delete.uid:
             return  # already terminating, held by a finalizer or grace period
-        _, path = self._resolve_path(delete.ref, "")
-        options = {
-            "kind": "DeleteOptions",
-            "apiVersion": "v1",
-            "preconditions": {"uid": delete.uid},
-            "propagationPolicy": "Background",
-        }
         try:
-            await self._send("DELETE", path, {}, options)
+            await self._send_delete(delete)
         except ApiStatusError as error:
             if error.status in (api_errors.NOT_FOUND, api_errors.CONFLICT):
                 await self.refresh(delete.ref, "")
                 return
             if error.is_transient:
                 raise
-            result.refused.append(delete.ref)
-            text = f"deletion: {error.message}"
-            result.findings.append(
-                Finding.of("IC7104", delete.ref, object=str(delete.ref), text=text)
-            )
+            result.reject(delete.ref, f"deletion: {error.message}")
             return
         result.writes += 1
         if len(self._deleted) >= MAX_TRACKED_DELETES:
             self._deleted.clear()
         self._deleted[delete.ref] = delete.uid
         self._conflicts.forget(delete.ref)
+
+    async def _send_delete(self, delete: Delete) -> None:
+        options = {
+            "kind": "DeleteOptions",
+            "apiVersion": "v1",
+            "preconditions": {"uid": delete.uid},
+            "propagationPolicy": "Background",
+        }
+        await self._send("DELETE", self._resolve_path(delete.ref, "")[1], {}, options)
 
     def _record_write(self, ref: Ref, stored: StoreItem, action: WriteAction) -> None:
         self._conflicts.record_write(ref, stored, action)
@@ -444,10 +487,9 @@ def _status_to_store(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[
 
 def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
     """Return the planned status, marked as not ready if any write was rejected."""
-    status = plan.status
-    if not (result.refused and plan.answers_for):
+    status, stored = plan.status, obj.get("status") or {}
+    if not (result.refused and (plan.answers_for or plan.report_rejection)):
         return status
-    stored = obj.get("status") or {}
     causes = [
         finding
         for finding in result.findings

@@ -18,12 +18,12 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, control_annotations, route_status
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import spec_comparison
-from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.outcome import Event, Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
 from ingressctl.core.world import World
-from ingressctl.plan.apply import propagation, safe_pruning, shared_writes
+from ingressctl.plan.apply import exact_writes, propagation, safe_pruning, shared_writes
 from ingressctl.plan.apply.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
 from ingressctl.plan.apply.safe_pruning import PruneSet
 from ingressctl.plan.apply.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
@@ -72,28 +72,41 @@ def _plan_translated(
     context: ApplyContext,
     now: datetime,
 ) -> WritePlan:
-    """Plan for a source that has no backends of its own and probes its gateways."""
+    """Plan for a source that waits for no settle time: a KIngress or a kind of Knative Serving."""
     desired = dict(_list_desired(result, settings))
     paused = frozenset(ref for ref in desired if is_paused(world.get(ref)))
+    changes = _list_applies(result, desired, world, has_external_weights=False)
     applies = [
         apply
-        for apply in _list_applies(result, desired, world, has_external_weights=False)
+        for apply in exact_writes.convert_applies(changes, result)
         if apply.ref not in paused and not apply.is_unsafe_create(context)
     ]
     status = _build_status(
         obj, result.status, (), context, now, is_pruning=False, restart_wait=False
     )
+    # Without `answers_for`, a False condition can be routine, such as Active at zero replicas.
+    warns = bool(result.outcome.answers_for) and not result.errors
     return WritePlan(
         stages=_order_creates_first(applies, result),
+        patches=result.patches,
         status=status,
         deletes=safe_pruning.list_stale_routes(result, world, context, settings.cluster_domain),
-        events=tuple(_build_warning_events(obj, result, None if result.errors else status)),
+        events=(
+            *result.outcome.events,
+            *_build_warning_events(obj, result, status if warns else None),
+        ),
         findings=(*result.findings, *map(_report_paused, sorted(paused))),
         again=result.outcome.again,
         answers_for=result.outcome.answers_for,
-        routed=bool(applies),
-        report_rejection=result.outcome.report_rejection,
+        routed=any(apply.method == "apply" for apply in applies),
+        report_rejection=_select_rejection_report(obj, result.outcome),
     )
+
+
+def _select_rejection_report(obj: Raw, outcome: Outcome) -> ReportRejection | None:
+    if outcome.report_rejection or outcome.answers_for or outcome.status is None:
+        return outcome.report_rejection
+    return partial(exact_writes.report_rejection, obj, outcome.status)
 
 
 def _order_creates_first(
@@ -101,8 +114,8 @@ def _order_creates_first(
 ) -> tuple[tuple[Apply, ...], ...]:
     """An update may refer to a new object, but a rejected create must not keep a route public."""
     is_private = result.outcome.keep.hidden
-    first = tuple(apply for apply in applies if is_private or not apply.uid)
-    second = tuple(apply for apply in applies if apply.uid and not is_private)
+    second = tuple(one for one in applies if one.uid and one.method == "apply" and not is_private)
+    first = tuple(one for one in applies if one not in second)
     return tuple(filter(None, (first, second)))
 
 

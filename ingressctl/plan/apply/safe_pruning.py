@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of, uid_of
+from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, owner_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions
 from ingressctl.core.control_annotations import is_paused
@@ -37,7 +37,7 @@ class Delete(Value, frozen=True):
 
 def _is_retained(obj: Raw) -> bool:
     """Return whether the object is paused or is waiting on a finalizer."""
-    return is_paused(obj) or bool((obj.get("metadata") or {}).get("deletionTimestamp"))
+    return is_paused(obj) or is_terminating(obj)
 
 
 class PruneSet:

@@ -47,10 +47,12 @@ def add_to_plan(
 def _list_shared_applies(
     result: ReconcileResult, world: World, context: ApplyContext
 ) -> Iterator[Apply]:
-    desired = {ref_of(item.body): item.body for item in result.outcome.shared.objects}
+    desired = {ref_of(item.body): item for item in result.outcome.shared.objects}
     for ref in map(ref_of, (*result.shared.created, *result.shared.changed)):
         stored = world.get(ref)
         if ref in desired and not is_paused(stored):
-            apply = Apply(ref, desired[ref], uid_of(stored or {}), stored, is_shared=True)
+            apply = Apply(ref, desired[ref].body, uid_of(stored or {}), stored, is_shared=True)
+            if not desired[ref].may_replace(apply.body):  # only one owner may ever write it
+                apply = replace(apply, method="create")
             if not apply.is_unsafe_create(context):
                 yield apply

@@ -14,6 +14,7 @@ from typing import Any, Literal
 
 import orjson
 
+from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.refs import Raw, Ref, version_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.outcome import Finding
@@ -202,20 +203,6 @@ def build_cleanup_patch(apply: Apply) -> Mapping[str, Any]:
 
 def _get_metadata_map(obj: Raw, key: str) -> Mapping[str, Any]:
     return (obj.get("metadata") or {}).get(key) or {}
-
-
-def build_merge_patch(desired: Mapping[str, Any], stored: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the JSON merge patch (RFC 7386) that turns `stored` into `desired`."""
-    patch: dict[str, Any] = {key: None for key in stored if key not in desired}
-    for key, value in desired.items():
-        current = stored.get(key)
-        if isinstance(value, Mapping) and isinstance(current, Mapping):
-            inner = build_merge_patch(value, current)
-            if inner:
-                patch[key] = inner
-        elif value != current:
-            patch[key] = value
-    return patch
 
 
 def digest(value: Mapping[str, Any]) -> bytes:

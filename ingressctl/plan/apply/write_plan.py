@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Literal
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.outcome import Event, Finding, ReportRejection
+from ingressctl.core.outcome import Event, Finding, Patch, ReportRejection
 from ingressctl.core.shared_objects import Finalizers
 from ingressctl.core.values import Value, replace
 from ingressctl.plan.apply.propagation import ApplyContext
@@ -15,7 +15,7 @@ from ingressctl.plan.simulate import workload_updates
 
 
 class Apply(Value, frozen=True):
-    """A server-side apply. `uid` is the existing object's UID, or "" to create it.
+    """A write of one object. `uid` is the existing object's UID, or "" to create it.
 
     `stored` is the current object, if known, and `whole` the complete expected result. `version` is
     a resourceVersion precondition, or "" for none.
@@ -29,6 +29,8 @@ class Apply(Value, frozen=True):
     version: str = ""
     is_shared: bool = False
     """Whether other owners apply the same object, so that their writes are no conflict."""
+    method: Literal["apply", "create", "patch", "recreate"] = "apply"
+    """A server-side apply, a POST, a merge patch from `stored` to `whole`, or a DELETE and POST."""
 
     @property
     def changes_ports(self) -> bool:
@@ -71,6 +73,8 @@ class WritePlan(Value, frozen=True):
     beside_kserve: bool = False
     edits: tuple[Edit, ...] = ()
     """Changes to other owners' objects, which follow `stages`."""
+    patches: tuple[Patch, ...] = ()
+    """Merge patches, which are sent together with the first stage."""
     finalizers: Finalizers = Finalizers()
     """The owner's finalizers to add first and to remove last."""
     report_rejection: ReportRejection | None = None
@@ -86,6 +90,7 @@ class WritePlan(Value, frozen=True):
         writes = (
             self.stages,
             self.edits,
+            self.patches,
             self.deletes,
             self.finalizers.add,
             self.finalizers.remove,

@@ -7,16 +7,27 @@ controller calls `reconcile_one` for one object at a time.
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of, uid_of
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.refs import (
+    Owner,
+    Raw,
+    Ref,
+    controller_ref,
+    is_terminating,
+    owner_of,
+    ref_of,
+    uid_of,
+)
 from ingressctl.api.schemas import shapes
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, ports, route_status
-from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, unreadable
+from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, Patch, unreadable
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
@@ -24,16 +35,18 @@ from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Claimant, Kind, Lookup, Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.simulate import (
+    exact_updates,
     external_weights,
     removed_domains,
+    serving_storage,
     shared_sync,
     visibility_labels,
 )
 from ingressctl.plan.simulate.sync_and_prune import SyncResult, compute_changes
 from ingressctl.sources import registry as source_registry
 
-MAX_PASSES = 10
-
+MAX_PASSES = 60
+"""A Knative Service needs about 20 passes to become ready through all of its descendants."""
 
 SOURCES: Mapping[Kind, Reconcile] = {
     source.resource.identity: source.reconcile for source in source_registry.PRIMARY
@@ -42,26 +55,38 @@ SECOND_HOPS: Mapping[Kind, Reconcile] = {
     source.resource.identity: source.reconcile for source in source_registry.SECOND_HOPS
 }
 """Additional sources that are reconciled when ingressctl's own proxies serve the routes."""
+SERVING: Mapping[Kind, Reconcile] = {
+    source.resource.identity: source.reconcile for source in source_registry.SERVING
+}
+"""Additional sources that are reconciled when ingressctl replaces Knative Serving."""
 CLAIMANTS: tuple[Claimant, ...] = tuple(
     source.claimant for source in source_registry.SOURCES if source.claimant
 )
+
+
+def select_sources(settings: Settings) -> Mapping[Kind, Reconcile]:
+    """Return the sources that a simulation with these settings reconciles."""
+    return {**SOURCES, **SERVING} if "serving" in settings.write else SOURCES
 
 
 class ChangeSet:
     """The objects changed in one pass, indexed to find the lookups they invalidate.
 
     `writers` maps a changed object to the owner whose reconcile wrote it. `settled` holds the
-    owners that are assumed to be ready (`Settings.fresh`).
+    owners that are assumed to be ready (`Settings.fresh`). `owners` control an object that
+    another reconciler may have changed.
     """
 
-    __slots__ = ("places", "refs", "settled", "sources", "writers")
+    __slots__ = ("owners", "places", "refs", "settled", "sources", "writers")
 
     def __init__(
         self,
         refs: Iterable[Ref],
         writers: Mapping[Ref, Ref] | None = None,
         settled: frozenset[Ref] = frozenset(),
+        owners: frozenset[Ref] = frozenset(),
     ) -> None:
+        self.owners = owners
         self.refs = frozenset(refs)
         self.writers = writers or {}
         self.settled = settled
@@ -92,13 +117,12 @@ class ChangeSet:
         )
 
     def can_affect(self, lookup: Lookup) -> bool:
-        """Return whether the changes may alter the result of a lookup.
-
-        Lookups of owned objects are unaffected: only the owner's reconcile changes those.
-        """
+        """Return whether the changes may alter the result of a lookup."""
         what, key = lookup.what, lookup.key
         if what in ("get", "exists"):
             return key in self.refs
+        if what == "owned":
+            return key in self.owners
         if what == "config":
             return Ref("", "ConfigMap", key[0], key[1]) in self.refs
         if what in ("list", "holds"):
@@ -118,6 +142,8 @@ class ReconcileResult(Value, frozen=True):
     """The changes to objects that the owner uses but does not control."""
     written_shared: frozenset[Ref] = frozenset()
     """The shared objects that the owner wrote or deleted in any pass of a simulation."""
+    patches: tuple[Patch, ...] = ()
+    """The outcome's patches that change something."""
 
     def has_read_any(self, changes: ChangeSet) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -169,16 +195,23 @@ def run(
     settings: Settings,
     *,
     now: datetime,
-    sources: Mapping[Kind, Reconcile] = SOURCES,
+    sources: Mapping[Kind, Reconcile] | None = None,
     providers: Mapping[str, ports.Provider] | None = None,
     passes: int = MAX_PASSES,
     only: frozenset[Ref] | None = None,
 ) -> Simulation:
-    """Reconcile until nothing changes or `passes` is reached. `only` limits the objects."""
+    """Reconcile until nothing changes or `passes` is reached.
+
+    `sources` defaults to `select_sources`. `only` limits the objects; with Serving, it includes
+    their descendants.
+    """
+    sources = select_sources(settings) if sources is None else sources
     steps: dict[Ref, ReconcileResult] = {}
     start = world
     changes: ChangeSet | None = None
     for number in range(1, passes + 1):
+        if only is not None and "serving" in settings.write:
+            only = only.union(serving_storage.list_descendants(only, world))
         pending = _list_pending(world, sources, only, steps, changes)
         before = world
         world, changes = _run_pass(
@@ -186,7 +219,18 @@ def run(
         )
         if world is before:
             return Simulation(world, tuple(steps.values()), number, start, now)
+        if "serving" in settings.write:
+            settings = _assume_new_specs_ready(settings, changes, before, world)
     return Simulation(world, tuple(steps.values()), passes, start, now)
+
+
+def _assume_new_specs_ready(
+    settings: Settings, changes: ChangeSet, before: World, after: World
+) -> Settings:
+    """No cluster has reported on the objects that a pass created or changed."""
+    written = filter(None, map(after.get, changes.refs))
+    fresh = (ref_of(obj) for obj in written if serving_storage.has_new_spec(obj, before))
+    return dataclasses.replace(settings, fresh=settings.fresh.union(fresh))
 
 
 def run_one_pass(
@@ -239,6 +283,8 @@ def _run_pass(
     written: dict[Ref, Raw] = {}
     deleted: list[Ref] = []
     writers: dict[Ref, Ref] = {}
+    statuses: dict[Ref, Raw] = {}
+    patches: list[Patch] = []
     for obj in pending:
         ref = ref_of(obj)
         reconcile = sources[(ref.group, ref.kind)]
@@ -256,14 +302,48 @@ def _run_pass(
             if child_ref in writers and _is_older(writers[child_ref], ref, world):
                 continue  # the newer owner detects the ownership conflict on its next pass
             written[child_ref], writers[child_ref] = changed, ref
+        patches.extend(step.patches)
         deleted.extend(step.settlement.deleted)
         new = _store_status(obj, step.status, settings)
         if new is not None:
-            written[step.ref] = new
+            statuses[ref] = new
+    if "serving" in settings.write:
+        deleted.extend(tuple(serving_storage.list_descendants(deleted, world)))
+        for ref in deleted:
+            steps.pop(ref, None)
+        return _finish_serving_pass(world, settings, written, statuses, patches, deleted)
+    written.update(statuses)
     if not (written or deleted):
         return world, ChangeSet(())
     changes = ChangeSet((*written, *deleted), writers, settings.fresh)
     return world.overlay(written.values(), without=deleted), changes
+
+
+def _finish_serving_pass(
+    world: World,
+    settings: Settings,
+    written: dict[Ref, Raw],
+    statuses: Mapping[Ref, Raw],
+    patches: Iterable[Patch],
+    deleted: Iterable[Ref],
+) -> tuple[World, ChangeSet]:
+    """Combine the writes of an object's owner, the patches of others, and its own status."""
+    for patch in patches:
+        current = written.get(patch.ref) or world.get(patch.ref)
+        written[patch.ref] = apply_merge_patch(current, patch.body)
+    for ref, obj in statuses.items():
+        written[ref] = {**written.get(ref, obj), "status": obj["status"]}
+    gone = frozenset(deleted)
+    stored = (serving_storage.store(obj, world, settings) for obj in written.values())
+    changed = {
+        ref: obj for obj in stored if (ref := ref_of(obj)) not in gone and obj != world.get(ref)
+    }
+    if not (changed or gone):
+        return world, ChangeSet(())
+    touched = (*changed.values(), *filter(None, map(world.get, gone)))
+    owners = frozenset(filter(None, map(controller_ref, touched)))
+    changes = ChangeSet((*changed, *gone), owners=owners)
+    return world.overlay(changed.values(), without=gone), changes
 
 
 def _record_shared_writes(step: ReconcileResult, last: ReconcileResult | None) -> ReconcileResult:
@@ -302,6 +382,9 @@ def reconcile_one(
         owner,
         reads,
     )
+    if outcome.children and is_terminating(obj):
+        kept = (child for child in outcome.children if child.part != "serving")
+        outcome = replace(outcome, children=tuple(kept))
     emission = external_weights.with_live_weights(obj, emit(outcome, reads), reads)
     if emission.failure:
         outcome = _mark_provider_failed(outcome, emission)
@@ -309,7 +392,10 @@ def reconcile_one(
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
     settlement = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads)
     shared = shared_sync.compute_changes(owner, outcome.shared, reads)
-    return ReconcileResult(owner.ref, outcome, emission, settlement, tuple(reads.lookups), shared)
+    patches = tuple(exact_updates.select_effective(outcome.patches, reads))
+    return ReconcileResult(
+        owner.ref, outcome, emission, settlement, tuple(reads.lookups), shared, patches=patches
+    )
 
 
 def reconcile_after_crash(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
@@ -374,7 +460,9 @@ def sync_managed_parts(
     routes = "routes" in parts
     kinds = kinds if outcome.objects is None else outcome.route_kinds
     children = (
-        {**child.body, "status": child.assumed} if child.assumed else child.body
+        {**child.body, "status": child.assumed}
+        if child.assumed and not ("serving" in parts and child.ref[:2] in SERVING)
+        else child.body
         for child in outcome.children
         if child.part in parts or child.assumed or reads.world.get(child.ref) is None
     )
@@ -384,7 +472,8 @@ def sync_managed_parts(
         kinds=kinds if routes else (),
         keep=outcome.keep,
         reads=reads,
-        obsolete=outcome.gone if "workloads" in parts else (),
+        obsolete=outcome.gone if "workloads" in parts or outcome.objects is not None else (),
+        exact={child.ref for child in outcome.children if child.part == "serving"},
     )
 
 

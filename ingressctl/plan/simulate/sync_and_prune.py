@@ -7,7 +7,7 @@ modified, under any `--compat` setting. Workloads are compared in `workload_upda
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Owner, Raw, Ref, controller_ref, is_alias, ref_of
@@ -19,7 +19,7 @@ from ingressctl.core.outcome import Finding, Keep
 from ingressctl.core.values import Value
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan.manifests import equality
-from ingressctl.plan.simulate import workload_updates
+from ingressctl.plan.simulate import exact_updates, workload_updates
 
 
 class SyncResult(Value, frozen=True):
@@ -48,11 +48,13 @@ def compute_changes(
     keep: Keep,
     reads: Reads,
     obsolete: Iterable[Ref] = (),
+    exact: Container[Ref] = (),
 ) -> SyncResult:
     """Return the changes that bring the owner's stored objects to the desired state.
 
     Owned routes of `kinds` that are no longer desired are deleted unless `keep` retains them. Owned
-    objects in `obsolete`, which the source lists explicitly, are deleted too.
+    objects in `obsolete`, which the source lists explicitly, are deleted too. The objects in
+    `exact` are compared by `exact_updates`.
     """
     desired_by_ref = {ref_of(obj): obj for obj in desired}
     created: list[Raw] = []
@@ -64,10 +66,12 @@ def compute_changes(
             created.append(obj)
         elif not owner.controls(stored):
             blocked.append(ref)
-        else:
-            new = compute_update(stored, obj, reads)
-            if new is not None:
-                changed.append(new)
+        elif new := (
+            exact_updates.compute_update(stored, obj)
+            if ref in exact
+            else compute_update(stored, obj, reads)
+        ):
+            changed.append(new)
     deleted = {
         *_find_stale_routes(owner, desired_by_ref, kinds, keep, reads),
         *_filter_owned(owner, obsolete, reads),
@@ -98,7 +102,7 @@ def _find_stale_routes(
     keep: Keep,
     reads: Reads,
 ) -> Iterator[Ref]:
-    for obj in reads.owned(owner, but=desired):
+    for obj in reads.owned(owner, but=desired) if kinds else ():
         ref, domain = ref_of(obj), reads.settings.cluster_domain
         if is_routing(obj, kinds) and (
             not keep.holds(ref) or (keep.hidden and is_exposed(obj, domain))

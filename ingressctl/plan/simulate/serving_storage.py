@@ -1,0 +1,52 @@
+"""Simulate what a cluster does with the writes that Knative Serving's reconcilers depend on.
+
+Admission adds defaults, the API server counts generations, from which Revisions are named, and
+the garbage collector deletes descendants.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.sources import registry
+
+_GROUP_SUFFIX = ".knative.dev"
+
+
+def store(obj: Raw, world: World, settings: Settings) -> Raw:
+    """Return a written object as it would be stored."""
+    ref = ref_of(obj)
+    if not has_new_spec(obj, world):
+        return obj
+    old = world.get(ref)
+    admit = registry.ADMISSION.get(ref[:2])
+    admitted = admit(obj, old=old, world=world, settings=settings) if admit else None
+    obj = admitted.stored if admitted and not admitted.refusals else obj
+    if not has_new_spec(obj, world):
+        return obj
+    generation = 1 if old is None else (old["metadata"].get("generation") or 1) + 1
+    return {**obj, "metadata": {**obj["metadata"], "generation": generation}}
+
+
+def has_new_spec(obj: Raw, world: World) -> bool:
+    """Return whether a write creates one of Knative's objects or changes its spec."""
+    ref = ref_of(obj)
+    if not ref.group.endswith(_GROUP_SUFFIX):
+        return False
+    old = world.get(ref)
+    return old is None or old.get("spec") != obj.get("spec")
+
+
+def list_descendants(refs: Iterable[Ref], world: World) -> Iterator[Ref]:
+    """Yield the objects that `refs` control, directly or indirectly."""
+    pending, seen = list(refs), set()
+    while pending:
+        obj = world.get(pending.pop())
+        for ref in map(ref_of, world.owned(owner_of(obj)) if obj else ()):
+            if ref not in seen:
+                seen.add(ref)
+                pending.append(ref)
+                yield ref

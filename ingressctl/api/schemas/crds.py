@@ -7,8 +7,8 @@ any pod or container field.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import Any
 
 import yaml
@@ -36,21 +36,24 @@ class PrinterColumn:
 
 @dataclass(frozen=True, slots=True)
 class CrdDefinition:
-    """The inputs for generating one CRD."""
+    """The inputs for generating one CRD. `model` is an admission model or a finished schema."""
 
     kind: str
     plural: str
     version: str
     namespaced: bool
-    model: type[BaseModel]
+    model: type[BaseModel] | Schema
     columns: tuple[PrinterColumn, ...]
     short: tuple[str, ...] = ()
     status: bool = False
+    group: str = GROUP
+    categories: tuple[str, ...] = ()
+    labels: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def file(self) -> str:
         """The file name in crds/."""
-        return f"{GROUP}_{self.plural}.yaml"
+        return f"{self.group}_{self.plural}.yaml"
 
 
 _TRAFFIC = ".status.components.predictor.traffic"
@@ -132,13 +135,13 @@ class _NoAliasDumper(yaml.SafeDumper):
         return True
 
 
-def render_files() -> Mapping[str, str]:
-    """Return the content of each file in crds/, keyed by file name."""
+def render_files(definitions: Iterable[CrdDefinition] = DEFINITIONS) -> Mapping[str, str]:
+    """Return the content of each CRD's file, keyed by file name."""
     return {
         definition.file: yaml.dump(
             build_manifest(definition), Dumper=_NoAliasDumper, sort_keys=False, width=100
         )
-        for definition in DEFINITIONS
+        for definition in definitions
     }
 
 
@@ -152,12 +155,15 @@ def build_manifest(definition: CrdDefinition) -> dict[str, Any]:
     }
     if definition.short:
         names["shortNames"] = list(definition.short)
+    if definition.categories:
+        names["categories"] = list(definition.categories)
+    labels = {"labels": dict(definition.labels)} if definition.labels else {}
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{definition.plural}.{GROUP}"},
+        "metadata": {"name": f"{definition.plural}.{definition.group}", **labels},
         "spec": {
-            "group": GROUP,
+            "group": definition.group,
             "names": names,
             "scope": "Namespaced" if definition.namespaced else "Cluster",
             "versions": [_build_version(definition)],
@@ -170,12 +176,14 @@ def _build_version(definition: CrdDefinition) -> dict[str, Any]:
         {"name": column.name, "type": column.type, "jsonPath": column.path}
         for column in definition.columns
     ]
+    model = definition.model
+    schema = model if isinstance(model, dict) else _build_root_schema(model)
     version: dict[str, Any] = {
         "name": definition.version,
         "served": True,
         "storage": True,
         "additionalPrinterColumns": columns,
-        "schema": {"openAPIV3Schema": _build_root_schema(definition.model)},
+        "schema": {"openAPIV3Schema": schema},
     }
     return version | ({"subresources": {"status": {}}} if definition.status else {})
 

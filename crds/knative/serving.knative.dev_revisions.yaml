@@ -1,0 +1,141 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: revisions.serving.knative.dev
+spec:
+  group: serving.knative.dev
+  names:
+    kind: Revision
+    listKind: RevisionList
+    plural: revisions
+    singular: revision
+    shortNames:
+    - rev
+    categories:
+    - all
+    - knative
+    - serving
+  scope: Namespaced
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    additionalPrinterColumns:
+    - name: Config Name
+      type: string
+      jsonPath: .metadata.labels['serving\.knative\.dev/configuration']
+    - name: Generation
+      type: string
+      jsonPath: .metadata.labels['serving\.knative\.dev/configurationGeneration']
+    - name: Ready
+      type: string
+      jsonPath: .status.conditions[?(@.type=='Ready')].status
+    - name: Reason
+      type: string
+      jsonPath: .status.conditions[?(@.type=='Ready')].reason
+    - name: Actual Replicas
+      type: integer
+      jsonPath: .status.actualReplicas
+    - name: Desired Replicas
+      type: integer
+      jsonPath: .status.desiredReplicas
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            type: object
+          spec:
+            type: object
+            properties:
+              containerConcurrency:
+                type: integer
+                format: int64
+              containers:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    image:
+                      type: string
+                    env:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                        x-kubernetes-preserve-unknown-fields: true
+                        required:
+                        - name
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                      - name
+                    ports:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          protocol:
+                            type: string
+                            default: TCP
+                        x-kubernetes-preserve-unknown-fields: true
+                    volumeMounts:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          mountPath:
+                            type: string
+                        x-kubernetes-preserve-unknown-fields: true
+                        required:
+                        - mountPath
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                      - mountPath
+                  x-kubernetes-preserve-unknown-fields: true
+              idleTimeoutSeconds:
+                type: integer
+                format: int64
+              imagePullSecrets:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                  x-kubernetes-preserve-unknown-fields: true
+                  required:
+                  - name
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - name
+              responseStartTimeoutSeconds:
+                type: integer
+                format: int64
+              timeoutSeconds:
+                type: integer
+                format: int64
+              volumes:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                  x-kubernetes-preserve-unknown-fields: true
+                  required:
+                  - name
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - name
+            x-kubernetes-preserve-unknown-fields: true
+          status:
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+    subresources:
+      status: {}

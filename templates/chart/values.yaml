@@ -73,8 +73,8 @@ webhook:
   # -- Serve the admission webhooks. Without KServe, they also add the model download, logger and
   # batcher to model pods.
   enabled: false
-  # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is always
-  # Ignore.
+  # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is Ignore
+  # for KServe's kinds.
   failurePolicy: Fail
   # -- Seconds that the API server waits for a response.
   timeoutSeconds: 10
@@ -117,6 +117,25 @@ knative:
   # -- Be Knative's network layer for these ingress classes: istio, gateway-api, contour or kourier
   # (the Envoy gateway). Uninstall Knative's own adapter for each of them.
   ingressClasses: []
+
+# Revisions and scale to zero without Knative's own controllers. See docs/scale-to-zero.md.
+knativeServing:
+  # -- Reconcile Knative Serving's resources and deploy the activator. Requires webhook.enabled and
+  # the CRDs in crds/knative/, or Knative's. It turns on knative.enabled, and an empty
+  # knative.ingressClasses becomes the class of `provider`.
+  enabled: false
+  # -- Create the knative-serving namespace and Knative's ConfigMaps. Leave disabled to keep those
+  # of an earlier Knative installation.
+  createConfig: false
+  # -- Image of the queue-proxy sidecar, if createConfig is set. Changing it restarts the pods of
+  # every revision.
+  queueProxyImage: gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1
+  # -- Keys of Knative's ConfigMaps, by name without the `config-` prefix, such as
+  # `autoscaler: {stable-window: 120s}`. They are merged over what the chart generates.
+  config: {}
+  activator:
+    # -- Number of activator replicas.
+    replicas: 2
 
 # -- Namespaces to watch, using Roles instead of ClusterRoles. Empty means all namespaces.
 namespaces: []

@@ -19,6 +19,13 @@ webhook:
   allowFrom: []
   certManager: {enabled: false, issuerRef: {}}
 knative: {ingressClasses: []}
+knativeServing:
+  enabled: false
+  createConfig: false
+  queueProxyImage: gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1
+  config: {}
+  activator:
+    replicas: 2
 tls: {enabled: false, secretName: "", namespaces: []}
 gatewayResource: {create: false, namespace: "", className: "", selector: {}}
 gateway:

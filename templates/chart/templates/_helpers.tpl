@@ -3,6 +3,7 @@
 {{/* Fill in the values of files/defaults.yaml. Include this before reading any of them. */}}
 {{- define "ingressctl.applyDefaults" -}}
 {{- $_ := mergeOverwrite .Values (mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml) (deepCopy .Values)) -}}
+{{- if .Values.knativeServing.enabled }}{{ include "ingressctl.serving.applyDefaults" . }}{{ end -}}
 {{- end -}}
 
 {{- define "ingressctl.fullname" -}}
@@ -26,6 +27,10 @@
 {{- .Values.configNamespace | default .Release.Namespace -}}
 {{- end -}}
 
+{{- define "ingressctl.image" -}}
+{{- printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- end -}}
+
 {{/* Fixed across releases because the controller's certificate is issued for this name. */}}
 {{- define "ingressctl.xdsService" -}}ingressctl-xds{{- end -}}
 {{- define "ingressctl.xdsReplicas" -}}ingressctl-xds-replicas{{- end -}}
@@ -44,6 +49,11 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end -}}
 
+{{/* The provider that serves each of Knative's ingress classes. */}}
+{{- define "ingressctl.providerByClass" -}}
+{istio: istio, gateway-api: gateway_api, contour: contour, kourier: envoy}
+{{- end -}}
+
 {{/* Space-separated list of the enabled features, as named in rights.yaml. */}}
 {{- define "ingressctl.features" -}}
 {{- include "ingressctl.applyDefaults" . -}}
@@ -51,6 +61,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}
 {{- if .Values.knative.enabled }}{{ $on = append $on "knative" }}{{ end -}}
+{{- if .Values.knativeServing.enabled }}{{ $on = append $on "serving" }}{{ end -}}
 {{- if .Values.leaderElection }}{{ $on = append $on "leader" }}{{ end -}}
 {{- range .Values.knative.ingressClasses }}{{ $on = concat $on (list "kingress" (printf "kingress:%s" .)) }}{{ end -}}
 {{- if include "ingressctl.gateway.tlsNamespaces" . }}{{ $on = append $on "gateway-tls" }}{{ end -}}

@@ -3,6 +3,7 @@
 {{- include "ingressctl.applyDefaults" . -}}
 {{- include "ingressctl.check.providers" . -}}
 {{- include "ingressctl.check.gateways" . -}}
+{{- include "ingressctl.check.serving" . -}}
 {{- if and (gt (int .Values.replicas) 1) (not .Values.leaderElection) -}}
 {{- fail "multiple replicas require leader election: enable leaderElection, or set replicas to 1" -}}
 {{- end -}}
@@ -35,7 +36,7 @@
 {{- fail (printf "templateProviders.%s is not among providers: add it to that list" $name) -}}
 {{- end -}}
 {{- end -}}
-{{- $providerByClass := dict "istio" "istio" "gateway-api" "gateway_api" "contour" "contour" "kourier" "envoy" -}}
+{{- $providerByClass := include "ingressctl.providerByClass" . | fromYaml -}}
 {{- range .Values.knative.ingressClasses -}}
 {{- if not (has (get $providerByClass .) $.Values.providers) -}}
 {{- fail (printf "knative.ingressClasses: %s needs %s among providers: add it to that list" . (get $providerByClass .)) -}}
@@ -82,5 +83,19 @@
 {{- end -}}
 {{- if and .Values.gatewayResource.create (not .Values.configuration.create) -}}
 {{- fail "gatewayResource.create needs configuration.create, which selects the Gateway: enable it, or create the Gateway yourself" -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "ingressctl.check.serving" -}}
+{{- if .Values.knativeServing.enabled -}}
+{{- if not .Values.knative.ingressClasses -}}
+{{- fail "knativeServing.enabled needs a gateway that serves Knative: set provider to envoy, istio, gateway_api or contour, or set knative.ingressClasses" -}}
+{{- end -}}
+{{- if not (or .Values.webhook.enabled .Values.dryRun) -}}
+{{- fail "knativeServing.enabled needs webhook.enabled, which defaults and validates Knative's resources" -}}
+{{- end -}}
+{{- if and .Values.knativeServing.config (not .Values.knativeServing.createConfig) -}}
+{{- fail "knativeServing.config needs knativeServing.createConfig: enable it, or edit the ConfigMaps in namespace knative-serving instead" -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}

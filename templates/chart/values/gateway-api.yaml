@@ -1,6 +1,8 @@
 # A cluster with a Gateway API implementation, but without KServe. Set gatewayResource.className.
 providers: [gateway_api]
 provider: gateway_api
+gateway:
+  enabled: false
 gatewayResource:
   create: true
 tls:

@@ -1,6 +1,8 @@
 # A cluster with Istio and its ingress gateway, but without KServe.
 providers: [istio]
 provider: istio
+gateway:
+  enabled: false
 gatewayResource:
   create: true
   namespace: istio-system

@@ -98,7 +98,8 @@ def test_every_value_is_used(path: tuple[str, ...]) -> None:
 def test_the_templates_know_no_further_values() -> None:
     known = {".".join(path) for path in leaves(VALUES)}
     used = set(re.findall(r"\.Values\.([A-Za-z.]+)", TEMPLATES))
-    assert used - known == {"configuration.ingress.gatewayCertificates"}
+    ingress = {f"configuration.ingress.{key}" for key in ("gatewayCertificates", "ingressDomain")}
+    assert used - known == {"knative", *ingress}
 
 
 @pytest.mark.parametrize(
@@ -115,7 +116,8 @@ def test_defaults_for_reused_values_match_values_yaml() -> None:
 
 
 def test_the_schema_knows_the_parts() -> None:
-    assert SCHEMA["properties"]["write"]["items"]["enum"] == list(get_args(Part))
+    """The part `serving` has its own value, knativeServing.enabled."""
+    assert [*SCHEMA["properties"]["write"]["items"]["enum"], "serving"] == list(get_args(Part))
 
 
 def test_the_names_that_replicas_agree_on_are_those_of_the_rights() -> None:

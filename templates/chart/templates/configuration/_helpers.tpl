@@ -14,6 +14,10 @@
 {{- $gateway := printf "%s/%s" (include "ingressctl.gatewayNamespace" .) (include "ingressctl.gatewayResource.name" .) -}}
 {{- if eq .Values.provider "istio" -}}
 {{- $_ := set $ingress "ingressGateway" $gateway -}}
+{{- if .Values.knativeServing.enabled -}}
+{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
+{{- $_ := merge $ingress (dict "localGateway" (printf "%s/%s" $local.namespace $local.name) "localGatewayService" $local.service) -}}
+{{- end -}}
 {{- else -}}
 {{- $_ := mergeOverwrite $ingress (dict "enableGatewayApi" true "kserveIngressGateway" $gateway) -}}
 {{- end -}}
@@ -29,10 +33,9 @@
 {{- end -}}
 
 {{- define "ingressctl.configuration.router" -}}
-{{- $own := printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- $resources := .Values.configuration.router.resources -}}
 {{- dict
-  "image" (.Values.configuration.router.image | default $own)
+  "image" (.Values.configuration.router.image | default (include "ingressctl.image" .))
   "command" (list "ingressctl" "router")
   "imagePullPolicy" .Values.image.pullPolicy
   "imagePullSecrets" .Values.imagePullSecrets

@@ -44,7 +44,7 @@ spec:
         {{- include "ingressctl.podSecurity" . | nindent 8 }}
       containers:
       - name: controller
-        image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+        image: {{ include "ingressctl.image" . | quote }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - run
@@ -63,6 +63,10 @@ spec:
         - --{{ if not .Values.knative.enabled }}no-{{ end }}knative
         {{- with .Values.knative.ingressClasses }}
         - --knative-ingress-class={{ join "," . }}
+        {{- end }}
+        {{- if .Values.knativeServing.enabled }}
+        - --knative-serving
+        - --activator-service={{ .Release.Namespace }}/{{ include "ingressctl.activator.name" . }}
         {{- end }}
         - --compat={{ .Values.compat }}
         {{- range .Values.namespaces }}

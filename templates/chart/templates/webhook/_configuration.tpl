@@ -26,7 +26,7 @@ that the chart never sets.
       namespace: {{ .root.Release.Namespace }}
       path: {{ .path }}
       port: 443
-  failurePolicy: {{ if or .optional (eq .root.Values.beside "kserve") }}Ignore{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
+  failurePolicy: {{ if .optional }}Ignore{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
   matchPolicy: Equivalent
   sideEffects: {{ .sideEffects | default "None" }}
   timeoutSeconds: {{ int .root.Values.webhook.timeoutSeconds }}
@@ -42,19 +42,27 @@ that the chart never sets.
 
 {{/*
 The webhooks at `path` for the kinds that the sources admit. The chart's own cluster-scoped objects
-get an optional webhook, because Helm creates them before any replica is running.
+get an optional webhook, because Helm creates them before any replica is running. Beside KServe, its
+kinds are only validated, and their webhooks are optional.
 */}}
 {{- define "ingressctl.webhook.resources" -}}
 {{- $registry := include "ingressctl.webhook.registry" . | fromYaml -}}
-{{- $entries := list (dict "name" "namespaced" "rules" $registry.namespaced) -}}
+{{- $isBeside := eq .root.Values.beside "kserve" -}}
+{{- $entries := list -}}
+{{- if not (and $isBeside (eq .path "/mutate")) -}}
+{{- $entries = append $entries (dict "name" "namespaced" "rules" $registry.namespaced "optional" $isBeside) -}}
 {{- if or (empty .root.Values.namespaces) .root.Values.clusterScopedReads -}}
-{{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "partOfChart" "NotIn") -}}
+{{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "partOfChart" "NotIn" "optional" $isBeside) -}}
 {{- $entries = append $entries (dict "name" "chart" "rules" $registry.cluster "partOfChart" "In" "optional" true) -}}
+{{- end -}}
+{{- end -}}
+{{- if .root.Values.knativeServing.enabled -}}
+{{- $entries = append $entries (dict "name" "knative-serving" "rules" $registry.serving "skipsOwnWrites" true) -}}
 {{- end -}}
 {{- range $entries }}
 {{ include "ingressctl.webhook.entry" (merge . $) }}
   rules:
-    {{- toYaml .rules | nindent 2 }}
+    {{- toYaml .rules | nindent 4 }}
   {{- with .partOfChart }}
   objectSelector:
     matchExpressions:
@@ -64,5 +72,10 @@ get an optional webhook, because Helm creates them before any replica is running
   matchConditions:
   - name: not-terminating
     expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
+  {{- if .skipsOwnWrites }}
+  # The controller defaults a Service's children itself, so a cold start never waits for the webhook.
+  - name: not-written-by-controller
+    expression: request.resource.resource == 'services' || request.userInfo.username != 'system:serviceaccount:{{ $.root.Release.Namespace }}:{{ include "ingressctl.serviceAccountName" $.root }}'
+  {{- end }}
 {{- end }}
 {{- end -}}

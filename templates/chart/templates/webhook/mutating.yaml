@@ -1,4 +1,4 @@
-{{- if and (include "ingressctl.webhook.enabled" .) (ne .Values.beside "kserve") }}
+{{- if and (include "ingressctl.webhook.enabled" .) (or (ne .Values.beside "kserve") .Values.knativeServing.enabled) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:

@@ -15,4 +15,12 @@ webhooks:
   matchConditions:
   - name: inferenceservice-config
     expression: has(object.metadata.name) && object.metadata.name == 'inferenceservice-config'
+{{- if .Values.knativeServing.enabled }}
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "knative-configuration" "path" "/validate" "optional" true "namespaces" (list "knative-serving")) }}
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], resources: [configmaps], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: knative-config
+    expression: has(object.metadata.name) && object.metadata.name.startsWith('config-')
+{{- end }}
 {{- end }}

@@ -1,0 +1,53 @@
+{{/* The values that knativeServing.enabled implies. */}}
+{{- define "ingressctl.serving.applyDefaults" -}}
+{{- $_ := set .Values.knative "enabled" true -}}
+{{- $provider := .Values.provider | default (first .Values.providers) -}}
+{{- range $class, $candidate := include "ingressctl.providerByClass" . | fromYaml -}}
+{{- if and (eq $candidate $provider) (not $.Values.knative.ingressClasses) -}}
+{{- $_ := set $.Values.knative "ingressClasses" (list $class) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "ingressctl.activator.name" -}}
+{{ include "ingressctl.fullname" . }}-activator
+{{- end -}}
+
+{{/* The Istio Gateway for cluster-local hosts, as an entry of config-istio. */}}
+{{- define "ingressctl.serving.istioLocalGateway" -}}
+{{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}
+{{- $namespace := include "ingressctl.gatewayNamespace" . -}}
+{{- dict "name" $name "namespace" $namespace "service" (printf "%s.%s.svc.cluster.local" $name $namespace) | toYaml -}}
+{{- end -}}
+
+{{/* The data of Knative's ConfigMaps, by name without the `config-` prefix. */}}
+{{- define "ingressctl.serving.config" -}}
+{{- $network := dict "ingress-class" (printf "%s.ingress.networking.knative.dev" (first .Values.knative.ingressClasses)) -}}
+{{- if .Values.tls.enabled }}{{ $_ := set $network "default-external-scheme" "https" }}{{ end -}}
+{{- $config := dict "network" $network "deployment" (dict "queue-sidecar-image" .Values.knativeServing.queueProxyImage) -}}
+{{- /* These exist even if empty, so that removing a ConfigMap's last key from the values takes effect. */ -}}
+{{- range list "autoscaler" "defaults" "domain" "features" "gc" "logging" "observability" }}{{ $_ := set $config . dict }}{{ end -}}
+{{- if and .Values.configuration.create (not (hasKey .Values.knativeServing.config "domain")) -}}
+{{- $_ := set $config.domain (.Values.configuration.ingress.ingressDomain | default "example.com") "" -}}
+{{- end -}}
+{{- if .Values.gatewayResource.create -}}
+{{- $name := include "ingressctl.gatewayResource.name" . -}}
+{{- $namespace := include "ingressctl.gatewayNamespace" . -}}
+{{- if eq .Values.provider "istio" -}}
+{{- $public := dict "name" $name "namespace" $namespace "service" (printf "istio-ingressgateway.%s.svc.cluster.local" $namespace) -}}
+{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
+{{- $_ := set $config "istio" (dict "external-gateways" (list $public) "local-gateways" (list $local)) -}}
+{{- else -}}
+{{- $public := dict "class" .Values.gatewayResource.className "gateway" (printf "%s/%s" $namespace $name) -}}
+{{- $_ := set $config "gateway" (dict "external-gateways" (list $public)) -}}
+{{- end -}}
+{{- end -}}
+{{- mergeOverwrite $config (deepCopy .Values.knativeServing.config) | toYaml -}}
+{{- end -}}
+
+{{/* "true" if the `object` that a lookup returned exists and belongs to something else. */}}
+{{- define "ingressctl.serving.isForeign" -}}
+{{- $annotations := dig "metadata" "annotations" dict .object -}}
+{{- $owner := list (get $annotations "meta.helm.sh/release-namespace") (get $annotations "meta.helm.sh/release-name") -}}
+{{- if and .object (not (deepEqual $owner (list .root.Release.Namespace .root.Release.Name))) }}true{{ end -}}
+{{- end -}}

@@ -1,0 +1,34 @@
+{{- /* Cluster-local hosts use a port of Istio's gateway pods that only a ClusterIP Service exposes. */}}
+{{- include "ingressctl.applyDefaults" . }}
+{{- if and .Values.knativeServing.enabled .Values.gatewayResource.create (eq .Values.provider "istio") }}
+{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml }}
+{{- $labels := include "ingressctl.labels" (dict "root" . "component" "gateway-resource") }}
+{{- $selector := .Values.gatewayResource.selector | default (dict "istio" "ingressgateway") | toJson }}
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  name: {{ $local.name }}
+  namespace: {{ $local.namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  selector: {{ $selector }}
+  servers:
+  - port: {name: http, number: 8081, protocol: HTTP}
+    hosts: ["*"]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $local.name }}
+  namespace: {{ $local.namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+    # Without this, Istio could bind the public Gateway's port 80 to this Service's target port.
+    experimental.istio.io/disable-gateway-port-translation: "true"
+spec:
+  type: ClusterIP
+  selector: {{ $selector }}
+  ports:
+  - {name: http2, port: 80, targetPort: 8081}
+{{- end }}

@@ -89,7 +89,7 @@ class Container:
                 self._process = await self._spawn(program, mounts)
             except table.ImagePullError as error:
                 self.set_waiting("ErrImagePull", str(error))
-            except (sources.MissingSourceError, volumes.MountError) as error:
+            except sources.MissingSourceError as error:
                 self.set_waiting("CreateContainerConfigError", str(error))
             else:
                 self.state = {"running": {"startedAt": status.now()}}

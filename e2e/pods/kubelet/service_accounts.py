@@ -26,12 +26,18 @@ async def write(client: api.Client, pod: Mapping[str, Any], folder: Path) -> Pat
     if not account or not pod["spec"].get("automountServiceAccountToken", True):
         return None
     namespace = pod["metadata"]["namespace"]
-    path = f"/api/v1/namespaces/{namespace}"
-    request = {"spec": {"expirationSeconds": TOKEN_SECONDS}}
-    token = await client.create(f"{path}/serviceaccounts/{account}/token", request)
-    root = await client.get(f"{path}/configmaps/kube-root-ca.crt")
+    token = await request_token(client, pod)
+    root = await client.get(f"/api/v1/namespaces/{namespace}/configmaps/kube-root-ca.crt")
     folder.mkdir(exist_ok=True)
-    (folder / "token").write_text(token["status"]["token"])
+    (folder / "token").write_text(token)
     (folder / "ca.crt").write_text(root["data"]["ca.crt"])
     (folder / "namespace").write_text(namespace)
     return folder
+
+
+async def request_token(client: api.Client, pod: Mapping[str, Any], audience: str = "") -> str:
+    """Return a token of the pod's ServiceAccount, by default for the API server."""
+    account = pod["spec"].get("serviceAccountName", "default")
+    path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/serviceaccounts/{account}/token"
+    spec = {"expirationSeconds": TOKEN_SECONDS, "audiences": [audience] if audience else []}
+    return str((await client.create(path, {"spec": spec}))["status"]["token"])

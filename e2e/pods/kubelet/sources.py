@@ -1,4 +1,4 @@
-"""Read the ConfigMaps and Secrets that a pod references."""
+"""Read the ConfigMaps, Secrets and ServiceAccount tokens that a pod references."""
 
 from __future__ import annotations
 
@@ -8,8 +8,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from e2e.pods import api
+from e2e.pods.kubelet import service_accounts
 
 Data = Mapping[tuple[str, str], Mapping[str, bytes]]
+TOKENS = "tokens"
+"""In `Data`, the resource of projected tokens, which are named by their audience."""
 NOT_FOUND = 404
 # Each entry is (reference field, resource, name field).
 _ENV_FROM = (("configMapRef", "configmaps", "name"), ("secretRef", "secrets", "name"))
@@ -42,7 +45,17 @@ async def read(client: api.Client, pod: Mapping[str, Any]) -> Data:
                 raise
             if not source.optional:
                 raise MissingSourceError(f'{source.kind} "{source.name}" not found') from None
+    for audience in _list_audiences(pod["spec"]):
+        token = await service_accounts.request_token(client, pod, audience)
+        data[TOKENS, audience] = {"token": token.encode()}
     return data
+
+
+def _list_audiences(spec: Mapping[str, Any]) -> Iterator[str]:
+    for volume in spec.get("volumes", ()):
+        for entry in volume.get("projected", {}).get("sources", ()):
+            if token := entry.get("serviceAccountToken"):
+                yield token.get("audience", "")
 
 
 def _decode_data(obj: Mapping[str, Any]) -> Mapping[str, bytes]:

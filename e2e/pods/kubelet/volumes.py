@@ -18,11 +18,8 @@ if TYPE_CHECKING:
     from e2e.pods.kubelet.pod import Pod
 
 DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+ROOT = Path("/")
 RESOLVER = Path("/etc/resolv.conf")
-
-
-class MountError(Exception):
-    """A mount path is not supported."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +60,8 @@ def _list_files(
             source = part[field]
             values = data.get((kind, source.get(name) or source["name"]), {})
             yield from _select_items(source, values)
+    if token := part.get("serviceAccountToken"):
+        yield token["path"], data[sources.TOKENS, token.get("audience", "")]["token"]
     for item in part.get("downwardAPI", {}).get("items", ()):
         address = pod.sandbox.address if pod.sandbox else ""
         value = environment.resolve_field(item["fieldRef"]["fieldPath"], pod.obj, address)
@@ -83,7 +82,7 @@ def _select_items(
 
 
 def build_script(container: Mapping[str, Any], mounts: Mounts, scratch: Path) -> str:
-    """Return a shell script that mounts the volumes and execs. Raises MountError."""
+    """Return a shell script that mounts the volumes and execs."""
     binds = dict(_list_binds(container, mounts))
     bases = sorted({_find_base(target) for target in binds if not target.exists()})
     steps = [_build_layer(base, scratch / str(number)) for number, base in enumerate(bases)]
@@ -110,14 +109,13 @@ def _list_binds(container: Mapping[str, Any], mounts: Mounts) -> Iterator[tuple[
 
 
 def _find_base(target: Path) -> Path:
-    base = next(parent for parent in target.parents if parent.exists()).resolve()
-    if base == Path("/"):
-        raise MountError(f"mount path {target} must be under an existing directory")
-    return base
+    return next(parent for parent in target.parents if parent.exists()).resolve()
 
 
 def _build_layer(base: Path, layer: Path) -> str:
     """Return a command that makes `base` writable without changing it on the host."""
+    if base == ROOT:
+        return _build_root(layer)
     for part in ("upper", "work"):
         (layer / part).mkdir(parents=True, exist_ok=True)
     options = f"lowerdir={base},upperdir={layer / 'upper'},workdir={layer / 'work'}"
@@ -125,6 +123,17 @@ def _build_layer(base: Path, layer: Path) -> str:
     # Without real root, a directory with submounts cannot be overlaid, so hide it instead.
     hidden = shlex.join(["mount", "-t", "tmpfs", "tmpfs", str(base)])
     return f"{{ {layered} 2>/dev/null || {hidden}; }}"
+
+
+def _build_root(layer: Path) -> str:
+    """Return a command that moves to a writable root with the host's top-level directories."""
+    layer.mkdir(parents=True, exist_ok=True)
+    steps = [["mount", "-t", "tmpfs", "tmpfs", layer], ["mkdir", layer / ".old"]]
+    for entry in filter(Path.is_dir, ROOT.iterdir()):
+        inside = layer / entry.name
+        steps += [["mkdir", inside], ["mount", "--rbind", entry, inside]]
+    steps.append(["pivot_root", layer, layer / ".old"])
+    return " && ".join(shlex.join(map(str, step)) for step in steps)
 
 
 def _build_bind(source: Path, target: Path) -> Iterator[str]:

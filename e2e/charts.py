@@ -22,10 +22,7 @@ STRICT = {
 PROVIDERS = plugins.load_providers()
 SETS: Mapping[str, Mapping[str, Any]] = {
     "shipped": {},
-    **{
-        name: yaml.safe_load((helm.CHART / "values" / f"{name}.yaml").read_text("utf-8"))
-        for name in ("standalone", "knative")
-    },
+    **{name: helm.load_values(name) for name in ("standalone", "knative")},
     **{name: {"providers": [name]} for name in PROVIDERS},
     "forced": {"providers": ["istio", "gateway_api"], "provider": "gateway_api"},
     "workloads": {"write": ["routes", "workloads"], "beside": ""},

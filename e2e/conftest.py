@@ -10,8 +10,10 @@ from typing import Any, NoReturn
 
 import pytest
 
+from e2e import charts
 from e2e.bed import gateways, prerequisites, timing
-from e2e.bed.bed import ALL, Bed
+from e2e.bed.bed import ALL, CRDS, Bed
+from e2e.knative.network_layers import NetworkLayer
 from e2e.pods.images import kserve_home
 from e2e.pods.runtime import PodRuntime
 
@@ -22,6 +24,13 @@ LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the option for the number of random configurations replayed through istiod."""
     parser.addoption("--istiod-worlds", type=int, default=200)
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    """Run the cluster tests of a module once for each network layer in its LAYERS."""
+    layers = getattr(metafunc.module, "LAYERS", None)
+    if layers and "layer" in metafunc.fixturenames:
+        metafunc.parametrize("layer", layers, indirect=True, scope="module", ids=str)
 
 
 @pytest.fixture(scope="module")
@@ -46,9 +55,28 @@ def make_bed(request: pytest.FixtureRequest) -> Iterator[Callable[..., Bed]]:
 
 
 @pytest.fixture(scope="module")
-def bed(request: pytest.FixtureRequest, make_bed: Callable[..., Bed]) -> Bed:
-    """Provide a cluster with the components in the module's PARTS (default: all)."""
-    return make_bed(getattr(request.module, "PARTS", ALL))
+def layer(request: pytest.FixtureRequest) -> NetworkLayer | None:
+    """Provide each of the module's LAYERS in turn, or None if it has none."""
+    return getattr(request, "param", None)
+
+
+@pytest.fixture(scope="module")
+def bed(
+    request: pytest.FixtureRequest, make_bed: Callable[..., Bed], layer: NetworkLayer | None
+) -> Iterator[Bed]:
+    """Provide a cluster with the components in the module's PARTS (default: all).
+
+    Each network layer gets a new cluster, with the CRDs of its gateways.
+    """
+    parts = getattr(request.module, "PARTS", ALL)
+    if layer is None:
+        yield make_bed(parts)
+        return
+    charts.require_helm()
+    with make_bed(parts, name=layer.provider) as cluster:
+        if CRDS not in parts:
+            layer.add_crds(cluster)
+        yield cluster
 
 
 @pytest.fixture(scope="module")

@@ -6,39 +6,19 @@ Each test of the suite is reported as a test here, and only the selected ones ru
 
 import pytest
 
-from e2e import charts
 from e2e.addons import chart, knative
 from e2e.bed import bed as beds
-from e2e.knative import ingress_conformance, network_layers
+from e2e.knative import ingress_conformance, network_layers, suites
 
-LAYERS = [
-    pytest.param(item, marks=() if item is network_layers.ENVOY else pytest.mark.knative)
-    for item in network_layers.ALL
-]
-
-
-@pytest.fixture(scope="module", params=LAYERS, ids=str)
-def layer(request):
-    return request.param
-
-
-@pytest.fixture(scope="module")
-def bed(make_bed, layer):
-    charts.require_helm()
-    with make_bed((beds.CONTROLLERS,), name=layer.provider) as cluster:
-        layer.add_crds(cluster)
-        yield cluster
+PARTS = (beds.CONTROLLERS,)
+LAYERS = network_layers.ENVOY_BY_DEFAULT
 
 
 @pytest.fixture(scope="module")
 def results(request, bed, pods, layer):
     knative.install_api(bed, layer.knative_config)
     layer.install(bed)
-    selected = {
-        item.callspec.params["name"]
-        for item in request.session.items
-        if item.module is request.module and item.callspec.params["layer"] is layer
-    }
+    selected = suites.list_selected(request, layer)
     yield ingress_conformance.run(bed, layer.ingress_class, selected)
     chart.check_controllers(bed)
 

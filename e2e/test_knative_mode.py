@@ -8,7 +8,7 @@ import asyncio
 
 import pytest
 
-from e2e import charts, gateway_config, stub
+from e2e import gateway_config, stub
 from e2e.addons import chart, knative, manifests
 from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
@@ -16,32 +16,23 @@ from e2e.knative.client import NAMESPACE, get_local_host, get_public_host
 from e2e.sdk.client import Sdk
 from tests.apiserver.builders import get_condition_status
 
-
-@pytest.fixture(scope="module", params=[network_layers.ISTIO, network_layers.ENVOY], ids=str)
-def layer(request):
-    return request.param
-
-
-@pytest.fixture(scope="module")
-def bed(make_bed, layer):
-    charts.require_helm()
-    with make_bed((beds.CRDS, beds.CONTROLLERS), name=layer.provider) as cluster:
-        yield cluster
+PARTS = (beds.CRDS, beds.CONTROLLERS)
+LAYERS = (network_layers.ISTIO, network_layers.ENVOY)
 
 
 @pytest.fixture(scope="module")
 def gateway(bed, pods, layer):
     """Install Knative and ingressctl, and return the public gateway's IP."""
     knative.install(bed, layer.knative_config, client.FAST_SCALE_TO_ZERO)
-    ingress = {"ingressDomain": network_layers.DOMAIN, "ingressGateway": gateway_config.PUBLIC}
-    if layer is network_layers.ISTIO:
-        ingress["localGateway"] = gateway_config.LOCAL
-        ingress["localGatewayService"] = gateway_config.LOCAL_SERVICE
     values = {
         "provider": layer.provider,
         "controllers": [],
         "write": ["routes", "workloads"],
-        "configuration": {"create": True, "deploymentMode": "Knative", "ingress": ingress},
+        "configuration": {
+            "create": True,
+            "deploymentMode": "Knative",
+            "ingress": layer.kserve_ingress,
+        },
     }
     yield layer.install(bed, values)
     chart.check_controllers(bed)

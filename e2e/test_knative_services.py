@@ -12,29 +12,17 @@ from e2e import charts, stub
 from e2e.addons import chart, knative, manifests
 from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
-from e2e.knative.client import NAMESPACE, get_local_host, get_public_host
+from e2e.knative.client import NAMESPACE, build_service, deploy, get_local_host, get_public_host
 from tests import tls
 
 pytestmark = pytest.mark.knative
 
+PARTS = (beds.CONTROLLERS,)
+LAYERS = network_layers.ALL
 FEATURES = {
     "config-network": {"autocreate-cluster-domain-claims": "true"},
     "config-features": {"tag-header-based-routing": "Enabled"},
 }
-ONE_POD = {"autoscaling.knative.dev/min-scale": "1"}
-
-
-@pytest.fixture(scope="module", params=network_layers.ALL, ids=str)
-def layer(request):
-    return request.param
-
-
-@pytest.fixture(scope="module")
-def bed(make_bed, layer):
-    charts.require_helm()
-    with make_bed((beds.CONTROLLERS,), name=layer.provider) as cluster:
-        layer.add_crds(cluster)
-        yield cluster
 
 
 @pytest.fixture(scope="module")
@@ -43,26 +31,6 @@ def gateway(bed, pods, layer):
     knative.install(bed, layer.knative_config, client.FAST_SCALE_TO_ZERO, FEATURES)
     yield layer.install(bed)
     chart.check_controllers(bed)
-
-
-def deploy(bed, obj):
-    manifests.apply(bed, [obj])
-    kind = "ksvc" if obj["kind"] == "Service" else obj["kind"]
-    name = obj["metadata"]["name"]
-    client.wait_until(f"{kind}/{name}", lambda: client.is_ready(client.get(bed, kind, name)))
-
-
-def build_service(name, version, *, traffic=(), annotations=ONE_POD, **container):
-    template = {
-        "metadata": {"name": f"{name}-{version}", "annotations": annotations},
-        "spec": {"containers": [client.build_container(version, **container)]},
-    }
-    return {
-        "apiVersion": "serving.knative.dev/v1",
-        "kind": "Service",
-        "metadata": {"name": name, "namespace": NAMESPACE},
-        "spec": {"template": template, "traffic": list(traffic)},
-    }
 
 
 def build_domain_mapping(host, service, **spec):

@@ -41,8 +41,13 @@ def install(bed: Bed, *configs: Config) -> None:
     objects = _load_serving(*patterns)
     manifests.apply(bed, (obj for obj in objects if obj["kind"] != "HorizontalPodAutoscaler"))
     manifests.wait_for_deployments(bed, NAMESPACE)
+    wait_for_webhook(bed)
+
+
+def wait_for_webhook(bed: Bed) -> None:
+    """Wait until the API server can call the webhook for Knative's kinds."""
     poll.until(
-        "Knative's webhook",
+        "the webhook for Knative's kinds",
         lambda: _is_admitting(bed),
         seconds=manifests.ROLLOUT_SECONDS,
         interval=poll.KUBECTL_INTERVAL,

@@ -69,7 +69,7 @@ def load_all() -> list[dict[str, Any]]:
     by_name: dict[str, dict[str, Any]] = {}
     for crd in (
         *load_vendor_crds(go_modules.ALL),
-        *_load_project_crds(),
+        *load_project_crds(),
         *map(build_schemaless, SCHEMALESS_KINDS),
     ):
         by_name.setdefault(crd["metadata"]["name"], crd)
@@ -116,8 +116,9 @@ def load_vendor_crds(modules: Collection[str]) -> Iterator[dict[str, Any]]:
             yield from filter(_is_crd, go_modules.load_manifests(module, pattern))
 
 
-def _load_project_crds() -> Iterator[dict[str, Any]]:
-    for path in sorted(PROJECT_CRDS.glob("*.yaml")):
+def load_project_crds(pattern: str = "*.yaml") -> Iterator[dict[str, Any]]:
+    """Yield the CRDs in the files of crds/ that match a glob; by default, KServe's."""
+    for path in sorted(PROJECT_CRDS.glob(pattern)):
         yield from filter(_is_crd, filter(None, yaml.load_all(path.read_text(), yaml.CSafeLoader)))
 
 

@@ -24,6 +24,12 @@ class HelmError(Exception):
     """helm failed. The message is its output."""
 
 
+def load_values(name: str) -> dict[str, Any]:
+    """Return the content of one of the chart's values files."""
+    values: dict[str, Any] = yaml.safe_load((CHART / "values" / f"{name}.yaml").read_text("utf-8"))
+    return values
+
+
 def lint(values: Values) -> str:
     """Lint the chart with these values. Raises HelmError, even for a warning."""
     return _run_helm("lint", "--strict", str(CHART), values=values)

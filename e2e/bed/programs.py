@@ -54,6 +54,7 @@ KNATIVE = tuple(
     Program(name, "knative", f"knative.dev/serving/cmd/{name}")
     for name in ("controller", "webhook", "autoscaler", "activator", "queue")
 )
+QUEUE_PROXY = KNATIVE[-1]
 INGRESS_CONFORMANCE = Program(
     "ingress-conformance",
     "knative",

@@ -1,1 +1,1 @@
-"""Run ingressctl as the networking layer of real Knative, and Knative's test suites against it."""
+"""Run ingressctl as Knative's networking layer or in its place, and Knative's test suites."""

@@ -1,4 +1,4 @@
-"""Read objects, wait for them and send traffic, for tests on real Knative."""
+"""Read objects, wait for them and send traffic, for tests of Knative's API."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import asyncio
 import contextlib
 import json
 from collections import Counter
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping
 from typing import Any
 
 from e2e.addons import knative, manifests
@@ -28,12 +28,34 @@ FAST_SCALE_TO_ZERO = {
     # By default Knative keeps an idle pod for 90 seconds.
     "config-autoscaler": {"stable-window": "6s", "scale-to-zero-grace-period": "2s"}
 }
+ONE_POD = {"autoscaling.knative.dev/min-scale": "1"}
 
 
 def build_container(version: str, **fields: Any) -> dict[str, Any]:
     """Return a container that reports this version."""
     env = [{"name": "VERSION", "value": version}]
     return {"image": f"{knative.REGISTRY}/echo", "env": env, **fields}
+
+
+def build_service(
+    name: str,
+    version: str,
+    *,
+    traffic: Iterable[Mapping[str, Any]] = (),
+    annotations: Mapping[str, str] = ONE_POD,
+    **container: Any,
+) -> dict[str, Any]:
+    """Return a Knative Service whose revision is named NAME-VERSION."""
+    template = {
+        "metadata": {"name": f"{name}-{version}", "annotations": dict(annotations)},
+        "spec": {"containers": [build_container(version, **container)]},
+    }
+    return {
+        "apiVersion": "serving.knative.dev/v1",
+        "kind": "Service",
+        "metadata": {"name": name, "namespace": NAMESPACE},
+        "spec": {"template": template, "traffic": list(traffic)},
+    }
 
 
 def get_public_host(name: str) -> str:
@@ -60,6 +82,14 @@ def is_ready(obj: dict[str, Any]) -> bool:
     """Return whether an object is Ready for its current generation."""
     is_current = obj.get("status", {}).get("observedGeneration") == obj["metadata"]["generation"]
     return is_current and get_condition_status(obj, "Ready") == "True"
+
+
+def deploy(bed: Bed, obj: dict[str, Any]) -> None:
+    """Apply one of Knative's objects and wait until it is Ready."""
+    manifests.apply(bed, [obj])
+    kind = "ksvc" if obj["kind"] == "Service" else obj["kind"]
+    name = obj["metadata"]["name"]
+    wait_until(f"{kind}/{name}", lambda: is_ready(get(bed, kind, name)))
 
 
 def wait_for_zero_pods(bed: Bed, revision: str) -> None:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import yaml
+import pytest
 
 from e2e import charts, gateway_config
 from e2e.addons import chart, contour, istio, knative, manifests
@@ -25,7 +25,8 @@ class NetworkLayer:
 
     `public_service` is the namespace and name of the public gateway's LoadBalancer Service.
     `crd_modules` are the Go modules with the CRDs that the gateways need. The chart deploys the
-    gateway of a layer without `install_gateways`.
+    gateway of a layer without `install_gateways`. The others have their cluster-local gateway at
+    the host `local_service`.
     """
 
     provider: str
@@ -33,6 +34,7 @@ class NetworkLayer:
     public_service: tuple[str, str]
     crd_modules: tuple[str, ...] = ()
     install_gateways: Callable[[Bed], None] | None = None
+    local_service: str = gateway_config.LOCAL_SERVICE
 
     def __str__(self) -> str:
         return self.provider
@@ -50,6 +52,15 @@ class NetworkLayer:
             "config-domain": {DOMAIN: ""},
         }
 
+    @property
+    def kserve_ingress(self) -> dict[str, Any]:
+        """The `ingress` key of KServe's ConfigMap for this layer's gateways."""
+        ingress = {"ingressDomain": DOMAIN, "ingressGateway": gateway_config.PUBLIC}
+        if self.install_gateways:
+            ingress["localGateway"] = gateway_config.LOCAL
+            ingress["localGatewayService"] = self.local_service
+        return ingress
+
     def add_crds(self, bed: Bed) -> None:
         """Create this layer's CRDs, and no others, in a cluster that started without any."""
         bed.add_crds(list(crds.load_vendor_crds(self.crd_modules)))
@@ -66,7 +77,7 @@ class NetworkLayer:
         return manifests.expose(bed, *self.public_service)
 
     def _build_values(self) -> dict[str, Any]:
-        values = yaml.safe_load((helm.CHART / "values" / "knative.yaml").read_text())
+        values = helm.load_values("knative")
         if self.install_gateways:
             values["providers"] = [self.provider]
             values["gateway"]["enabled"] = False
@@ -121,6 +132,9 @@ CONTOUR = NetworkLayer(
     ("contour-external", contour.SERVICE),
     (go_modules.CONTOUR,),
     _install_contour,
+    f"{contour.SERVICE}.contour-internal.svc.cluster.local",
 )
 
 ALL = (ENVOY, ISTIO, GATEWAY_API, CONTOUR)
+ENVOY_BY_DEFAULT = (ENVOY, *(pytest.param(item, marks=pytest.mark.knative) for item in ALL[1:]))
+"""All layers as test parameters, of which `make e2e` runs only the Envoy gateway."""

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+
+import pytest
 
 from e2e.addons import manifests
 from e2e.bed import go_build, timing
@@ -30,7 +33,15 @@ class Result:
     output: str
 
 
-def run(bed: Bed, suite: Program, flags: Sequence[str], *, seconds: int) -> dict[str, Result]:
+def run(
+    bed: Bed,
+    suite: Program,
+    flags: Sequence[str],
+    *,
+    seconds: int,
+    parallel: int = PARALLEL_TESTS,
+    environment: Mapping[str, str] | None = None,
+) -> dict[str, Result]:
     """Run a suite for at most `seconds` and return its results by full test name."""
     manifests.apply(bed, [objects.build_namespace(NAMESPACE)])
     path = bed.logs / f"{suite.name}.log"
@@ -38,13 +49,24 @@ def run(bed: Bed, suite: Program, flags: Sequence[str], *, seconds: int) -> dict
         go_build.ensure_built(suite),
         "-test.v=test2json",
         f"-test.timeout={seconds}s",
-        f"-test.parallel={PARALLEL_TESTS}",
+        f"-test.parallel={parallel}",
         f"-kubeconfig={bed.kubeconfig}",
         *flags,
     )
+    env = {**os.environ, **(environment or {})}
     with path.open("wb") as log, timing.measure(f"run {suite.name}"):
-        subprocess.run(command, stdout=log, stderr=log, cwd=bed.folder, check=False)
+        subprocess.run(command, stdout=log, stderr=log, cwd=bed.folder, env=env, check=False)
     return parse(path.read_text(errors="replace"))
+
+
+def list_selected(request: pytest.FixtureRequest, layer: object) -> set[str]:
+    """Return the `name` parameters of the module's tests that pytest will run on a layer."""
+    parameters = (
+        item.callspec.params
+        for item in request.session.items
+        if isinstance(item, pytest.Function) and item.module is request.module
+    )
+    return {str(item["name"]) for item in parameters if item["layer"] is layer}
 
 
 def parse(log: str) -> dict[str, Result]:

@@ -59,6 +59,8 @@ def _build_kserve_program() -> Program:
 # Patterns match the image or its last path segment without the tag. A factory may take minutes.
 _BUILT_IN: tuple[tuple[str, Callable[[], Program]], ...] = (
     *((item.image, functools.partial(_build_go_program, item)) for item in programs.ALL),
+    *((item.name, functools.partial(_build_go_program, item)) for item in programs.API_TEST_IMAGES),
+    ("*/knative.dev/serving/cmd/queue:*", lambda: _build_go_program(programs.QUEUE_PROXY)),
     ("envoy", lambda: _build_binary_program(gateways.find_envoy())),
     ("ingressctl", lambda: _build_module_program("ingressctl")),
     ("echo", lambda: _build_module_program("e2e.pods.images.echo")),

@@ -1,0 +1,60 @@
+"""Knative Serving's API conformance suite, built unmodified from knative.dev/serving."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from e2e.addons import knative
+from e2e.bed import programs
+from e2e.bed.bed import Bed
+from e2e.knative import suites
+from e2e.knative.network_layers import NetworkLayer
+
+CORE = (
+    *("ServiceCreateListAndDelete", "ServiceCreateAndUpdate", "ServiceBYOName"),
+    *("ServiceWithTrafficSplit", "AnnotationPropagation", "LabelPropagation"),
+    *("ServiceCreateWithMultipleContainers", "ServiceCreateWithEmptyDir"),
+    *("RouteGetAndList", "RouteCreation", "ConfigurationGetAndList", "UpdateConfigurationMetadata"),
+    *("BlueGreenRoute", "SingleConcurrency"),
+)
+"""The tests of Services, Routes, Configurations, traffic splits and concurrency."""
+
+FURTHER = (
+    *("RevisionGetAndList", "RevisionTimeout", "ServiceAccountValidation"),
+    *("ContainerErrorMsg", "ContainerExitingMsg", "CustomResourcesLimits"),
+    *("ServiceGenerateName", "RouteAndConfigGenerateName"),
+    *("ConfigMapVolume", "ProjectedConfigMapVolume", "SecretVolume", "ProjectedSecretVolume"),
+    *("ProjectedComplex", "ProjectedServiceAccountToken"),
+)
+"""The other tests."""
+
+SUITE_SECONDS = 600
+PARALLEL_TESTS = 8
+"""Each test starts pods, and a burst of them starves the control plane on two cores."""
+
+# The missing image is in a registry that does not exist, so that resolving its tag fails.
+_IMAGES = (
+    f'{{{{if eq .Name "invalidhelloworld"}}}}registry.{suites.NAMESPACE}.svc.cluster.local'
+    f"{{{{else}}}}{knative.REGISTRY}{{{{end}}}}/serving-{{{{.Name}}}}"
+)
+
+
+def run(bed: Bed, layer: NetworkLayer, tests: Collection[str]) -> dict[str, suites.Result]:
+    """Run these tests through a layer's public gateway and return their results by name."""
+    namespace, service = layer.public_service
+    flags = (
+        f"-test.run=^Test({'|'.join(tests)})$",
+        f"-imagetemplate={_IMAGES}",
+        "-enable-beta",
+        "-enable-alpha",
+        "-disable-logstream",
+    )
+    results = suites.run(
+        bed,
+        programs.API_CONFORMANCE,
+        flags,
+        seconds=SUITE_SECONDS,
+        parallel=PARALLEL_TESTS,
+        environment={"GATEWAY_NAMESPACE_OVERRIDE": namespace, "GATEWAY_OVERRIDE": service},
+    )
+    return {name.removeprefix("Test"): result for name, result in results.items()}

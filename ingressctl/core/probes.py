@@ -31,6 +31,8 @@ class ProbeRequest(Value, frozen=True):
     headers: tuple[tuple[str, str], ...] = ()
     accepts_redirect: bool = False
     proxy_protocol: bool = False
+    component: str = ""
+    """If set, the request passes if this component of Knative answers, whatever the version."""
 
     @property
     def endpoint(self) -> str:

@@ -7,7 +7,7 @@ import math
 from ingressctl.api.knative.autoscaling import RPS
 from ingressctl.core.autoscaling import decision
 from ingressctl.core.autoscaling.decision import Activity, Decision, History
-from ingressctl.core.autoscaling.load import LoadWindows, RequestMeter, Window
+from ingressctl.core.autoscaling.load import LoadWindows, RequestMeter
 from ingressctl.core.autoscaling.spec import ScalingSpec
 
 
@@ -19,7 +19,7 @@ class Autoscaler:
         self.meter = RequestMeter(now)
         self.desired = Decision(ready, "startup")
         self._history = History.start(ready, now)
-        self._windows = self._create_windows()
+        self._windows = LoadWindows.create(spec)
         self._sampled = now
         self._is_initialized = False
         self._active_since = self._idle_since = now if ready else -math.inf
@@ -27,17 +27,15 @@ class Autoscaler:
 
     def update(self, spec: ScalingSpec) -> None:
         """Use new settings from the next decision on."""
-        before, self.spec = self.spec, spec
-        if (before.metric, before.is_weighted) != (spec.metric, spec.is_weighted):
-            self._windows = self._create_windows()
-        self._windows.stable.resize(spec.stable_window)
-        self._windows.panic.resize(spec.panic_window)
+        self._windows = self._windows.adapt(self.spec, spec)
+        self.spec = spec
 
     def start_request(self, now: float) -> None:
         """Count a request. At zero, scale up without waiting for the next decision."""
         self.meter.start_request(now)
         if self.desired.replicas == 0:
-            self._windows = self._create_windows()  # the idle time must not dilute the new load
+            # The idle time must not dilute the new load.
+            self._windows = LoadWindows.create(self.spec)
             self._apply(Decision(max(1, self.spec.activation_scale), "a request arrived"), now)
 
     def sample(self, now: float) -> None:
@@ -75,10 +73,3 @@ class Autoscaler:
         if before.replicas == 0:
             self._active_since = now if self.desired.replicas else -math.inf
             self._idle_since = self._active_since
-
-    def _create_windows(self) -> LoadWindows:
-        spec = self.spec
-        return LoadWindows(
-            Window(spec.stable_window, spec.is_weighted),
-            Window(spec.panic_window, spec.is_weighted),
-        )

@@ -15,6 +15,9 @@ from ingressctl.core.autoscaling.spec import ScalingSpec
 TICK_SECONDS = 2
 """The interval between decisions. The rate limits apply per decision."""
 
+LAST_REPLICA = "last-replica"
+"""The limit of a decision that keeps one replica of an idle revision."""
+
 _MAX_INT32 = 2**31 - 1
 
 
@@ -23,10 +26,14 @@ class Decision(NamedTuple):
 
     replicas: int
     reason: str
+    limit: str = ""
+    """The name of the last rule that overrode the size that the load calls for."""
 
-    def override(self, replicas: int, cause: str) -> Decision:
+    def override(self, replicas: int, cause: str, limit: str = "") -> Decision:
         """Return another number, and add the cause to the reason if the number differs."""
-        return self if replicas == self.replicas else Decision(replicas, f"{self.reason}; {cause}")
+        if replicas == self.replicas:
+            return self
+        return Decision(replicas, f"{self.reason}; {cause}", limit)
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,38 +79,62 @@ class Activity(NamedTuple):
 
 
 def recommend(
-    spec: ScalingSpec, history: History, load: Load, *, ready: int, now: float
+    spec: ScalingSpec,
+    history: History,
+    load: Load,
+    *,
+    ready: int,
+    now: float,
+    quotes_load: bool = True,
 ) -> Recommendation:
-    """Return the size for the load, given the number of ready replicas."""
-    decision = _size_for(spec, load.stable, spec.stable_window, ready)
+    """Return the size for the load, given the number of ready replicas.
+
+    A reason that `quotes_load` changes with every measurement, so it should not be stored.
+    """
+    decision = _size_for(spec, load.stable, spec.stable_window, ready, quotes_load)
     if _count_needed(spec, load.panic) / max(1, ready) >= spec.panic_threshold:
         history = replace(history, last_panic=now)
     elif history.last_panic is not None and history.last_panic + spec.stable_window < now:
         history = replace(history, last_panic=None, panic_replicas=0)
     if history.last_panic is not None:
-        burst = _size_for(spec, load.panic, spec.panic_window, ready)
+        burst = _size_for(spec, load.panic, spec.panic_window, ready, quotes_load)
         if burst.replicas > decision.replicas:
-            decision = Decision(burst.replicas, f"panic mode: {burst.reason}")
+            decision = burst._replace(reason=f"panic mode: {burst.reason}")
         peak = max(history.panic_replicas, decision.replicas)
-        decision = decision.override(peak, "no scale-down in panic mode")
+        decision = decision.override(peak, "no scale-down in panic mode", "panic")
         history = replace(history, panic_replicas=peak)
     if spec.is_reachable and spec.scale_down_delay:
         history = _record_peak(history, decision.replicas, now, spec.scale_down_delay)
-        decision = decision.override(history.peaks[0][1], "held by scale-down-delay")
-    return Recommendation(decision, _compute_excess_capacity(spec, load, ready), history)
+        peak = history.peaks[0][1]
+        decision = decision.override(peak, "held by scale-down-delay", "scale-down-delay")
+    excess = math.floor(compute_excess_capacity(spec, load.panic, ready))
+    return Recommendation(decision, excess, history)
+
+
+def compute_excess_capacity(spec: ScalingSpec, load: float, ready: int) -> float:
+    """Return the capacity that is left after the load and a burst of the target size."""
+    if spec.target_burst_capacity <= 0:
+        return spec.target_burst_capacity
+    return min(ready * spec.capacity, _MAX_INT32) - spec.target_burst_capacity - load
 
 
 def apply_bounds(spec: ScalingSpec, decision: Decision, activity: Activity) -> Decision:
     """Limit a decision to the revision's bounds, and keep the last replica while it is needed."""
-    low, cause = spec.min_scale if spec.is_reachable else 0, "minimum"
-    if spec.is_reachable and not activity.is_initialized and spec.initial_scale > max(low, 1):
-        low, cause = spec.initial_scale, "initial scale"
-    if decision.replicas < low:
-        return decision.override(low, f"the {cause} is {low}")
-    if 0 < spec.max_scale < decision.replicas:
-        return decision.override(spec.max_scale, f"the maximum is {spec.max_scale}")
+    decision = clamp(spec, decision, is_initialized=activity.is_initialized)
     if decision.replicas == 0 and (cause := _explain_last_replica(spec, activity)):
-        return decision.override(1, cause)
+        return decision.override(1, cause, LAST_REPLICA)
+    return decision
+
+
+def clamp(spec: ScalingSpec, decision: Decision, *, is_initialized: bool) -> Decision:
+    """Limit a decision to the minimum, the initial scale until it is reached, and the maximum."""
+    low, cause, limit = spec.lower_bound, "minimum", "min-scale"
+    if spec.is_reachable and not is_initialized and spec.initial_scale > max(low, 1):
+        low, cause, limit = spec.initial_scale, "initial scale", "initial-scale"
+    if decision.replicas < low:
+        return decision.override(low, f"the {cause} is {low}", limit)
+    if 0 < spec.max_scale < decision.replicas:
+        return decision.override(spec.max_scale, f"the maximum is {spec.max_scale}", "max-scale")
     return decision
 
 
@@ -124,17 +155,23 @@ def _count_needed(spec: ScalingSpec, average: float) -> int:
     return math.ceil(average / spec.target)
 
 
-def _size_for(spec: ScalingSpec, average: float, window: int, ready: int) -> Decision:
+def _size_for(
+    spec: ScalingSpec, average: float, window: int, ready: int, quotes_load: bool
+) -> Decision:
     """Return the size for one window's average, within the rate limits."""
     needed, current = _count_needed(spec, average), max(1, ready)
-    reason = f"{spec.metric} {average:.4g} over {window}s, target {spec.target:.4g} per replica"
+    load = f"{spec.metric} {average:.4g}" if quotes_load else spec.metric
+    reason = f"{load} over {window}s, target {spec.target:.4g} per replica"
     decision = Decision(needed, reason if needed else f"no load for {window}s")
     least = math.floor(current / spec.max_scale_down_rate) if spec.is_reachable else 0
     most = math.ceil(min(current * spec.max_scale_up_rate, _MAX_INT32))
-    decision = decision.override(max(needed, least), "limited by max-scale-down-rate")
-    decision = decision.override(min(decision.replicas, most), "limited by max-scale-up-rate")
+    if needed < least:
+        decision = decision.override(least, "limited by max-scale-down-rate", "max-scale-down-rate")
+    elif needed > most:
+        decision = decision.override(most, "limited by max-scale-up-rate", "max-scale-up-rate")
     if needed > 0 and decision.replicas < spec.activation_scale:
-        return decision.override(spec.activation_scale, "raised to activation-scale")
+        cause = "raised to activation-scale"
+        return decision.override(spec.activation_scale, cause, "activation-scale")
     return decision
 
 
@@ -142,10 +179,3 @@ def _record_peak(history: History, replicas: int, now: float, delay: float) -> H
     tick, length = math.floor(now / TICK_SECONDS), math.ceil(delay / TICK_SECONDS)
     higher = ((at, size) for at, size in history.peaks if size > replicas and tick - at < length)
     return replace(history, peaks=(*higher, (tick, replicas)))
-
-
-def _compute_excess_capacity(spec: ScalingSpec, load: Load, ready: int) -> int:
-    if spec.target_burst_capacity <= 0:
-        return int(spec.target_burst_capacity)
-    total = min(ready * spec.capacity, _MAX_INT32)
-    return math.floor(total - spec.target_burst_capacity - load.panic)

@@ -6,6 +6,8 @@ import math
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ingressctl.core.autoscaling.spec import ScalingSpec
+
 _DIGITS = 6
 _MIN_SMOOTHING = 0.2
 _WEIGHT_OUTSIDE_WINDOW = 0.0001
@@ -118,6 +120,20 @@ class LoadWindows(NamedTuple):
 
     stable: Window
     panic: Window
+
+    @classmethod
+    def create(cls, spec: ScalingSpec) -> LoadWindows:
+        """Return empty windows."""
+        lengths = spec.stable_window, spec.panic_window
+        return cls(*(Window(seconds, spec.is_weighted) for seconds in lengths))
+
+    def adapt(self, before: ScalingSpec, spec: ScalingSpec) -> LoadWindows:
+        """Return the windows for new settings, with the data that still applies."""
+        if (before.metric, before.is_weighted) != (spec.metric, spec.is_weighted):
+            return self.create(spec)
+        self.stable.resize(spec.stable_window)
+        self.panic.resize(spec.panic_window)
+        return self
 
     def record(self, now: float, value: float) -> None:
         """Add a value to both windows."""

@@ -48,6 +48,11 @@ class ScalingSpec:
     is_reachable: bool
     """Whether any route leads to the revision."""
 
+    @property
+    def lower_bound(self) -> int:
+        """The minimum that applies. A revision without a route has none."""
+        return self.min_scale if self.is_reachable else 0
+
 
 def resolve(
     annotations: Annotations,
@@ -55,8 +60,9 @@ def resolve(
     *,
     container_concurrency: int = 0,
     timeout: float = 0,
+    is_reachable: bool = True,
 ) -> ScalingSpec:
-    """Return the settings of a reachable revision. Malformed annotations count as absent."""
+    """Return the settings of a revision. Malformed annotations count as absent."""
     number, integer, seconds = annotations.get_float, annotations.get_int, annotations.get_seconds
     metric = RPS if annotations.get("metric") == RPS else CONCURRENCY
     capacity, utilization = _resolve_capacity(annotations, config, metric, container_concurrency)
@@ -88,7 +94,7 @@ def resolve(
         retention=seconds(
             "scale-to-zero-pod-retention-period", config.scale_to_zero_pod_retention_period
         ),
-        is_reachable=True,
+        is_reachable=is_reachable,
     )
 
 

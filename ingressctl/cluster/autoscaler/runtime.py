@@ -1,0 +1,130 @@
+"""The autoscaler inside the controller's leader.
+
+It writes nothing. It measures the revisions that the PodAutoscaler reconciler asks for, and
+requeues a PodAutoscaler when the decision for it changes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Mapping
+from functools import partial
+
+import aiohttp
+from prometheus_client import CollectorRegistry
+
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.cluster.autoscaler import scraper
+from ingressctl.cluster.autoscaler.activator_streams import ActivatorStreams, list_activators
+from ingressctl.cluster.autoscaler.metrics import AutoscalerMetrics
+from ingressctl.cluster.autoscaler.revision_scaler import Callbacks, RevisionScaler
+from ingressctl.core.autoscaling.collector import Usage
+from ingressctl.core.autoscaling.runtime import ScalingRequest, ScalingState, ScrapeFailure
+from ingressctl.core.serving import activator_stats, resources
+from ingressctl.core.serving.activator_stats import Report
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+
+DISCOVERY_SECONDS = 0.25
+"""The interval at which the cache is checked for new activators."""
+
+
+class AutoscalerRuntime:
+    """Implements `AutoscalerView`. Revisions are measured between `watch` and `forget`."""
+
+    def __init__(
+        self,
+        world: World,
+        settings: Settings,
+        *,
+        requeue: Callable[[Ref], None],
+        registry: CollectorRegistry,
+    ) -> None:
+        self._list_activators = partial(list_activators, world, settings.activator_service)
+        self._requeue = requeue
+        self._scalers: dict[Ref, RevisionScaler] = {}
+        self._has_revisions = asyncio.Event()
+        connector = aiohttp.TCPConnector(limit=0)
+        self._session = aiohttp.ClientSession(
+            connector=connector, cookie_jar=aiohttp.DummyCookieJar(), auto_decompress=False
+        )
+        self._streams = ActivatorStreams(self._session, self._handle_report, self._handle_loss)
+        registry.register(AutoscalerMetrics(self._scalers, self._count_streams))
+
+    async def run(self) -> None:
+        """Read the activators' streams whenever there are revisions, until cancelled."""
+        try:
+            while await self._has_revisions.wait():
+                while self._scalers:
+                    self._streams.update(self._list_activators())
+                    await asyncio.sleep(DISCOVERY_SECONDS)
+                self._has_revisions.clear()
+                await self._streams.stop()
+        finally:
+            self.reset()
+            await self._streams.stop()
+            await self._session.close()
+
+    def get_state(self, autoscaler: Raw) -> ScalingState:
+        """Return the result. That of a deleted object with the same name does not count."""
+        scaler = self._scalers.get(ref_of(autoscaler))
+        is_current = scaler is not None and scaler.uid == uid_of(autoscaler)
+        return scaler.decider.state if scaler and is_current else ScalingState()
+
+    def get_scrape_failure(self, metric: Ref) -> ScrapeFailure | None:
+        """Return why the pods of a Metric's revision cannot be scraped, or None."""
+        scaler = self._find(metric.namespace, metric.name)
+        return scaler.failure if scaler else None
+
+    def watch(self, autoscaler: Raw, request: ScalingRequest | None) -> None:
+        """Start or continue to measure a revision, or stop if there is no `request`."""
+        ref, uid = ref_of(autoscaler), uid_of(autoscaler)
+        scaler = self._scalers.get(ref)
+        if request is not None and scaler is not None and scaler.uid == uid:
+            scaler.update(request)
+            return
+        self.forget(ref)
+        if request is not None:
+            self._scalers[ref] = scaler = self._create_scaler(ref, uid, request)
+            self._has_revisions.set()
+            if scaler.decider.is_at_zero and request.spec.lower_bound:
+                self._requeue(ref)  # no tick will report this first decision
+
+    def forget(self, ref: Ref) -> None:
+        """Stop measuring a revision and drop its metrics."""
+        if (scaler := self._scalers.pop(ref, None)) is not None:
+            scaler.stop()
+
+    def reset(self) -> None:
+        """Forget every revision, because the measurements will have a gap."""
+        for ref in tuple(self._scalers):
+            self.forget(ref)
+
+    def _create_scaler(self, ref: Ref, uid: str, request: ScalingRequest) -> RevisionScaler:
+        callbacks = Callbacks(
+            has_all_activators=self._has_all_activators,
+            on_decision=partial(self._requeue, ref),
+            on_scrape_status=partial(self._requeue, ref._replace(kind=resources.METRIC.kind)),
+        )
+        pods = scraper.Scraper(partial(scraper.fetch, self._session))
+        return RevisionScaler(uid, request, pods, callbacks)
+
+    def _find(self, namespace: str, name: str) -> RevisionScaler | None:
+        return self._scalers.get(Ref(*resources.POD_AUTOSCALER.identity, namespace, name))
+
+    def _has_all_activators(self) -> bool:
+        return not self._streams.missing
+
+    def _count_streams(self) -> Mapping[str, int]:
+        return {"connected": len(self._streams.connected), "missing": self._streams.missing}
+
+    def _handle_report(self, activator: str, report: Report) -> None:
+        seconds = report.seconds or activator_stats.PERIOD_SECONDS
+        for stat in report.stats:
+            if (scaler := self._find(stat.namespace, stat.name)) is not None:
+                usage = Usage(stat.concurrency, stat.requests / seconds)
+                scaler.report(activator, usage, is_busy=stat.active > 0)
+
+    def _handle_loss(self, activator: str) -> None:
+        for scaler in self._scalers.values():
+            scaler.collector.remove_activator(activator)

@@ -1,0 +1,157 @@
+"""Scrape a sample of a revision's queue-proxies, directly or through its private Service."""
+
+from __future__ import annotations
+
+import asyncio
+import errno
+import os
+import random
+import time
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from http import HTTPStatus
+from typing import NamedTuple
+
+import aiohttp
+from yarl import URL
+
+from ingressctl.cluster.autoscaler import pod_stats
+from ingressctl.cluster.autoscaler.pod_stats import PodStat
+from ingressctl.core.autoscaling.runtime import (
+    COLLECTION_FAILED,
+    NO_STAT,
+    Pod,
+    ScrapeFailure,
+    ScrapeTarget,
+)
+
+TIMEOUT_SECONDS = 3
+MAX_RESPONSE_BYTES = 4096
+SERVICE_ROUNDS = 10
+"""A Service picks the pod, so it can take several attempts to reach enough different ones."""
+
+_TIMEOUT = aiohttp.ClientTimeout(total=TIMEOUT_SECONDS)
+_MESH_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE)
+_TOO_FEW = ScrapeFailure(NO_STAT, "did not receive stat from an unscraped pod")
+
+
+class FetchFailure(NamedTuple):
+    """Why a request failed, and whether a mesh that blocks pod addresses would explain it."""
+
+    cause: str
+    suggests_mesh: bool = False
+
+
+Fetch = Callable[[str, Mapping[str, str]], Awaitable[PodStat | FetchFailure]]
+"""Scrape an address with the given headers."""
+
+
+class Scrape(NamedTuple):
+    """The estimated load of all pods. After a `failure` it rests on too few pods, or on none."""
+
+    total: PodStat = PodStat()
+    failure: ScrapeFailure | None = None
+
+
+class Scraper:
+    """Scrapes one revision, and remembers whether that takes the Service."""
+
+    def __init__(self, fetch: Fetch) -> None:
+        self._fetch = fetch
+        self._has_mesh = False
+
+    async def scrape(self, target: ScrapeTarget, pods: Sequence[Pod], window: float) -> Scrape:
+        """Prefer pods that are older than the stable `window`; new ones get less traffic."""
+        size = pod_stats.compute_sample_size(len(pods))
+        if target.mode == "service" or (target.mode == "auto" and self._has_mesh):
+            sample, errors = await self._sample_service(target, size, len(pods), window)
+        else:
+            sample, errors = await self._sample_pods(target, size, _order_by_age(pods, window))
+            if target.mode == "auto" and not sample and all(one.suggests_mesh for one in errors):
+                sample, errors = await self._sample_service(target, size, len(pods), window)
+                self._has_mesh = bool(sample)
+        failure = None if len(sample) == size else _describe_failure(errors)
+        return Scrape(pod_stats.extrapolate(sample, len(pods)), failure)
+
+    async def _sample_pods(
+        self, target: ScrapeTarget, size: int, addresses: Iterator[str]
+    ) -> tuple[list[PodStat], list[FetchFailure]]:
+        is_passthrough = target.mode == "passthrough"
+        headers = {"Host": target.host, "K-Passthrough-Lb": "true"} if is_passthrough else {}
+        sample: list[PodStat] = []
+        errors: list[FetchFailure] = []
+
+        async def scrape_one() -> None:
+            for address in addresses:
+                if isinstance(result := await self._fetch(address, headers), PodStat):
+                    sample.append(result)
+                    return
+                errors.append(result)
+
+        await asyncio.gather(*(scrape_one() for _ in range(size)))
+        return sample, errors
+
+    async def _sample_service(
+        self, target: ScrapeTarget, size: int, pods: int, window: float
+    ) -> tuple[list[PodStat], list[FetchFailure]]:
+        headers = {"Host": f"{target.host}:{pod_stats.PORT}", "Connection": "close"}
+        seen: dict[str, PodStat] = {}
+        errors: list[FetchFailure] = []
+        for _ in range(SERVICE_ROUNDS):
+            old = sum(stat.uptime >= window for stat in seen.values())
+            attempts = range(min(size - old, pods - len(seen)))
+            results = await asyncio.gather(
+                *(self._fetch(target.address, headers) for _ in attempts)
+            )
+            seen |= {stat.pod: stat for stat in results if isinstance(stat, PodStat)}
+            errors = [error for error in results if isinstance(error, FetchFailure)]
+            if len(errors) == len(results):
+                break
+        return sorted(seen.values(), key=lambda stat: stat.uptime < window)[:size], errors
+
+
+async def fetch(
+    session: aiohttp.ClientSession, address: str, headers: Mapping[str, str]
+) -> PodStat | FetchFailure:
+    """Scrape one address. Failures are results, never exceptions."""
+    try:
+        url = URL.build(scheme="http", host=address, port=pod_stats.PORT, path=pod_stats.PATH)
+        request = session.get(url, headers=headers, timeout=_TIMEOUT, allow_redirects=False)
+        async with request as response:
+            return await _read_stat(response)
+    except TimeoutError:
+        return FetchFailure(f"did not answer within {TIMEOUT_SECONDS} s")
+    except OSError as error:
+        cause = os.strerror(error.errno) if error.errno and error.errno > 0 else "no answer"
+        is_reset = error.errno == errno.ECONNRESET
+        return FetchFailure(f"could not be reached ({cause.lower()})", suggests_mesh=is_reset)
+    except aiohttp.ServerDisconnectedError:
+        return FetchFailure("closed the connection", suggests_mesh=True)
+    except (aiohttp.ClientError, ValueError):
+        return FetchFailure("sent no valid stats")
+
+
+async def _read_stat(response: aiohttp.ClientResponse) -> PodStat | FetchFailure:
+    if response.status != HTTPStatus.OK:
+        return FetchFailure(f"answered {response.status}", response.status in _MESH_STATUSES)
+    if response.content_type != pod_stats.CONTENT_TYPE:
+        raise ValueError("wrong content type")
+    try:
+        await response.content.readexactly(MAX_RESPONSE_BYTES)
+    except asyncio.IncompleteReadError as end:
+        return pod_stats.decode(end.partial)
+    raise ValueError("the response is too large")
+
+
+def _order_by_age(pods: Sequence[Pod], window: float) -> Iterator[str]:
+    """Return the addresses of the old pods and then the young ones, each in random order."""
+    cutoff = time.time() - window
+    shuffled = random.sample(pods, len(pods))
+    return (pod.address for pod in sorted(shuffled, key=lambda pod: pod.started > cutoff))
+
+
+def _describe_failure(errors: Sequence[FetchFailure]) -> ScrapeFailure:
+    """The message names no pod, so that it does not change with every sample."""
+    if not errors:
+        return _TOO_FEW
+    message = f"Failed to reconcile metric collection: port {pod_stats.PORT} {min(errors).cause}"
+    return ScrapeFailure(COLLECTION_FAILED, message)

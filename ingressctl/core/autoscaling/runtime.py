@@ -1,0 +1,85 @@
+"""The interface between the PodAutoscaler reconciler and the controller's running autoscaler.
+
+The reconciler states what to measure and reads the latest decision. The autoscaler measures in the
+background, and requeues the PodAutoscaler when its decision changes.
+"""
+
+from __future__ import annotations
+
+from typing import Literal, Protocol
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.autoscaling.decision import Decision
+from ingressctl.core.autoscaling.spec import ScalingSpec
+from ingressctl.core.values import Value
+
+SCALE_REASON = "ingressctl.dev/scale-reason"
+"""The key in a PodAutoscaler's status.annotations that says why the revision has its size."""
+
+NO_ENDPOINTS = "NoEndpoints"
+NO_STAT = "DidNotReceiveStat"
+COLLECTION_FAILED = "CollectionFailed"
+"""The reasons of a Metric that is not ready."""
+
+ScrapeMode = Literal["auto", "pods", "service", "passthrough"]
+"""How to reach the queue-proxies. "auto" uses the Service if a mesh blocks the pods, and
+"passthrough" asks the mesh for a specific pod."""
+
+
+class Pod(Value, frozen=True):
+    """A ready pod. `started` is a Unix time."""
+
+    address: str
+    started: float = 0
+
+
+class ScrapeTarget(Value, frozen=True):
+    """A revision's private Service. `address` is its cluster IP, or else its DNS name."""
+
+    host: str
+    address: str
+    mode: ScrapeMode = "auto"
+
+
+class ScalingRequest(Value, frozen=True):
+    """What the autoscaler needs to know about one revision."""
+
+    spec: ScalingSpec
+    replicas: int
+    """The current size of the Deployment."""
+
+    pods: tuple[Pod, ...] = ()
+    target: ScrapeTarget | None = None
+    """None if every request passes through the activator, so that pods need not be scraped."""
+
+    is_proxied: bool = False
+    """Whether the ServerlessService is in Proxy mode."""
+
+    desired: Decision | None = None
+    """The decision after the bounds, which is only exported as a metric."""
+
+
+class ScalingState(Value, frozen=True):
+    """The autoscaler's result for one revision. None means that it is not known."""
+
+    decision: Decision | None = None
+    needs_activator: bool | None = None
+
+
+class ScrapeFailure(Value, frozen=True):
+    """The reason and message of a Metric that is not ready."""
+
+    reason: str
+    message: str
+
+
+class AutoscalerView(Protocol):
+    """The results of a running autoscaler."""
+
+    def get_state(self, autoscaler: Raw) -> ScalingState:
+        """Return the result for a PodAutoscaler."""
+        ...
+
+    def get_scrape_failure(self, metric: Ref) -> ScrapeFailure | None:
+        """Return why the pods of a Metric's revision cannot be scraped, or None."""
+        ...

@@ -1,0 +1,27 @@
+"""Report in a Metric's status whether the autoscaler can scrape the revision's pods."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.autoscaling.runtime import NO_ENDPOINTS
+from ingressctl.core.outcome import Outcome
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.condition_set import READY
+from ingressctl.sources.knative.reconciliation import Reconciliation, is_observed
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the status. A simulation scrapes nothing, so it keeps one that is current."""
+    state, autoscaler = Reconciliation(obj, (), reads, now), reads.world.autoscaler
+    if autoscaler is None and obj.get("status") and is_observed(obj):
+        return state.finish()
+    failure = autoscaler.get_scrape_failure(state.owner.ref) if autoscaler else None
+    if failure is None:
+        state.conditions.set(READY, "True")
+    elif failure.reason == NO_ENDPOINTS:
+        state.conditions.set(READY, "Unknown", failure.reason, failure.message)
+    else:
+        state.conditions.set(READY, "False", failure.reason, failure.message)
+    return state.finish()

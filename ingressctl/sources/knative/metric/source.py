@@ -1,0 +1,18 @@
+"""The source declaration for Metric."""
+
+from __future__ import annotations
+
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.metric import reconcile
+
+_WATCH, _WRITE_STATUS, _ = permissions.allow_reconcile(resources.METRIC, SERVING)
+
+METRIC = Source(
+    resource=resources.METRIC,
+    reconcile=reconcile.reconcile,
+    permissions=(_WATCH, _WRITE_STATUS),
+    feature=SERVING,
+)

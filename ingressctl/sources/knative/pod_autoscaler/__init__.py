@@ -1,0 +1,1 @@
+"""The Knative PodAutoscaler, which scales a revision and places the activator."""

@@ -1,0 +1,56 @@
+"""Find a revision's ready pods, and how the autoscaler can reach their queue-proxies."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, labels_of
+from ingressctl.core import conditions, naming
+from ingressctl.core.autoscaling.runtime import Pod, ScrapeMode, ScrapeTarget
+from ingressctl.core.serving import resources
+from ingressctl.sources.knative.reconciliation import Reconciliation
+
+_MESH_MODES: dict[str, ScrapeMode] = {"enabled": "service", "disabled": "pods"}
+
+
+def list_all(state: Reconciliation) -> tuple[Raw, ...]:
+    """Return the pods of the PodAutoscaler's revision."""
+    revision = labels_of(state.obj).get(keys.REVISION) or state.name
+    return state.reads.list(resources.POD.identity, state.namespace, {keys.REVISION: revision})
+
+
+def list_ready(state: Reconciliation) -> tuple[Pod, ...]:
+    """Return the pods that are running, ready and not terminating."""
+    statuses = (pod["status"] for pod in list_all(state) if _is_ready(pod))
+    return tuple(Pod(status.get("podIP") or "", _get_start_time(status)) for status in statuses)
+
+
+def resolve_scrape_target(state: Reconciliation, service: str) -> ScrapeTarget:
+    """Prefer the cluster IP, which also works where the cluster's DNS is not available."""
+    address = ((state.get(resources.SERVICE, service) or {}).get("spec") or {}).get("clusterIP")
+    if address in (None, "", "None"):
+        domain = state.reads.settings.cluster_domain
+        address = naming.internal_host(service, state.namespace, domain)
+    return ScrapeTarget(f"{service}.{state.namespace}", str(address), _read_scrape_mode(state))
+
+
+def _read_scrape_mode(state: Reconciliation) -> ScrapeMode:
+    def read(key: str) -> str:
+        namespace = state.reads.settings.knative_namespace
+        return (state.reads.config(namespace, "config-network", key) or "").lower()
+
+    if read("enable-mesh-pod-addressability") in ("true", "t", "1"):
+        return "passthrough"
+    return _MESH_MODES.get(read("mesh-compatibility-mode"), "auto")
+
+
+def _is_ready(pod: Raw) -> bool:
+    status = pod.get("status") or {}
+    is_running = status.get("phase") == "Running" and not pod["metadata"].get("deletionTimestamp")
+    return is_running and conditions.get_status(status, "Ready") == "True"
+
+
+def _get_start_time(status: Raw) -> float:
+    started = status.get("startTime")
+    return datetime.fromisoformat(str(started)).timestamp() if started else 0

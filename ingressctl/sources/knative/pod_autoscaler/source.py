@@ -1,0 +1,44 @@
+"""The source declaration for PodAutoscaler."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.pod_autoscaler import reconcile
+
+_CHILDREN = (resources.SERVERLESS_SERVICE, resources.METRIC, resources.HPA)
+_OBSERVED = (
+    resources.DEPLOYMENT,
+    resources.POD,
+    resources.SERVICE,
+    resources.ENDPOINTS,
+    resources.ENDPOINT_SLICE,
+)
+
+POD_AUTOSCALER = Source(
+    resource=resources.POD_AUTOSCALER,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(resources.POD_AUTOSCALER, SERVING),
+        *(permissions.allow_read(resource, SERVING) for resource in (*_CHILDREN, *_OBSERVED)),
+        *(permissions.allow_write(resource, SERVING) for resource in _CHILDREN),
+        replace(
+            permissions.allow_write(resources.DEPLOYMENT, SERVING),
+            resource="deployments/scale",
+            verbs=("patch",),
+        ),
+    ),
+    feature=SERVING,
+    short_names=("kpa", "pa"),
+    columns=(
+        Column("DESIREDSCALE", build_status_cell("desiredScale")),
+        Column("ACTUALSCALE", build_status_cell("actualScale")),
+        "READY",
+        "REASON",
+    ),
+)

@@ -1,0 +1,109 @@
+"""The state of one PodAutoscaler reconcile, and the steps that both classes share."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Literal
+
+from ingressctl.api.knative import autoscaling
+from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.refs import Raw, Ref, annotations_of, group_of, labels_of
+from ingressctl.core import conditions
+from ingressctl.core.autoscaling import spec
+from ingressctl.core.autoscaling.runtime import ScalingRequest
+from ingressctl.core.outcome import Outcome, Patch
+from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.serving import resources
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.reconciliation import Reconciliation
+
+ACTIVE = "Active"
+INITIALIZED = "ScaleTargetInitialized"
+SKS_READY = "SKSReady"
+
+Mode = Literal["Serve", "Proxy"]
+
+
+class AutoscalerReconciliation(Reconciliation):
+    """One reconcile of a PodAutoscaler, with its settings and its scale target."""
+
+    def __init__(self, obj: Raw, config: AutoscalerConfig, reads: Reads, now: datetime) -> None:
+        super().__init__(obj, (ACTIVE, INITIALIZED, SKS_READY), reads, now)
+        self.config = config
+        self.annotations = autoscaling.Annotations(annotations_of(obj))
+        self.scaling = spec.resolve(
+            self.annotations,
+            config,
+            container_concurrency=self.spec.get("containerConcurrency") or 0,
+            is_reachable=self.spec.get("reachability") != "Unreachable",
+        )
+        self.target: Raw = self.spec.get("scaleTargetRef") or {}
+        self.request: ScalingRequest | None = None
+        self.probes: tuple[ProbeRequest, ...] = ()
+
+    @property
+    def ready_threshold(self) -> int:
+        """The number of ready pods at which the revision is active."""
+        is_initialized = self.conditions.is_true(INITIALIZED)
+        return max(self.scaling.lower_bound, 1 if is_initialized else self.scaling.initial_scale)
+
+    @property
+    def is_assumed_ready(self) -> bool:
+        """Whether a simulation takes it for granted that a new revision's pods start."""
+        return self.reads.assumes_ready(self.owner.ref) and not self.conditions.is_true(INITIALIZED)
+
+    def get_replicas(self) -> int:
+        """Return the size of the scale target, which is 0 if it does not exist."""
+        target = self.reads.get(self._target_ref)
+        replicas = 0 if target is None else (target.get("spec") or {}).get("replicas")
+        return 1 if replicas is None else int(replicas)
+
+    def scale_to(self, replicas: int) -> None:
+        """Patch the scale target unless it has that size."""
+        if replicas != self.get_replicas() and self.reads.exists(self._target_ref):
+            self.patches.append(Patch(self._target_ref, {"spec": {"replicas": replicas}}, "scale"))
+
+    def add_serverless_service(self, mode: Mode, activators: int = 0) -> None:
+        """Declare the ServerlessService. With 0 `activators`, it may use all of them."""
+        annotations = dict(annotations_of(self.obj))
+        annotations.pop(autoscaling.PREFIX + "metric", None)
+        body = {
+            "mode": mode,
+            "objectRef": self.target,
+            "protocolType": self.spec.get("protocolType") or "",
+            **({"numActivators": activators} if activators else {}),
+        }
+        labels = labels_of(self.obj)
+        self.add_child(resources.SERVERLESS_SERVICE, self.name, labels, annotations, spec=body)
+
+    def copy_services(self, sks: Raw, message: str = "") -> None:
+        """Report the Services of the ServerlessService and whether they are ready."""
+        status = sks.get("status") or {}
+        self.status["serviceName"] = status.get("serviceName") or ""
+        self.status["metricsServiceName"] = status.get("privateServiceName") or ""
+        ready = conditions.get_condition(status, "Ready")
+        generation = (sks.get("metadata") or {}).get("generation") or 0
+        if ready.get("status") == "True" and generation == (status.get("observedGeneration") or 0):
+            self.conditions.set(SKS_READY, "True")
+        elif ready.get("status") != "True" or not self.conditions.is_true(SKS_READY):
+            # A ready ServerlessService that is only changing its mode keeps the revision ready.
+            message = message or ready.get("message") or ""
+            self.conditions.set(SKS_READY, "Unknown", "NotReady", message)
+
+    def measure_age(self, condition: Mapping[str, object]) -> float:
+        """Return the seconds for which a condition has had its status."""
+        since = condition.get("lastTransitionTime")
+        return (self.now - datetime.fromisoformat(str(since))).total_seconds() if since else 0
+
+    def finish(self) -> Outcome:
+        """Return the outcome, with what the running autoscaler and the prober have to do."""
+        for required in ("serviceName", "metricsServiceName"):
+            self.status.setdefault(required, "")
+        return replace(super().finish(), scaling=self.request, probes=self.probes)
+
+    @property
+    def _target_ref(self) -> Ref:
+        group, kind = group_of(self.target.get("apiVersion") or ""), self.target.get("kind") or ""
+        return Ref(group, kind, self.namespace, self.target.get("name") or "")

@@ -240,8 +240,8 @@ def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
             )
     settings = replace(
         plan.settings,
-        gateway_service=_parse_service("--gateway-service", flags.gateway_service),
-        gateway_internal_service=_parse_service(
+        gateway_service=parse_service("--gateway-service", flags.gateway_service),
+        gateway_internal_service=parse_service(
             "--gateway-internal-service", flags.gateway_internal_service
         ),
         ignore_http_option=flags.gateway_ignore_http_option,
@@ -317,7 +317,7 @@ def _validate_ports(flags: XdsFlags) -> None:
         )
 
 
-def _parse_service(flag: str, text: str) -> str:
+def parse_service(flag: str, text: str) -> str:
     namespace, _, name = text.partition("/")
     if dns.label_fault(namespace) or dns.label_fault(name):
         raise CommandError.of(f"invalid {flag} value {text!r}", "use NAMESPACE/NAME")

@@ -17,6 +17,7 @@ from ingressctl.api.knative.ingresses import CLASS_SUFFIX
 from ingressctl.core import alias_service, ports
 from ingressctl.core.kinds import Resource
 from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.serving.resources import ENDPOINT_SLICE, ENDPOINTS
 from ingressctl.core.settings import Part
 from ingressctl.core.source import permissions
 from ingressctl.core.source.permissions import (
@@ -33,11 +34,12 @@ from ingressctl.core.source.permissions import (
 from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds
+from ingressctl.plan.installation.knative_leases import LEASES
 from ingressctl.sources import registry
 
-RoleScope = Literal["everywhere", "config", "knative", "own", "tls"]
-"""The namespaces of a role: all watched ones, KServe's, Knative's, the controller's own, or those
-of --gateway-tls-namespace."""
+RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator"]
+"""The namespaces of a role: all watched ones, KServe's, Knative's, the controller's own, those of
+--gateway-tls-namespace, or that of --activator-service."""
 
 
 LEASE = "ingressctl-controller"
@@ -93,7 +95,7 @@ _HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
 _SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
 
 WATCH_LABELS: Mapping[Kind, str] = {
-    kind: label for source in registry.SOURCES for kind, label in source.watch_labels.items()
+    kind: label for source in registry.PRIMARY for kind, label in source.watch_labels.items()
 }
 """Kinds that are watched only with this label in workload namespaces."""
 
@@ -161,6 +163,17 @@ CONFIGURATION = (
     Role("knative-configuration", "knative", (_allow_read(_CONFIG_MAP),), (KNATIVE,)),
 )
 """The roles for reading ConfigMaps in the KServe and Knative namespaces."""
+
+KNATIVE_SERVING = (
+    Role("knative-leases", "knative", (permissions.allow_read(LEASES),), (SERVING,)),
+    Role(
+        "activator-endpoints",
+        "activator",
+        (permissions.allow_read(ENDPOINTS), permissions.allow_read(ENDPOINT_SLICE)),
+        (SERVING,),
+    ),
+)
+"""The roles for detecting Knative's own controller, and for finding the activator's pods."""
 
 COORDINATION = (
     Role(
@@ -257,7 +270,8 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     ordered = sorted(providers, key=lambda item: item.name)
     adapter_roles = map(_build_adapter_role, filter(None, map(adapters.get_adapter, ordered)))
     provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
-    return (BASE, COMPONENTS, *provider_roles, *CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES)
+    namespaced = (*CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES, *KNATIVE_SERVING)
+    return (BASE, COMPONENTS, *provider_roles, *namespaced)
 
 
 def select_features(
@@ -293,7 +307,7 @@ def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
 ) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
-    known = (*kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
+    known = (LEASES, *kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
     by_plural = {(item.group, item.plural): item for item in known}
     found = (
         (by_plural[rule.group, rule.resource], role.scope)
@@ -302,6 +316,20 @@ def list_watched(
         if "watch" in rule.verbs
     )
     return tuple(dict.fromkeys(found))
+
+
+def list_watch_selectors(kind: Kind, features: Collection[Feature]) -> tuple[str, ...]:
+    """Return a label selector for each watch of a kind in workload namespaces; "" matches all.
+
+    A selector cannot express "or", so several labels take several watches, which do not overlap.
+    """
+    enabled = (one for one in registry.SOURCES if not one.feature or one.feature in features)
+    labels = list(dict.fromkeys(filter(None, (one.watch_labels.get(kind) for one in enabled))))
+    selectors = (
+        ",".join((label, *(f"!{earlier}" for earlier in labels[:index])))
+        for index, label in enumerate(labels)
+    )
+    return tuple(selectors) or ("",)
 
 
 def to_chart_data(all_roles: Iterable[Role]) -> dict[str, Any]:

@@ -8,15 +8,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
+from ingressctl.sources.knative.configuration import source as configuration
 from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.kserve import source as kserve
 from ingressctl.sources.pod_addressability import source as pod_addressability
 
 SERVING: tuple[Source, ...] = (
     knative.SERVICE,
+    configuration.CONFIGURATION,
     pod_addressability.SERVERLESS_SERVICE,
 )
 """The sources that replace Knative Serving. Some also have a job beside Knative."""
@@ -50,6 +53,7 @@ POD_MUTATORS = tuple(source.pod_mutator for source in SOURCES if source.pod_muta
 CACHE_TRANSFORMS = {
     kind: transform for source in SOURCES for kind, transform in source.cache_transforms.items()
 }
+SERVING_KINDS = frozenset(source.resource.identity for source in SERVING)
 UNSUPPORTED = tuple(item for source in SOURCES for item in source.unsupported)
 CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks))
 
@@ -57,6 +61,16 @@ CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.che
 def find_source(obj: Raw) -> Source | None:
     """Return the source that reconciles an object, or None."""
     return BY_KIND.get(ref_of(obj)[:2])
+
+
+def is_serving(kind: Kind, settings: Settings) -> bool:
+    """Return whether ingressctl reconciles a kind in place of Knative Serving."""
+    return "serving" in settings.write and kind in SERVING_KINDS
+
+
+def reads_kserve_config(kind: Kind, settings: Settings) -> bool:
+    """Return whether the routes of a kind follow from KServe's ConfigMap."""
+    return kind not in OPTIONAL and not is_serving(kind, settings)
 
 
 def reports_type_errors(kind: Kind) -> bool:

@@ -6,203 +6,28 @@ import asyncio
 import gc
 import os
 import sys
-from collections.abc import Coroutine, Iterable, Mapping
-from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Annotated, Any
-
-import typer
+from collections.abc import Coroutine
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
 from ingressctl.cli import (
+    controller_selection,
     diagnostics,
     ingress_classes,
     label_selector,
     options,
-    suggestions,
+    serving_options,
     webhook_options,
     xds_options,
 )
+from ingressctl.cli.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, command_context
-from ingressctl.core.ports import Provider
-from ingressctl.core.settings import Settings
-from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import Kind
-from ingressctl.plan import rbac
-from ingressctl.plan.simulate import engine
-from ingressctl.sources import registry as source_registry
+from ingressctl.cli.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
+from ingressctl.cli.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
 
 if TYPE_CHECKING:
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
-
-
-@dataclass(frozen=True, slots=True)
-class ScopeFlags:
-    """Flags that select the objects that the controller watches."""
-
-    controllers: Annotated[
-        str,
-        typer.Option(
-            "--controllers",
-            metavar="KIND,-KIND",
-            help="Kinds to reconcile; prefix a kind with - to exclude it [default: all].",
-        ),
-    ] = ""
-    namespace: Annotated[
-        list[str],
-        typer.Option(
-            "-n", "--namespace", metavar="NAMESPACE", help="Watch only this namespace (repeatable)."
-        ),
-    ] = field(default_factory=list)
-    selector: label_selector.SelectorFlag = ""
-    providers: Annotated[
-        str,
-        typer.Option(
-            "--providers",
-            metavar="NAME,...",
-            help="Providers whose objects are watched; --provider selects the one that writes "
-            "[default: istio, ingress and gateway_api, plus the value of --provider].",
-        ),
-    ] = ""
-    knative: Annotated[
-        bool,
-        typer.Option("--knative/--no-knative", help="Watch Knative objects."),
-    ] = True
-    knative_ingress_class: ingress_classes.IngressClassFlag = field(default_factory=list)
-    cluster_scoped: Annotated[
-        bool,
-        typer.Option(
-            "--cluster-scoped/--no-cluster-scoped",
-            help="Read cluster-scoped kinds even when --namespace is set.",
-        ),
-    ] = True
-
-
-@dataclass(frozen=True, slots=True)
-class ProcessFlags:
-    """Flags for leader election, timing, ports and logging."""
-
-    dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Log the writes without performing them.")
-    ] = False
-    dev: Annotated[
-        bool,
-        typer.Option(
-            "--dev",
-            help="Development mode: text debug logs; no leader election, health or metrics port.",
-        ),
-    ] = False
-    leader_elect: Annotated[
-        bool,
-        typer.Option(
-            "--leader-elect/--no-leader-elect", help="Elect one replica to perform writes."
-        ),
-    ] = True
-    lease_namespace: Annotated[
-        str,
-        typer.Option(
-            "--lease-namespace",
-            metavar="NAMESPACE",
-            help="Namespace of the leader Lease [default: the pod's own namespace].",
-        ),
-    ] = ""
-    settle_seconds: Annotated[
-        float,
-        typer.Option(
-            "--settle-seconds",
-            metavar="SECONDS",
-            min=0.0,
-            help="Seconds to wait for a route change to reach the gateway before reporting Ready "
-            "or deleting old backends.",
-        ),
-    ] = 5.0
-    probe_gateway: Annotated[
-        list[str],
-        typer.Option(
-            "--probe-gateway",
-            metavar="NAMESPACE/NAME[=HOST:PORT]",
-            help="Probe this gateway and report a new route Ready once it serves the host "
-            "(repeatable) [default address: from the Gateway's status].",
-        ),
-    ] = field(default_factory=list)
-    mass_change_guard: Annotated[
-        bool,
-        typer.Option(
-            "--mass-change-guard/--no-mass-change-guard",
-            help="Require approval before a configuration change, flag change or upgrade removes "
-            "served hosts from many services.",
-        ),
-    ] = True
-    mass_change_percent: Annotated[
-        int,
-        typer.Option(
-            "--mass-change-percent",
-            metavar="PERCENT",
-            min=0,
-            max=100,
-            help="Hold a change that removes hosts from more than this share of services.",
-        ),
-    ] = 20
-    mass_change_min_services: Annotated[
-        int,
-        typer.Option(
-            "--mass-change-min-services",
-            metavar="N",
-            min=1,
-            help="Never hold a change that removes hosts from fewer services than this.",
-        ),
-    ] = 5
-    resync_seconds: Annotated[
-        float,
-        typer.Option(
-            "--resync-seconds",
-            metavar="SECONDS",
-            min=0.0,
-            help="Seconds between full resyncs; 0 disables them. SIGHUP triggers one.",
-        ),
-    ] = 36000.0
-    workers: Annotated[
-        int,
-        typer.Option("--workers", metavar="N", min=1, max=1024, help="Concurrent reconciles."),
-    ] = 32
-    health_port: Annotated[
-        int,
-        typer.Option(
-            "--health-port",
-            metavar="PORT",
-            min=0,
-            max=65535,
-            help="Port for /healthz and /readyz; 0 disables it.",
-        ),
-    ] = 8081
-    metrics_port: Annotated[
-        int,
-        typer.Option(
-            "--metrics-port",
-            metavar="PORT",
-            min=0,
-            max=65535,
-            help="Port for /metrics; 0 disables it.",
-        ),
-    ] = 9090
-    watch_silence_seconds: Annotated[
-        float,
-        typer.Option(
-            "--watch-silence-seconds",
-            metavar="SECONDS",
-            min=1.0,
-            help="Restart a watch that receives no data for this many seconds.",
-        ),
-    ] = 90.0
-    log_format: options.LogFormat = "json"
-    log_level: options.LogLevel = "info"
-    prometheus_url: Annotated[
-        str,
-        typer.Option(
-            "--prometheus-url",
-            metavar="URL",
-            help="Prometheus server that evaluates the gates of progressive rollouts.",
-        ),
-    ] = ""
 
 
 @options.command
@@ -216,6 +41,7 @@ def command(
     proxies: xds_options.XdsFlags,
     webhooks: webhook_options.WebhookFlags,
     output_flags: options.OutputFlags,
+    serving: serving_options.ServingFlags = serving_options.ServingFlags(),  # noqa: B008 - frozen
 ) -> None:
     """Run the controller against a cluster.
 
@@ -226,10 +52,11 @@ def command(
     Examples:
       ingressctl run --beside kserve
       ingressctl run --write routes,workloads --provider gateway_api
+      ingressctl run --knative-serving --knative-ingress-class kourier
       ingressctl run --dry-run --dev --namespace team-a
     """
     with diagnostics.handle_errors(output_flags):
-        plan = _build_config(reconcile_flags, provider_flags, scope, process)
+        plan = _build_config(reconcile_flags, provider_flags, scope, process, serving)
         plan = replace(
             plan, webhook=webhook_options.build_options(webhooks, dry_run=process.dry_run)
         )
@@ -242,6 +69,7 @@ def _build_config(
     provider_flags: options.ProviderFlags,
     scope: ScopeFlags,
     process: ProcessFlags,
+    serving: serving_options.ServingFlags,
 ) -> ManagerConfig:
     """Build the controller's configuration from the flags."""
     from ingressctl.cluster.cache.informers import InformerTiming
@@ -250,16 +78,19 @@ def _build_config(
     from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 
     settings, installed = command_context.resolve_settings(reconcile_flags, provider_flags)
-    serving = ingress_classes.resolve(
+    classes = ingress_classes.resolve(
         scope.knative_ingress_class, installed, settings, knative=scope.knative
     )
-    settings = replace(settings, ingress_classes=frozenset(serving))
-    providers = _select_providers(installed, scope.providers, settings.provider, serving.values())
+    selector = label_selector.parse(scope.selector)
+    settings = replace(settings, ingress_classes=frozenset(classes), selector=selector)
+    settings = serving_options.apply_flags(settings, serving, knative=scope.knative)
     return ManagerConfig(
-        settings=replace(settings, selector=label_selector.parse(scope.selector)),
-        providers=providers,
-        sources=_select_sources(
-            scope.controllers, _list_available_sources(settings, knative=scope.knative)
+        settings=settings,
+        providers=controller_selection.select_providers(
+            installed, scope.providers, settings.provider, classes.values()
+        ),
+        sources=controller_selection.select_sources(
+            scope.controllers, settings, knative=scope.knative
         ),
         options=ControllerOptions(
             settle=process.settle_seconds,
@@ -284,74 +115,6 @@ def _build_config(
         resync=process.resync_seconds,
         timing=InformerTiming(idle_timeout=process.watch_silence_seconds),
     )
-
-
-DEFAULT_PROVIDERS = ("istio", "ingress", "gateway_api")
-
-
-def _select_providers(
-    installed: Mapping[str, Provider], text: str, active: str, required: Iterable[str] = ()
-) -> Mapping[str, Provider]:
-    """Return the providers whose objects are watched."""
-    names = [name.strip() for name in text.split(",") if name.strip()] or [*DEFAULT_PROVIDERS]
-    for name in names:
-        if name not in installed:
-            raise CommandError.of(
-                f"unknown provider {name!r}", suggestions.format_choices(name, installed)
-            )
-    if active and active not in names:
-        if text:
-            raise CommandError.of(
-                f"--provider {active} is not among --providers {text}", "add it to --providers"
-            )
-        names.append(active)
-    names += required
-    for name in names:
-        _check_watchable(installed[name])
-    return {name: installed[name] for name in sorted(names)}
-
-
-def _check_watchable(provider: Provider) -> None:
-    try:
-        rbac.build_provider_role(provider)
-    except KeyError as missing:
-        raise CommandError.of(
-            f"provider {provider.name} writes {missing}, a kind that cannot be watched",
-            "add the kind's version to provider.yaml, or use the provider with ingressctl render",
-        ) from None
-
-
-def _list_available_sources(settings: Settings, *, knative: bool) -> Mapping[Kind, Reconcile]:
-    """Return all sources. Without KIngresses, the envoy provider also routes Knative Services."""
-    sources = ingress_classes.drop_disabled(engine.SOURCES, settings)
-    if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:
-        return {**sources, **engine.SECOND_HOPS}
-    return sources
-
-
-def _select_sources(text: str, sources: Mapping[Kind, Reconcile]) -> Mapping[Kind, Reconcile]:
-    """Return the sources that --controllers enables."""
-    known = set(map(_get_controller_name, sources))
-    names = [part.strip().lower() for part in text.split(",") if part.strip()]
-    for name in names:
-        if name.lstrip("-") not in known:
-            raise CommandError.of(
-                f"--controllers: there is no controller for {name.lstrip('-')!r}",
-                f"choose from {', '.join(sorted(known))}",
-            )
-    enabled = {name for name in names if not name.startswith("-")} or set(known)
-    enabled -= {name[1:] for name in names if name.startswith("-")}
-    if not enabled:
-        raise CommandError.of("--controllers disables every controller", "enable at least one kind")
-    kinds = sorted(sources, key=_get_controller_name)
-    return {kind: sources[kind] for kind in kinds if _get_controller_name(kind) in enabled}
-
-
-def _get_controller_name(kind: Kind) -> str:
-    """Return a kind's name for --controllers. The kinds of one feature share its name."""
-    if feature := source_registry.OPTIONAL.get(kind):
-        return feature.partition(":")[0]
-    return f"knative{kind[1]}".lower() if kind in engine.SECOND_HOPS else kind[1].lower()
 
 
 def _check_prometheus_url(url: str) -> str:

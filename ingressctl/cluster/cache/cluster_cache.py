@@ -11,6 +11,7 @@ from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import replace
 from typing import Protocol
 
+from ingressctl.api.formats import selectors
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
@@ -81,7 +82,8 @@ class ClusterCache:
         self._served: set[Kind] = set()
         self._not_served: set[Kind] = set()
         """Kinds that were found not to be served. They stay absent during an API outage."""
-        self._informers: dict[tuple[Kind, str], Informer] = {}
+        self._informers: dict[tuple[Kind, str], dict[Informer, InformerState]] = {}
+        """A kind has several informers in a namespace if it is watched by several labels."""
         self._served_versions: dict[Kind, frozenset[str]] = {}
         self._unreadable: set[Ref] = set()
         self._config = cache_filter.get_config_map_ref(settings)
@@ -116,7 +118,7 @@ class ClusterCache:
     def register(self, informer: Informer) -> None:
         """Register an informer that must sync before the cache counts as synced."""
         key = (informer.resource.identity, informer.namespace)
-        self._states[key], self._informers[key] = informer.state, informer
+        self._states[key] = self._informers.setdefault(key, {})[informer] = informer.state
         self._update_incomplete()
 
     async def start(self) -> None:
@@ -206,22 +208,29 @@ class ClusterCache:
     def _get_synced_version(self, ref: Ref) -> int:
         """Return the resourceVersion that the object's informer has reached, or 0."""
         kind = (ref.group, ref.kind)
-        candidates = (self._informers.get((kind, namespace)) for namespace in (ref.namespace, ""))
-        return max((informer.synced_version for informer in candidates if informer), default=0)
+        groups = (self._informers.get((kind, namespace), ()) for namespace in (ref.namespace, ""))
+        return max((informer.synced_version for group in groups for informer in group), default=0)
 
     def known(self, resource: Resource, namespace: str, label: str = "") -> tuple[Ref, ...]:
-        """Return the cached objects of a kind. An empty namespace or label matches all."""
+        """Return the cached objects of a kind. An empty namespace or selector matches all."""
         refs = self.store.index.list_refs(resource.identity, namespace or None)
         if label:
-            refs = (ref for ref in refs if label in labels_of(self.store.get(ref) or {}))
+            selector = selectors.parse(label)
+            refs = (ref for ref in refs if selector.selects(labels_of(self.store.get(ref) or {})))
         return tuple(refs)
 
     def state(self, informer: Informer, state: InformerState, message: str) -> None:
         """Record an informer's state, and resync if the kind's availability changed."""
         kind = informer.resource.identity
-        before = self._states.get((kind, informer.namespace))
-        self._states[kind, informer.namespace] = state
         self._served_versions[kind] = informer.served_versions
+        before = self._states.get((kind, informer.namespace))
+        group = self._informers.setdefault((kind, informer.namespace), {})
+        group[informer] = state
+        if state == "live":
+            state = next((other for other in group.values() if other != "live"), state)
+        self._states[kind, informer.namespace] = state
+        if state == before:
+            return
         if state == "live":
             self._served.add(kind)
         elif state == "absent":

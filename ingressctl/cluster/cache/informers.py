@@ -84,7 +84,7 @@ class InformerTiming:
 class Informer:
     """Lists and watches `resource` in `namespace`, or in all namespaces if it is empty.
 
-    If `label` is set, only objects with that label are selected.
+    If `label` is set, only objects that match this label selector are selected.
     """
 
     def __init__(

@@ -66,7 +66,7 @@ class CacheReporter:
     def configuration(self, obj: Raw | None, refused: tuple[Finding, ...], *, kept: bool) -> None:
         """Report that the ConfigMap was rejected, deleted or accepted again."""
         ref, self._config_events = self._config, []
-        self._metrics.routes.record(ref, (), not refused, refused)
+        self._metrics.routes.record(ref, (), None, refused)
         if obj is None:
             LOG.error(
                 "configuration deleted; keeping the last valid one",

@@ -88,8 +88,9 @@ class ManagerConfig:
 
 
 def needs_kserve_config(config: ManagerConfig) -> bool:
-    """Return whether any controller reads KServe's ConfigMap. Knative's network layer does not."""
-    return any(kind not in registry.OPTIONAL for kind in config.sources)
+    """Return whether start-up waits for KServe's ConfigMap. Knative's kinds work without it."""
+    is_needed = any(registry.reads_kserve_config(kind, config.settings) for kind in config.sources)
+    return is_needed and "serving" not in config.settings.write
 
 
 def resolve_settings(config: ManagerConfig) -> Settings:
@@ -99,7 +100,9 @@ def resolve_settings(config: ManagerConfig) -> Settings:
     at every start.
     """
     watched = {resource.identity for resource, _, _ in list_watches(config)}
-    unwatched = {KNATIVE_SERVICE, POD, COLLECTOR} - watched
+    unwatched = {KNATIVE_SERVICE, COLLECTOR} - watched
+    if not config.mutates_pods:  # KServe's sources infer from this that no sidecar is injected
+        unwatched.add(POD)
     return replace(config.settings, absent=config.settings.absent | unwatched)
 
 
@@ -121,7 +124,7 @@ def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:
 
 
 def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
-    """Return (resource, namespace, required label) for each watch; "" matches all."""
+    """Return (resource, namespace, label selector) for each watch; "" matches all."""
     features = rbac.select_features(
         providers=config.providers,
         write=config.settings.write,
@@ -130,19 +133,18 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
         ingress_classes=config.settings.ingress_classes or (),
     )
     roles = rbac.list_roles(config.providers.values())
-    labels: dict[tuple[Resource, str], str] = {}
+    selectors: dict[tuple[Resource, str], tuple[str, ...]] = {}
     for resource, scope in rbac.list_watched(roles, features):
         for namespace in _list_namespaces(resource, scope, config):
             if scope == "everywhere":
-                labels.setdefault(
-                    (resource, namespace), rbac.WATCH_LABELS.get(resource.identity, "")
-                )
+                by_label = rbac.list_watch_selectors(resource.identity, features)
+                selectors.setdefault((resource, namespace), by_label)
             else:
-                labels[resource, namespace] = ""
+                selectors[resource, namespace] = ("",)
     secrets = kinds.BY_IDENTITY[SECRET]
-    for namespace in () if (secrets, "") in labels else config.secret_namespaces:
-        labels[secrets, namespace] = ""
-    return ((*key, label) for key, label in labels.items())
+    for namespace in () if (secrets, "") in selectors else config.secret_namespaces:
+        selectors[secrets, namespace] = ("",)
+    return ((*key, selector) for key, several in selectors.items() for selector in several)
 
 
 def build_admission_config(
@@ -179,6 +181,8 @@ def _list_namespaces(
         return (config.settings.config_namespace,)
     if scope == "knative":
         return (config.settings.knative_namespace,)
+    if scope == "activator":
+        return (config.settings.activator_service.partition("/")[0],) if config.namespaces else ()
     if not resource.namespaced:
         # A namespaced Role cannot grant access to cluster-scoped kinds.
         return ("",) if config.cluster_scoped or not config.namespaces else ()

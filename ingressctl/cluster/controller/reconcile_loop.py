@@ -24,6 +24,7 @@ from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
+from ingressctl.cluster.controller.serving_gate import ServingGate
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import (
     NotLeaderError,
@@ -40,7 +41,7 @@ from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.world import Lookup
-from ingressctl.plan import registry
+from ingressctl.plan import cache_filter, registry
 from ingressctl.plan.apply import gateway_probes, planner, propagation, served_hosts
 from ingressctl.plan.apply.write_conflicts import ConflictTracker
 from ingressctl.plan.simulate import engine
@@ -125,8 +126,10 @@ class Controller:
             can_serve=self._can_serve_proxies,
             hosts=self._list_served_hosts,
         )
-        self._guarded = frozenset(sources).difference(source_registry.OPTIONAL)
-        """Optional sources follow another controller, whose changes the guard cannot review."""
+        self._guarded = frozenset(
+            kind for kind in sources if source_registry.reads_kserve_config(kind, settings)
+        )
+        """The guard reviews only the changes to routes that KServe's configuration determines."""
         self._guard = MassChangeGuard(
             options.guard,
             self.cache,
@@ -143,6 +146,10 @@ class Controller:
         self._prober = GatewayProber(self.requeue)
         self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
         self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
+        self._config = cache_filter.get_config_map_ref(settings)
+        self._gate = ServingGate(
+            self.cache, recorder, metrics, now=client.now, on_change=self._requeue_serving
+        )
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
@@ -156,10 +163,12 @@ class Controller:
         for _, kind in self._sources:
             self.metrics.register_controller(kind.lower(), self._options.workers)
         await self.cache.start()
-        self._publisher.expect(self.queue.waiting)
+        self._publisher.expect(ref for ref in self.queue.waiting if not self._is_serving(ref))
         try:
             async with asyncio.TaskGroup() as group:
                 group.create_task(self._guard.run())
+                if "serving" in self.cache.settings.write:
+                    group.create_task(self._gate.run())
                 for _ in range(self._options.workers):
                     group.create_task(self._run_worker())
                 group.create_task(
@@ -185,6 +194,11 @@ class Controller:
         """Requeue every object."""
         if self.cache.running:
             self.cache.enqueue_all()
+
+    def _requeue_serving(self) -> None:
+        for kind in source_registry.SERVING_KINDS.intersection(self._sources):
+            for ref in self.cache.store.index.list_refs(kind, None):
+                self.queue.add(ref, Priority.BULK)
 
     def take_over(self) -> None:
         """Catch up on the writes and Events skipped while this replica was not the leader."""
@@ -241,8 +255,13 @@ class Controller:
 
     async def _reconcile(self, ref: Ref) -> None:
         obj = self.cache.store.get(ref)
-        if obj is None or not self._matches_selector(obj):
+        is_suspended = self._is_serving(ref) and not self._gate.is_open
+        if obj is None or is_suspended or not self._matches_selector(obj):
             self._forget(ref)
+            return
+        if ref[:2] in self._guarded and self._lacks_config():
+            self._reporter.report_missing_config(ref, self._config)
+            self.cache.store.record_lookups(ref, (Lookup("get", self._config, False),))
             return
         try:
             result = self._run_reconciler(ref, obj, self._sources[ref.group, ref.kind])
@@ -309,7 +328,11 @@ class Controller:
         Proxies drop whatever their first response omits, even if only RBAC is hiding it.
         """
         complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
-        return complete and not self.cache.misconfigured
+        is_waiting = self._lacks_config() and any(map(self.cache.store.holds, self._guarded))
+        return complete and not (self.cache.misconfigured or is_waiting)
+
+    def _lacks_config(self) -> bool:
+        return self.cache.store.get_serialized(self._config) is None
 
     def _list_served_hosts(self, obj: Raw) -> Iterable[str]:
         """Return the hosts at which a previous controller may have served the object."""
@@ -365,7 +388,9 @@ class Controller:
         """Report the result and schedule the object's next reconcile."""
         all_findings = (*plan.findings, *write_result.findings)
         ready = _is_ready(plan.status or route_status.decode(obj).get("status") or {}, result)
-        self.metrics.routes.record(ref, result.outcome.routes, ready, all_findings)
+        self.metrics.routes.record(
+            ref, result.outcome.routes, None if self._is_serving(ref) else ready, all_findings
+        )
         self._reporter.report_completion(ref, obj, plan, write_result, all_findings)
         if write_result.refused:
             self._schedule_retry(ref)
@@ -393,6 +418,9 @@ class Controller:
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)
+
+    def _is_serving(self, ref: Ref) -> bool:
+        return source_registry.is_serving(ref[:2], self.cache.settings)
 
     def _matches_selector(self, obj: Raw) -> bool:
         return self.cache.settings.selector.selects(labels_of(obj))

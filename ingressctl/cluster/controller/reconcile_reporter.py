@@ -105,6 +105,12 @@ class ReconcileReporter:
         )
         LOG.debug("traceback of the internal error", extra=_build_log_extra(ref), exc_info=error)
 
+    def report_missing_config(self, ref: Ref, config: Ref) -> None:
+        """Report that an object is not reconciled until a ConfigMap exists."""
+        LOG.warning(
+            "waiting for the configuration", extra=_build_log_extra(ref, object=str(config))
+        )
+
     def log_plan(self, ref: Ref, plan: WritePlan, *, dry_run: bool, leading: bool) -> None:
         """Log the planned writes, or those that a dry run or non-leader would make."""
         if plan.is_empty:

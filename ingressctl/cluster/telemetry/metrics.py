@@ -171,7 +171,7 @@ class _ObjectSample(NamedTuple):
     """The exported state of one object. Each weight is (route, target, percent)."""
 
     weights: tuple[tuple[str, str, int], ...]
-    ready: bool
+    ready: bool | None
     findings: tuple[Finding, ...]
 
 
@@ -182,9 +182,9 @@ class _RouteCollector(Collector):
         self._samples: dict[Ref, _ObjectSample] = {}
 
     def record(
-        self, ref: Ref, routes: Iterable[Route], ready: bool, found: tuple[Finding, ...]
+        self, ref: Ref, routes: Iterable[Route], ready: bool | None, found: tuple[Finding, ...]
     ) -> None:
-        """Record an object's current state."""
+        """Record an object's current state. `ready` is None if it never has routes."""
         weights = tuple(
             (route.ref.name, target, weight)
             for route in routes
@@ -225,7 +225,7 @@ class _RouteCollector(Collector):
             "ingressctl_route_ready", "1 if the routes are ready.", labels=("namespace", "route")
         )
         for ref, sample in tuple(self._samples.items()):
-            if ref.kind != "ConfigMap":  # the ConfigMap has findings but no routes
+            if sample.ready is not None:
                 family.add_metric((ref.namespace, ref.name), float(sample.ready))
         return family
 

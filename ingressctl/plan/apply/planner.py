@@ -29,6 +29,7 @@ from ingressctl.plan.apply.safe_pruning import PruneSet
 from ingressctl.plan.apply.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
 from ingressctl.plan.apply.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
 from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.sources import registry
 
 _REASON = re.compile(r"[A-Z][A-Za-z0-9]{0,127}")
 """The format of a valid Event reason. Some KServe condition reasons are sentences."""
@@ -52,6 +53,8 @@ def build_plan(
     """Build the write plan for one object. `kinds` are the providers' routing kinds."""
     if is_paused(obj):
         return WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
+    if registry.is_serving(step.ref[:2], settings) and shared_writes.lacks_input(step, context):
+        return WritePlan()  # a ConfigMap that cannot be read is not one with default values
     if step.outcome.objects is not None:
         plan = _plan_translated(obj, step, world, settings, context=context, now=now)
     elif settings.beside_kserve:

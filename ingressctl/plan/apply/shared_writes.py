@@ -31,8 +31,7 @@ def add_to_plan(
         for item in result.shared.changed
         if ref_of(item) in edited and (stored := world.get(ref_of(item))) and not is_paused(stored)
     )
-    existing = replace(context, incomplete=context.incomplete - context.removed)
-    is_complete = not safe_pruning.has_incomplete_input(result, existing)
+    is_complete = not lacks_input(result, context)
     deletes = safe_pruning.list_deletes(result.shared.deleted if is_complete else (), world)
     first, *later = plan.stages or ((),)
     return replace(
@@ -42,6 +41,12 @@ def add_to_plan(
         deletes=(*plan.deletes, *deletes),
         finalizers=finalizers.select_changes(obj, can_remove=is_complete),
     )
+
+
+def lacks_input(result: ReconcileResult, context: ApplyContext) -> bool:
+    """Return whether a reconcile read an incomplete list of a kind that is still installed."""
+    existing = replace(context, incomplete=context.incomplete - context.removed)
+    return safe_pruning.has_incomplete_input(result, existing)
 
 
 def _list_shared_applies(

@@ -43,5 +43,6 @@ def _list_namespaces(
         "config": (controller.config_namespace,),
         "knative": (Settings().knative_namespace,),
         "own": (controller.ref.namespace,),
+        "activator": (controller.ref.namespace,),
         "tls": controller.tls_namespaces,
     }[scope]

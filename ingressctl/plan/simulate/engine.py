@@ -461,7 +461,7 @@ def sync_managed_parts(
     kinds = kinds if outcome.objects is None else outcome.route_kinds
     children = (
         {**child.body, "status": child.assumed}
-        if child.assumed and not ("serving" in parts and child.ref[:2] in SERVING)
+        if child.assumed and not source_registry.is_serving(child.ref[:2], reads.settings)
         else child.body
         for child in outcome.children
         if child.part in parts or child.assumed or reads.world.get(child.ref) is None

@@ -2,18 +2,31 @@
 
 from __future__ import annotations
 
-from ingressctl.core.kinds import KNATIVE_SERVICE, Resource
+from datetime import datetime
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.outcome import Outcome
+from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
+from ingressctl.core.world import Reads
 from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks
+from ingressctl.sources.knative.service import reconcile as service_reconcile
+from ingressctl.sources.knative.service.source import PERMISSIONS
 
-_RESOURCE = Resource(*KNATIVE_SERVICE, "services", ("v1",))
+
+def _reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Manage the Service's children in place of Knative, or else only route to its revisions."""
+    if "serving" in reads.settings.write:
+        return service_reconcile.reconcile(obj, reads=reads, now=now)
+    return reconcile.reconcile(obj, reads=reads, now=now)
+
 
 SERVICE = Source(
-    resource=_RESOURCE,
-    reconcile=reconcile.reconcile,
-    permissions=(permissions.allow_read(_RESOURCE, permissions.KNATIVE),),
+    resource=KSERVICE,
+    reconcile=_reconcile,
+    permissions=(permissions.allow_read(KSERVICE, permissions.KNATIVE), *PERMISSIONS),
     short_names=("ksvc", "kservice"),
     simulated_admission=dict.fromkeys(admission.KINDS, admission.admit),
     checks=(checks.check, admission.check_config_maps, resolution_checks.check),

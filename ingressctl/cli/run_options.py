@@ -1,0 +1,180 @@
+"""The ``run`` flags for the controller's scope and process."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated
+
+import typer
+
+from ingressctl.cli import ingress_classes, label_selector, options
+
+
+@dataclass(frozen=True, slots=True)
+class ScopeFlags:
+    """Flags that select the objects that the controller watches."""
+
+    controllers: Annotated[
+        str,
+        typer.Option(
+            "--controllers",
+            metavar="KIND,-KIND",
+            help="Kinds to reconcile; prefix a kind with - to exclude it [default: all].",
+        ),
+    ] = ""
+    namespace: Annotated[
+        list[str],
+        typer.Option(
+            "-n", "--namespace", metavar="NAMESPACE", help="Watch only this namespace (repeatable)."
+        ),
+    ] = field(default_factory=list)
+    selector: label_selector.SelectorFlag = ""
+    providers: Annotated[
+        str,
+        typer.Option(
+            "--providers",
+            metavar="NAME,...",
+            help="Providers whose objects are watched; --provider selects the one that writes "
+            "[default: istio, ingress and gateway_api, plus the value of --provider].",
+        ),
+    ] = ""
+    knative: Annotated[
+        bool,
+        typer.Option("--knative/--no-knative", help="Watch Knative objects."),
+    ] = True
+    knative_ingress_class: ingress_classes.IngressClassFlag = field(default_factory=list)
+    cluster_scoped: Annotated[
+        bool,
+        typer.Option(
+            "--cluster-scoped/--no-cluster-scoped",
+            help="Read cluster-scoped kinds even when --namespace is set.",
+        ),
+    ] = True
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessFlags:
+    """Flags for leader election, timing, ports and logging."""
+
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Log the writes without performing them.")
+    ] = False
+    dev: Annotated[
+        bool,
+        typer.Option(
+            "--dev",
+            help="Development mode: text debug logs; no leader election, health or metrics port.",
+        ),
+    ] = False
+    leader_elect: Annotated[
+        bool,
+        typer.Option(
+            "--leader-elect/--no-leader-elect", help="Elect one replica to perform writes."
+        ),
+    ] = True
+    lease_namespace: Annotated[
+        str,
+        typer.Option(
+            "--lease-namespace",
+            metavar="NAMESPACE",
+            help="Namespace of the leader Lease [default: the pod's own namespace].",
+        ),
+    ] = ""
+    settle_seconds: Annotated[
+        float,
+        typer.Option(
+            "--settle-seconds",
+            metavar="SECONDS",
+            min=0.0,
+            help="Seconds to wait for a route change to reach the gateway before reporting Ready "
+            "or deleting old backends.",
+        ),
+    ] = 5.0
+    probe_gateway: Annotated[
+        list[str],
+        typer.Option(
+            "--probe-gateway",
+            metavar="NAMESPACE/NAME[=HOST:PORT]",
+            help="Probe this gateway and report a new route Ready once it serves the host "
+            "(repeatable) [default address: from the Gateway's status].",
+        ),
+    ] = field(default_factory=list)
+    mass_change_guard: Annotated[
+        bool,
+        typer.Option(
+            "--mass-change-guard/--no-mass-change-guard",
+            help="Require approval before a configuration change, flag change or upgrade removes "
+            "served hosts from many services.",
+        ),
+    ] = True
+    mass_change_percent: Annotated[
+        int,
+        typer.Option(
+            "--mass-change-percent",
+            metavar="PERCENT",
+            min=0,
+            max=100,
+            help="Hold a change that removes hosts from more than this share of services.",
+        ),
+    ] = 20
+    mass_change_min_services: Annotated[
+        int,
+        typer.Option(
+            "--mass-change-min-services",
+            metavar="N",
+            min=1,
+            help="Never hold a change that removes hosts from fewer services than this.",
+        ),
+    ] = 5
+    resync_seconds: Annotated[
+        float,
+        typer.Option(
+            "--resync-seconds",
+            metavar="SECONDS",
+            min=0.0,
+            help="Seconds between full resyncs; 0 disables them. SIGHUP triggers one.",
+        ),
+    ] = 36000.0
+    workers: Annotated[
+        int,
+        typer.Option("--workers", metavar="N", min=1, max=1024, help="Concurrent reconciles."),
+    ] = 32
+    health_port: Annotated[
+        int,
+        typer.Option(
+            "--health-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port for /healthz and /readyz; 0 disables it.",
+        ),
+    ] = 8081
+    metrics_port: Annotated[
+        int,
+        typer.Option(
+            "--metrics-port",
+            metavar="PORT",
+            min=0,
+            max=65535,
+            help="Port for /metrics; 0 disables it.",
+        ),
+    ] = 9090
+    watch_silence_seconds: Annotated[
+        float,
+        typer.Option(
+            "--watch-silence-seconds",
+            metavar="SECONDS",
+            min=1.0,
+            help="Restart a watch that receives no data for this many seconds.",
+        ),
+    ] = 90.0
+    log_format: options.LogFormat = "json"
+    log_level: options.LogLevel = "info"
+    prometheus_url: Annotated[
+        str,
+        typer.Option(
+            "--prometheus-url",
+            metavar="URL",
+            help="Prometheus server that evaluates the gates of progressive rollouts.",
+        ),
+    ] = ""

@@ -1,0 +1,36 @@
+"""Recognize Knative Serving's own controller and autoscalers by the Leases that they hold."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime, timedelta
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Finding
+
+LEASES = Resource("coordination.k8s.io", "Lease", "leases", ("v1",))
+
+_RECONCILER_PACKAGE = ".knative.dev.serving.pkg.reconciler."
+"""A reconciler's Lease is named after its Go type. Those of the network adapters differ."""
+_AUTOSCALER_PREFIX = "autoscaler-bucket-"
+
+
+def find_conflict(leases: Iterable[Raw], now: datetime) -> Finding | None:
+    """Return a finding if a process of Knative Serving holds one of these Leases."""
+    held = list(_select_held(leases, now))
+    if not held:
+        return None
+    ref = min(map(ref_of, held))
+    pods = sorted({str(lease["spec"]["holderIdentity"]).partition("_")[0] for lease in held})
+    return Finding.of("IC1980", ref, pods=", ".join(pods), namespace=ref.namespace)
+
+
+def _select_held(leases: Iterable[Raw], now: datetime) -> Iterator[Raw]:
+    for lease in leases:
+        name, spec = ref_of(lease).name, lease.get("spec") or {}
+        is_serving = _RECONCILER_PACKAGE in name or name.startswith(_AUTOSCALER_PREFIX)
+        if is_serving and spec.get("holderIdentity") and spec.get("renewTime"):
+            duration = timedelta(seconds=spec.get("leaseDurationSeconds") or 0)
+            if now < datetime.fromisoformat(spec["renewTime"]) + duration:
+                yield lease

@@ -9,6 +9,7 @@ from typing import Any, Literal
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.autoscaling.runtime import ScalingRequest
 from ingressctl.core.model import Route
 from ingressctl.core.probes import ProbeRequest
 from ingressctl.core.settings import Part
@@ -194,6 +195,8 @@ class Outcome(Value, frozen=True):
     route_kinds: tuple[Kind, ...] = ()
     """The kinds of owned objects that are pruned if they are missing from `objects`."""
     probes: tuple[ProbeRequest, ...] = ()
+    scaling: ScalingRequest | None = None
+    """The revision for the running autoscaler to measure."""
     patches: tuple[Patch, ...] = ()
     shared: SharedChanges = SharedChanges()
     finalizers: Finalizers = Finalizers()

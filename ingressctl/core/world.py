@@ -17,6 +17,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
 
 if TYPE_CHECKING:
+    from ingressctl.core.autoscaling.runtime import AutoscalerView
     from ingressctl.core.ports import Provider
 
 
@@ -58,7 +59,16 @@ class World:
     lookups they depend on (see `Reads.derived`).
     """
 
-    __slots__ = ("_claims", "_index", "_objects", "derivations", "get", "memo", "probes")
+    __slots__ = (
+        "_claims",
+        "_index",
+        "_objects",
+        "autoscaler",
+        "derivations",
+        "get",
+        "memo",
+        "probes",
+    )
 
     def __init__(self, objects: Mapping[Ref, Raw], index: ObjectIndex | None = None) -> None:
         self._objects = objects
@@ -69,6 +79,8 @@ class World:
         self.derivations: Derivations = {}
         self.probes: ProbeLog | None = None
         """The controller's probe results, or None in a snapshot that is only simulated."""
+        self.autoscaler: AutoscalerView | None = None
+        """The controller's running autoscaler, if it has one."""
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
 
     @classmethod

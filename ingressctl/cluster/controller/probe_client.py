@@ -20,15 +20,16 @@ from ingressctl.core.probes import ProbeRequest, ProbeResult
 
 TIMEOUT_SECONDS = 2.0
 
-_HEADERS = (
-    ("User-Agent", "Knative-Ingress-Probe"),
-    ("K-Network-Probe", "probe"),
-    (HASH_HEADER, HASH_OVERRIDE),
-    ("Connection", "close"),
-)
+_PROBE_HEADER = "K-Network-Probe"
+_GATEWAY_HEADERS = {
+    "User-Agent": "Knative-Ingress-Probe",
+    _PROBE_HEADER: "probe",
+    HASH_HEADER: HASH_OVERRIDE,
+}
 _PROXY_LOCAL = b"\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00"
 """The PROXY protocol v2 header of a connection that is not relayed for a client."""
 
+_END_OF_HEADERS = b"\r\n\r\n"
 _STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
 _HASH = re.compile(rb"\r\n%s:[ \t]*(\S*)" % HASH_HEADER.encode(), re.IGNORECASE)
 _HTTPS_REDIRECT = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
@@ -39,7 +40,7 @@ async def send(request: ProbeRequest) -> ProbeResult:
     """Send the request on a new connection. Failures are results, never exceptions."""
     try:
         async with asyncio.timeout(TIMEOUT_SECONDS):
-            return judge(request, await _fetch_headers(request))
+            return judge(request, await _fetch_response(request))
     except TimeoutError:
         return ProbeResult(False, f"did not answer within {TIMEOUT_SECONDS:g} s")
     except ssl.SSLError:
@@ -52,7 +53,7 @@ async def send(request: ProbeRequest) -> ProbeResult:
 
 
 def judge(request: ProbeRequest, headers: bytes) -> ProbeResult:
-    """Judge a response's status line and headers. Raises ValueError if it is not HTTP.
+    """Judge the start of a response. Raises ValueError if it is not HTTP.
 
     A 200 without the hash passes: it comes from a backend that is not a Knative revision, such as
     the target of a DomainMapping, which can never report a version.
@@ -65,12 +66,16 @@ def judge(request: ProbeRequest, headers: bytes) -> ProbeResult:
         is_redirect = line[1].startswith(b"3") and _HTTPS_REDIRECT.search(headers)
         is_expected = request.accepts_redirect and is_redirect
         return _PASSED if is_expected else ProbeResult(False, f"answered {status}")
+    if request.component:
+        is_expected = headers.endswith(_END_OF_HEADERS + request.component.encode())
+        return _PASSED if is_expected else ProbeResult(False, f"is not the {request.component}")
     if echoed is None or echoed[1] == request.version.encode():
         return _PASSED
     return ProbeResult(False, "answered 200 from an earlier generation")
 
 
-async def _fetch_headers(request: ProbeRequest) -> bytes:
+async def _fetch_response(request: ProbeRequest) -> bytes:
+    """Return the headers, and as much of the body as a component's name would take."""
     reader, writer = await asyncio.open_connection(request.address, request.port)
     try:
         if request.proxy_protocol:
@@ -78,13 +83,15 @@ async def _fetch_headers(request: ProbeRequest) -> bytes:
         if request.scheme == "https":
             await writer.start_tls(_get_tls_context(), server_hostname=request.host)
         writer.write(_encode(request))
-        return await reader.readuntil(b"\r\n\r\n")
+        headers = await reader.readuntil(_END_OF_HEADERS)
+        return headers + await reader.readexactly(len(request.component))
     finally:
         writer.transport.abort()
 
 
 def _encode(request: ProbeRequest) -> bytes:
-    headers = {**dict(request.headers), "Host": request.host, **dict(_HEADERS)}
+    probe = {_PROBE_HEADER: request.component} if request.component else _GATEWAY_HEADERS
+    headers = {**dict(request.headers), "Host": request.host, **probe, "Connection": "close"}
     lines = (f"{name}: {value}\r\n" for name, value in headers.items())
     path = quote(request.path, safe="/%:@!$&'()*+,;=")
     return f"GET {path} HTTP/1.1\r\n{''.join(lines)}\r\n".encode()

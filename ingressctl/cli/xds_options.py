@@ -318,6 +318,7 @@ def _validate_ports(flags: XdsFlags) -> None:
 
 
 def parse_service(flag: str, text: str) -> str:
+    """Validate the NAMESPACE/NAME of a Service. Raises CommandError."""
     namespace, _, name = text.partition("/")
     if dns.label_fault(namespace) or dns.label_fault(name):
         raise CommandError.of(f"invalid {flag} value {text!r}", "use NAMESPACE/NAME")

@@ -6,6 +6,9 @@ ConfigMap does not replace the last valid one.
 
 from __future__ import annotations
 
+from functools import reduce
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import config_checks
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes, statuses
@@ -13,6 +16,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.permissions import SERVING
 from ingressctl.core.values import Value
 from ingressctl.plan import kinds
 from ingressctl.sources import registry
@@ -43,7 +47,7 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
         return FilterResult(None, unreadable=f"{error}; the object is ignored")
     ref = ref_of(obj)
     if is_transformed(ref):
-        return FilterResult(registry.CACHE_TRANSFORMS[ref[:2]](obj))
+        return FilterResult(_transform(obj, ref[:2], settings))
     if ref != get_config_map_ref(settings):
         return FilterResult(managed_fields.compact(obj))
     data = obj.get("data") or {}
@@ -59,9 +63,19 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
     )
 
 
+def _transform(obj: Raw, kind: Kind, settings: Settings) -> Raw | None:
+    """Return the union of what the sources keep of an object."""
+    sources = (
+        one for one in registry.SOURCES if one.feature != SERVING or SERVING in settings.write
+    )
+    transforms = filter(None, (source.cache_transforms.get(kind) for source in sources))
+    parts = [part for transform in transforms if (part := transform(obj))]
+    return reduce(apply_merge_patch, parts) if parts else None
+
+
 def is_transformed(ref: Ref) -> bool:
     """Return whether a source reduces objects of this kind before they are cached."""
-    return ref[:2] in registry.CACHE_TRANSFORMS
+    return ref[:2] in registry.TRANSFORMED_KINDS
 
 
 def get_config_map_ref(settings: Settings) -> Ref:

@@ -14,12 +14,16 @@ from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
 from ingressctl.sources.knative.configuration import source as configuration
 from ingressctl.sources.knative.ingress import source as kingress
+from ingressctl.sources.knative.metric import source as metric
+from ingressctl.sources.knative.pod_autoscaler import source as pod_autoscaler
 from ingressctl.sources.kserve import source as kserve
 from ingressctl.sources.pod_addressability import source as pod_addressability
 
 SERVING: tuple[Source, ...] = (
     knative.SERVICE,
     configuration.CONFIGURATION,
+    pod_autoscaler.POD_AUTOSCALER,
+    metric.METRIC,
     pod_addressability.SERVERLESS_SERVICE,
 )
 """The sources that replace Knative Serving. Some also have a job beside Knative."""
@@ -50,9 +54,7 @@ ADMISSION = {
     for kind, admit in (*source.admission.items(), *source.simulated_admission.items())
 }
 POD_MUTATORS = tuple(source.pod_mutator for source in SOURCES if source.pod_mutator)
-CACHE_TRANSFORMS = {
-    kind: transform for source in SOURCES for kind, transform in source.cache_transforms.items()
-}
+TRANSFORMED_KINDS = frozenset(kind for source in SOURCES for kind in source.cache_transforms)
 SERVING_KINDS = frozenset(source.resource.identity for source in SERVING)
 UNSUPPORTED = tuple(item for source in SOURCES for item in source.unsupported)
 CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks))

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
+from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
@@ -150,6 +151,14 @@ class Controller:
         self._gate = ServingGate(
             self.cache, recorder, metrics, now=client.now, on_change=self._requeue_serving
         )
+        self._autoscaler: AutoscalerRuntime | None = None
+        if "serving" in settings.write:
+            self._autoscaler = self.cache.store.autoscaler = AutoscalerRuntime(
+                self.cache.store,
+                settings,
+                requeue=lambda ref: self.queue.add(ref, Priority.EDIT),
+                registry=metrics.registry,
+            )
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
@@ -167,8 +176,9 @@ class Controller:
         try:
             async with asyncio.TaskGroup() as group:
                 group.create_task(self._guard.run())
-                if "serving" in self.cache.settings.write:
+                if self._autoscaler is not None:
                     group.create_task(self._gate.run())
+                    group.create_task(self._autoscaler.run())
                 for _ in range(self._options.workers):
                     group.create_task(self._run_worker())
                 group.create_task(
@@ -210,6 +220,8 @@ class Controller:
         """Abort all in-flight writes, because another replica may become the leader."""
         self._writer.abort_writes()
         self._rollouts.cancel_checks()
+        if self._autoscaler is not None:
+            self._autoscaler.reset()
 
     async def close(self, seconds: float) -> None:
         """Reject new writes and wait up to `seconds` for in-flight ones."""
@@ -292,6 +304,8 @@ class Controller:
             plan = plan.without_status()
         leading, dry_run = self._may_write(), self._options.dry_run
         self._reporter.log_plan(ref, plan, dry_run=dry_run, leading=leading)
+        if self._autoscaler is not None:
+            self._autoscaler.watch(obj, result.outcome.scaling if leading and not dry_run else None)
         write_result = WriteResult()
         if leading and not (dry_run or plan.is_empty):
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
@@ -418,6 +432,8 @@ class Controller:
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)
+        if self._autoscaler is not None:
+            self._autoscaler.forget(ref)
 
     def _is_serving(self, ref: Ref) -> bool:
         return source_registry.is_serving(ref[:2], self.cache.settings)

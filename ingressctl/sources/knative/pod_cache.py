@@ -1,0 +1,35 @@
+"""Reduce a revision's pods to what Serving's reconcilers read, before they are cached."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, labels_of
+
+LABEL = keys.REVISION
+
+_METADATA = ("name", "namespace", "uid", "resourceVersion", "labels", "deletionTimestamp")
+_STATUS = ("phase", "podIP", "startTime", "conditions")
+_CONTAINER_STATUS = ("name", "state", "lastState")
+
+
+def trim_pod(pod: Raw) -> Raw | None:
+    """Keep a pod's labels, address and health. Pods of other workloads are not cached."""
+    if LABEL not in labels_of(pod):
+        return None
+    status = pod.get("status") or {}
+    containers = [
+        _select(item, _CONTAINER_STATUS) for item in status.get("containerStatuses") or ()
+    ]
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": _select(pod["metadata"], _METADATA),
+        "status": {**_select(status, _STATUS), "containerStatuses": containers},
+    }
+
+
+def _select(fields: Raw, names: Iterable[str]) -> dict[str, Any]:
+    return {name: fields[name] for name in names if name in fields}

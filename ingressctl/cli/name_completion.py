@@ -34,7 +34,9 @@ def complete_objects(ctx: typer.Context, incomplete: str) -> list[str]:
 
 
 def complete_services(ctx: typer.Context, incomplete: str) -> list[str]:
-    """Complete the name of an InferenceService."""
+    """Complete the name of an InferenceService, or KIND/NAME."""
+    if "/" in incomplete:
+        return complete_objects(ctx, incomplete)
     return [word.removeprefix("isvc/") for word in complete_objects(ctx, f"isvc/{incomplete}")]
 
 

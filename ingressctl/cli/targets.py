@@ -17,6 +17,14 @@ from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
 
 
+class NotFoundError(CommandError):
+    """No object has the name. `has_candidates` means that the snapshot has others of its kind."""
+
+    def __init__(self, cause: CommandError, *, has_candidates: bool) -> None:
+        super().__init__(cause.problems)
+        self.has_candidates = has_candidates
+
+
 def split(text: str) -> tuple[tuple[Resource, ...], str]:
     """Parse KIND/NAME into candidate resources and a name. Raises CommandError."""
     word, slash, name = text.partition("/")
@@ -83,7 +91,8 @@ def find_object(text: str, context: CommandContext, world: World, *, namespace: 
     if len(found) > 1:
         raise _build_ambiguous_error(text, found)
     if not found:
-        raise _build_not_found_error(kinds, name, lookup_namespace, context, world)
+        error = _build_not_found_error(kinds, name, lookup_namespace, context, world)
+        raise NotFoundError(error, has_candidates=any(world.holds(one.identity) for one in kinds))
     return found[0]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, annotations_of, owner_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
@@ -52,7 +53,8 @@ def prepare(target: Target, request: Request, printer: Printer) -> Edit:
 
 
 def _get_weights(obj: Raw) -> dict[str, int]:
-    canaries = InferenceService(obj).canaries
+    """Return the weights of an InferenceService's canaries. Other kinds check their own."""
+    canaries = InferenceService(obj).canaries if ref_of(obj)[:2] == inferenceservices.KIND else ()
     return {item.predictor.name or "": item.trafficPercent for item in canaries}
 
 
@@ -85,7 +87,9 @@ def _compute(obj: Raw, target: Target, request: Request) -> Edit:
     reads = Reads(context.overlay.world, context.settings, providers=context.providers)
     edit_canaries = registry.BY_KIND[target.ref[:2]].edit_canaries
     assert edit_canaries is not None
-    request = replace(request, live_weights=_read_live_weights(target))
+    before = next((item.before for item in context.overlay.inputs if item.ref == target.ref), None)
+    deployed = before if before and overlay.is_live(before) else None
+    request = replace(request, live_weights=_read_live_weights(target), deployed=deployed)
     try:
         return edit_canaries(obj, request, stored=target.obj, reads=reads)
     except CanaryError as error:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.cli.canary import validation
 from ingressctl.cli.canary.metrics import Observation
@@ -67,7 +68,7 @@ def _explain_split(description: Description) -> Iterator[str]:
         for split in description.splits
         if [(share.variant, share.desired) for share in split.shares] == [("latest", 100)]
     }
-    if not unsplit or description.rollout:
+    if not unsplit or description.rollout or description.ref[:2] != INFERENCE_SERVICE:
         return
     service = InferenceService(description.obj)
     for name, spec in service.components:

@@ -1,4 +1,4 @@
-"""Save an edited InferenceService to its file or to the cluster."""
+"""Save an edited service to its file or to the cluster."""
 
 from __future__ import annotations
 

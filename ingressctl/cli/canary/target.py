@@ -1,4 +1,4 @@
-"""Load and describe the InferenceService that `ingressctl canary` works on."""
+"""Load and describe the service that `ingressctl canary` works on."""
 
 from __future__ import annotations
 
@@ -6,16 +6,20 @@ from dataclasses import dataclass, replace
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.schemas import shapes
 from ingressctl.cli import diagnostics, options, targets
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import findings
+from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.table import Table
 from ingressctl.core.world import World
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing import effective_state
+from ingressctl.sources import registry
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +33,11 @@ class Target:
     def ref(self) -> Ref:
         """The service's identity."""
         return ref_of(self.obj)
+
+    @property
+    def is_inference_service(self) -> bool:
+        """Whether KServe's canary fields and annotations apply."""
+        return self.ref[:2] == inferenceservices.KIND
 
     def reconcile(self, printer: Printer) -> Description:
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""
@@ -49,7 +58,7 @@ class Target:
         """Omit the tag `prev` if only the simulation has rolled out a revision."""
         components = (self.obj.get("status") or {}).get("components")
         variants = {share.variant for split in description.splits for share in split.shares}
-        if components or "prev" in variants:
+        if components or "prev" in variants or not self.is_inference_service:
             return description
         tags = tuple(item for item in description.tags if item.tag != "prev")
         return replace(description, tags=tags)
@@ -71,13 +80,40 @@ class Target:
 
 
 def find(name: str, context: CommandContext, namespace: str) -> Target:
-    """Find the service named ``NAME`` or ``isvc/NAME``. Raises CommandError."""
-    text = name if "/" in name else f"isvc/{name}"
-    obj = targets.find_object(text, context, context.overlay.world, namespace=namespace)
-    if ref_of(obj)[:2] != inferenceservices.KIND:
-        raise CommandError.of(f"{ref_of(obj)} cannot have canaries", "name an InferenceService")
+    """Find the service named ``NAME`` or ``KIND/NAME``. Raises CommandError."""
+    obj = _find_object(name, context, namespace)
+    source = registry.find_source(obj)
+    if source is None or source.edit_canaries is None:
+        raise CommandError.of(
+            f"{ref_of(obj)} cannot have canaries", "name an InferenceService or a Knative Service"
+        )
+    target = Target(obj, context)
     try:
-        inferenceservices.InferenceService(obj)
+        if target.is_inference_service:
+            inferenceservices.InferenceService(obj)
+        elif error := shapes.find_type_error(obj):
+            raise error
     except inferenceservices.FieldTypeError as error:
         raise CommandError.of(str(error), "correct the field's type") from None
-    return Target(obj, context)
+    return target
+
+
+def with_revisions(target: Target, base: options.BaselineFlags, printer: Printer) -> Target:
+    """Add the Revisions of a Knative Service's namespace in a cluster. Raises CommandError."""
+    missing = () if target.is_inference_service else (REVISION,)
+    context = command_context.add_cluster_objects(
+        target.context, missing, target.ref.namespace, base, printer
+    )
+    return replace(target, context=context)
+
+
+def _find_object(name: str, context: CommandContext, namespace: str) -> Raw:
+    """Look up a bare name in the first kind with canaries that has it. Raises CommandError."""
+    kinds = [source.short_names[0] for source in registry.SOURCES if source.edit_canaries]
+    errors = []
+    for text in (name,) if "/" in name else (f"{kind}/{name}" for kind in kinds):
+        try:
+            return targets.find_object(text, context, context.overlay.world, namespace=namespace)
+        except targets.NotFoundError as error:
+            errors.append(error)
+    raise next((error for error in errors if error.has_candidates), errors[0])

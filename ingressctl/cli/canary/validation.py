@@ -42,6 +42,8 @@ def predict(obj: Raw, target: Target) -> Prediction:
     review = admission_review.review(obj, old=old, world=world, settings=settings)
     if review.rejections:
         return Prediction(tuple(map(_to_problem, review.rejections)))
+    if not target.is_inference_service:
+        return Prediction(())
     reconcile = engine.SOURCES[target.ref[:2]]
     result = engine.reconcile_one(
         review.stored, reconcile, world, settings, now=context.now, providers=context.providers

@@ -1,4 +1,4 @@
-"""``ingressctl canary``: show and change the traffic split of an InferenceService."""
+"""``ingressctl canary``: show and change the traffic split of a service."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def command(
         str,
         typer.Argument(
             metavar="NAME",
-            help="An InferenceService.",
+            help="An InferenceService or a Knative Service, also as isvc/NAME or ksvc/NAME.",
             autocompletion=name_completion.complete_services,
         ),
     ],
@@ -71,11 +71,12 @@ def command(
     base: options.BaselineFlags,
     output_flags: options.OutputFlags,
 ) -> None:
-    """Show or change the traffic split of an InferenceService.
+    """Show or change the traffic split of an InferenceService or a Knative Service.
 
     status shows the desired, configured and observed share of each variant. set changes weights,
     promote makes a canary the stable version, and abort sets canaries to 0%. tags prints a request
-    for each tag. In Knative mode, the variants are named latest and prev.
+    for each tag. In Knative mode, the variants are named latest and prev. Those of a Knative
+    Service are also named by tag or revision.
 
     Changes go to the cluster. With -f, the file is edited in place instead, and the cluster is read
     only with --against cluster. An invalid change exits with 2 and changes nothing.
@@ -86,6 +87,7 @@ def command(
       ingressctl canary model set blue=20 --dry-run     # needs a kubeconfig
       ingressctl canary model set latest=10 prev=rest   # needs a kubeconfig
       ingressctl canary model promote blue              # needs a kubeconfig
+      ingressctl canary ksvc/hello set latest=10        # needs a kubeconfig
       ingressctl canary model abort                     # needs a kubeconfig
     """
     has_files = bool(input_flags.filename or input_flags.kustomize)
@@ -102,8 +104,10 @@ def command(
             need_files=False,
             whole=True,
             with_descendants=action == "status",
+            reconciles_base=dry_run,
         )
-        return target.find(name, context, input_flags.namespace)
+        found = target.find(name, context, input_flags.namespace)
+        return found if action == "status" else target.with_revisions(found, baseline, printer)
 
     with diagnostics.handle_errors(output_flags) as printer:
         _check_usage(action, arguments, input_flags, watch=watch)
@@ -180,6 +184,8 @@ def _print_tags(service: Target, output_format: str, printer: Printer) -> None:
         printer.print_objects([value], output_format)
     elif tags:
         printer.print_lines(tag_routes.format_lines(tags))
+    elif not service.is_inference_service:
+        printer.info(f"{service.ref} has no tags; they need a tag in spec.traffic")
     else:
         printer.info(
             f'{service.ref} has no tags; they need the annotation {TAG_ANNOTATION}: "true" '

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 
-from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import diagnostics, exit_status, name_completion, options, targets
 from ingressctl.cli.exit_status import CommandError, Problem
@@ -19,6 +18,9 @@ from ingressctl.plan import kind_names
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing import effective_state
+from ingressctl.sources import registry
+
+_ROLLOUT_KINDS = tuple(kind for kind, source in registry.BY_KIND.items() if source.edit_canaries)
 
 
 @options.command
@@ -52,8 +54,8 @@ def command(
     your action: an admission rejection, a missing CRD, an invalid ConfigMap, a name or host
     conflict, or an exceeded progress deadline. Files are checked only once.
 
-    --for rollout waits until an InferenceService's routes have the desired weights and its rollout
-    plan, if any, has succeeded. A rollback is a terminal failure.
+    --for rollout waits until the routes of an InferenceService or a Knative Service have the
+    desired weights and its rollout plan, if any, has succeeded. A rollback is a terminal failure.
 
     Exits with 0 when the condition is met, with 3 on a timeout or terminal failure, and with 2 if
     the object is not found or an input object is rejected.
@@ -134,8 +136,10 @@ class _Waiter:
             self._target, context, self._state.world, namespace=self._namespace
         )
         self._ref = ref_of(obj)
-        if self._condition.is_rollout and self._ref[:2] != inferenceservices.KIND:
-            raise CommandError.of(f"{self._ref} has no rollout", "name an InferenceService")
+        if self._condition.is_rollout and self._ref[:2] not in _ROLLOUT_KINDS:
+            raise CommandError.of(
+                f"{self._ref} has no rollout", "name an InferenceService or a Knative Service"
+            )
         self._evaluate(obj, self._state.world)
         return failed
 

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from itertools import groupby
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
-from ingressctl.api.refs import Ref, annotations_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core.model import Group, Route, Rule, Split
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.world import Reads
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
@@ -62,12 +63,18 @@ class TagRoute:
 def find(
     simulation: Simulation, reads: Reads, *, now: datetime, only: Container[Ref] | None = None
 ) -> tuple[TagRoute, ...]:
-    """Return the tags of the reconciled objects. `reads` provides their Knative Services."""
+    """Return the tags of the reconciled objects. `reads` provides their Knative Services.
+
+    A Knative Service is listed by itself only if `only` names it.
+    """
+    steps = {step.ref: step for step in simulation.steps if step.ref[:2] not in engine.SECOND_HOPS}
+    standalone = (ref_of(obj) for kind in engine.SECOND_HOPS for obj in reads.world.list(kind))
+    refs = steps if only is None else (ref for ref in (*steps, *standalone) if ref in only)
     return tuple(
         tag
-        for result in simulation.steps
-        if (only is None or result.ref in only) and _may_have_tags(result.ref, reads)
-        for tag in _list_tags(result, simulation, reads, now)
+        for ref in refs
+        if _may_have_tags(ref, reads)
+        for tag in _list_tags(ref, steps.get(ref), simulation, reads, now)
     )
 
 
@@ -79,35 +86,34 @@ def find_in_snapshot(refs: Iterable[Ref], reads: Reads, *, now: datetime) -> tup
     simulation = engine.run(
         reads.world, reads.settings, now=now, providers=reads.providers, only=only, passes=1
     )
-    return find(simulation, reads, now=now)
+    return find(simulation, reads, now=now, only=only)
 
 
 def _may_have_tags(ref: Ref, reads: Reads) -> bool:
     obj = reads.world.get(ref) or {}
     components = (obj.get("status") or {}).get("components") or {}
+    holders = (get_spec(obj),) if ref[:2] in engine.SECOND_HOPS else components.values()
     return TAG_ANNOTATION in annotations_of(obj) or any(
-        target.get("tag") for item in components.values() for target in item.get("traffic") or ()
+        target.get("tag") for item in holders for target in item.get("traffic") or ()
     )
 
 
 def _list_tags(
-    result: ReconcileResult, simulation: Simulation, reads: Reads, now: datetime
+    ref: Ref, result: ReconcileResult | None, simulation: Simulation, reads: Reads, now: datetime
 ) -> Iterator[TagRoute]:
-    obj = simulation.world.get(result.ref)
-    if obj is None or result.emission.failure:
+    obj = simulation.world.get(ref)
+    if obj is None or (result and result.emission.failure):
         return
-    routes = list(result.outcome.routes)
-    for child in reads.world.owned(owner_of(obj)):
-        if reconcile := engine.SECOND_HOPS.get(ref_of(child)[:2]):
-            routes += reconcile(child, reads=reads, now=now).routes
-    url = urlsplit(str((result.outcome.status or {}).get("url") or ""))
-    get_sample = registry.BY_KIND[result.ref[:2]].get_sample_request
+    routes = [*(result.outcome.routes if result else ()), *_list_second_hops(obj, reads, now)]
+    status = result.outcome.status if result else obj.get("status")
+    url = urlsplit(str((status or {}).get("url") or ""))
+    get_sample = registry.BY_KIND[ref[:2]].get_sample_request
     for (tag, header, source), (group, rule) in sorted(_select_rules(routes, url.netloc).items()):
         path, method = get_sample(obj, simulation) if get_sample else ("/", "")
         host = min(group.hosts, key=lambda item: (item.name != url.netloc, item.reach == "local"))
         is_local = host.reach == "local"
         yield TagRoute(
-            service=result.ref,
+            service=ref,
             source=source,
             tag=tag,
             host=host.name,
@@ -118,6 +124,15 @@ def _list_tags(
             path=(url.path.rstrip("/") if host.name == url.netloc else "") + path,
             grpc_method=method,
         )
+
+
+def _list_second_hops(obj: Raw, reads: Reads, now: datetime) -> Iterator[Route]:
+    """Yield the routes of the object and its children that are Knative Services."""
+    settings = replace(reads.settings, write=reads.settings.write - {"serving"})
+    reads = Reads(reads.world, settings, providers=reads.providers)
+    for item in (obj, *reads.world.owned(owner_of(obj))):
+        if reconcile := engine.SECOND_HOPS.get(ref_of(item)[:2]):
+            yield from reconcile(item, reads=reads, now=now).routes
 
 
 def _select_rules(

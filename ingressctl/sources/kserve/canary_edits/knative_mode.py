@@ -7,9 +7,10 @@ from collections.abc import Sequence
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.core import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve.canary_edits import overrides, weights
+from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import (
     FULL,
     LATEST,
@@ -33,7 +34,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reads: Reads) -
     if request.action == "set":
         return _set(obj, service, request, active or [request.component or "predictor"], reads)
     for word in request.words:
-        weights.resolve_name(word, (LATEST,))
+        canary_weights.resolve_name(word, (LATEST,))
     if not active:
         raise CanaryError(
             f"there is no canary: {_FIELD} is not set",
@@ -57,7 +58,7 @@ def _set(
         overrides.require_manual_weights(service, names)
     percent = dict(service.components)[names[0]].canaryTrafficPercent
     current = {LATEST: FULL if percent is None else percent}
-    changed = weights.resolve(request.words, current, PREVIOUS, request.command)
+    changed = canary_weights.resolve(request.words, current, PREVIOUS, request.command)
     edit = _with_percent(obj, names, (current | changed)[LATEST])
     if not overrides.is_planned(service, names):
         return edit

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.core import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
-from ingressctl.sources.kserve.canary_edits import overrides, weights
+from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.pods import strategic_merge
 
@@ -19,9 +20,11 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
         raise CanaryError("only the predictor has canaries in Standard mode", "omit --component")
     current = {item.predictor.name or "": item.trafficPercent for item in service.canaries}
     if request.action == "promote":
-        return _promote(obj, service, weights.resolve_name("".join(request.words), current))
+        return _promote(obj, service, canary_weights.resolve_name("".join(request.words), current))
     if request.action == "abort":
-        names = [weights.resolve_name(word, current) for word in request.words] or list(current)
+        names = [canary_weights.resolve_name(word, current) for word in request.words] or list(
+            current
+        )
         # Returning to the spec's weights must not raise another canary's share.
         capped = {
             name: live for name, live in request.live_weights.items() if live < current.get(name, 0)
@@ -31,7 +34,7 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
         return overrides.remove_external_weights(edit)
     if "stable" in current:
         raise CanaryError('a canary is named "stable", like the predictor', "rename the canary")
-    changed = weights.resolve(request.words, current, "stable", request.command)
+    changed = canary_weights.resolve(request.words, current, "stable", request.command)
     overrides.require_manual_weights(service, changed)
     return _set_weights(obj, current, changed)
 

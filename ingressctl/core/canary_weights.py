@@ -48,9 +48,14 @@ def resolve(
     return {name: fixed.get(name, 100 - total) for name in requested if name != stable}
 
 
+def split_words(words: Sequence[str]) -> list[str]:
+    """Return the weights in the arguments, each of which may be a comma-separated list."""
+    return [part.strip() for text in words for part in text.split(",")]
+
+
 def _parse(words: Sequence[str], canaries: Collection[str], stable: str) -> dict[str, int | None]:
     requested: dict[str, int | None] = {}
-    for word in (part.strip() for text in words for part in text.split(",")):
+    for word in split_words(words):
         target, equals, value = word.rpartition("=")
         if not equals and word in (REST, f"@{stable}") and len(words) > 1:
             target, value = stable, REST

@@ -1,0 +1,1 @@
+"""Compute the edits that `ingressctl canary` makes to a Knative Service."""

@@ -156,6 +156,15 @@ class SimulationFlags(ReconcileFlags):
             "CONFIGMAP.KEY.FIELD=VALUE (repeatable).",
         ),
     ] = field(default_factory=list)
+    knative_serving: Annotated[
+        bool | None,
+        typer.Option(
+            "--knative-serving/--no-knative-serving",
+            show_default=False,
+            help="Also reconcile Knative Serving's resources, as run --knative-serving does "
+            "[default: if the installed controller does, or the files hold only such resources].",
+        ),
+    ] = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,21 +11,40 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 
 from ingressctl.core.kinds import SECRET, Resource
+from ingressctl.core.serving import resources as serving
 from ingressctl.core.world import Kind
 from ingressctl.plan.kinds import RESOURCES
 from ingressctl.sources import registry
 
 KNATIVE, INTERNAL = "serving.knative.dev", "networking.internal.knative.dev"
 
-DESCENDANT_RESOURCES: tuple[Resource, ...] = (
-    Resource("", "Pod", "pods", ("v1",)),
-    Resource("apps", "ReplicaSet", "replicasets", ("v1",)),
-    Resource(KNATIVE, "Configuration", "configurations", ("v1",)),
-    Resource(KNATIVE, "Revision", "revisions", ("v1",)),
-    Resource(KNATIVE, "Route", "routes", ("v1",)),
+_SERVING_CHILDREN = (
+    serving.CONFIGURATION,
+    serving.REVISION,
+    serving.ROUTE,
+    serving.POD_AUTOSCALER,
+    serving.METRIC,
 )
+DESCENDANT_RESOURCES: tuple[Resource, ...] = (
+    serving.POD,
+    Resource("apps", "ReplicaSet", "replicasets", ("v1",)),
+    *_SERVING_CHILDREN,
+)
+DETAIL_KINDS = frozenset((serving.POD_AUTOSCALER.identity, serving.METRIC.identity))
+"""Descendants that only add detail to a description, so users need no permission for them."""
+SERVING_RESOURCES: tuple[Resource, ...] = (
+    *_SERVING_CHILDREN,
+    serving.CERTIFICATE,
+    serving.ENDPOINTS,
+    serving.ENDPOINT_SLICE,
+    serving.HPA,
+    serving.POD,
+)
+"""The further resources that a simulation of Knative Serving reads from a cluster."""
 
-ALL_RESOURCES: tuple[Resource, ...] = tuple(dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES)))
+ALL_RESOURCES: tuple[Resource, ...] = tuple(
+    dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES, *SERVING_RESOURCES))
+)
 BY_IDENTITY: Mapping[Kind, Resource] = {resource.identity: resource for resource in ALL_RESOURCES}
 
 SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {

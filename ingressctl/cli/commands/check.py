@@ -73,6 +73,7 @@ def command(
             printer,
             need_files=prune,
             whole=True,
+            reconciles_base=True,
         )
         if kinds.INFERENCE_SERVICE in context.forbidden:
             raise CommandError.of(

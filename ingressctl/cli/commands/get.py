@@ -20,6 +20,7 @@ from ingressctl.cli.output import printer_columns, table_format
 from ingressctl.cli.output.console import Printer, wrap_in_list
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.cli.output.progress import Progress
+from ingressctl.core.kinds import Resource
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan import kind_names, registry
 from ingressctl.plan.describe import route_rows, tag_routes
@@ -115,16 +116,17 @@ def command(
                 printer,
                 need_files=False,
                 whole=True,
-                with_descendants=any(
-                    item.identity in requested_kinds for item in kind_names.DESCENDANT_RESOURCES
-                ),
+            )
+            namespace = _select_namespace(input_flags, context, table.all_namespaces)
+            unlisted = _find_unlisted(requested_kinds, context)
+            context = command_context.add_cluster_objects(
+                context, unlisted, namespace, base, printer
             )
             progress.step = "Reconciling"
             state = effective_state.compute(
                 context.overlay, context.settings, now=context.now, providers=context.providers
             )
         failed = diagnostics.report_failures(state, context, printer)
-        namespace = _select_namespace(input_flags, context, table.all_namespaces)
         query = _Query(context, state, requested_kinds, object_name, selector, namespace)
         if object_name and not query.objects:
             raise _build_not_found_error(kind.partition("/")[0], object_name, namespace, context)
@@ -149,6 +151,13 @@ def _parse_arguments(word: str, name: str) -> tuple[tuple[Kind, ...], str]:
             "routes cannot be selected by name", "use a kind, such as httproutes or vs"
         )
     return (), ""
+
+
+def _find_unlisted(requested: tuple[Kind, ...], context: CommandContext) -> set[Resource]:
+    """Return the requested resources that are not read for routing."""
+    on_demand = (*kind_names.DESCENDANT_RESOURCES, *kind_names.SERVING_RESOURCES)
+    missing = set(requested) - context.settings.listed
+    return {resource for resource in on_demand if resource.identity in missing}
 
 
 def _build_not_found_error(

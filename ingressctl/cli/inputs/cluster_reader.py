@@ -8,6 +8,7 @@ from itertools import repeat
 from typing import TYPE_CHECKING
 
 from ingressctl.api.formats import durations
+from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options
@@ -15,6 +16,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.outcome import Origin
+from ingressctl.core.serving import resources as serving
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kind_names, kinds
@@ -87,22 +89,35 @@ def read(
     """
     from ingressctl.cluster.client import lister
 
-    queries = (*_build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
+    queries = (*build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
     result = list_objects(queries, base, namespace)
-    report_forbidden(result.refused, printer)
+    report_forbidden(result.refused, printer, are_required="serving" in settings.write)
     world = World.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
         world,
         result.namespace,
         result.absent,
-        forbidden=frozenset(
-            item.resource.identity for item in result.refused if not item.fallback_namespace
-        ),
+        forbidden=_list_forbidden(result),
         listed=frozenset(
             item.resource.identity for item in queries if item == lister.ListRequest(item.resource)
         )
         - {item.resource.identity for item in result.refused},
     )
+
+
+def extend(baseline: BaseSnapshot, result: ListResult, printer: Printer) -> BaseSnapshot:
+    """Add the result of further queries to a snapshot."""
+    objects = skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer)
+    return replace(
+        baseline,
+        world=baseline.world.overlay(objects),
+        absent=baseline.absent | result.absent,
+        forbidden=baseline.forbidden | _list_forbidden(result),
+    )
+
+
+def _list_forbidden(result: ListResult) -> frozenset[Kind]:
+    return frozenset(one.resource.identity for one in result.refused if not one.fallback_namespace)
 
 
 def list_objects(
@@ -124,7 +139,7 @@ def list_objects(
 
 def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
     """Mark the inputs that `read` does not list, such as Secrets. They may well exist."""
-    scopes = {query.resource.identity: query.namespaces for query in _build_queries(settings)}
+    scopes = {query.resource.identity: query.namespaces for query in build_queries(settings)}
     unread = frozenset(
         ref
         for ref in (item.ref for item in overlaid.inputs if item.before is None)
@@ -138,18 +153,23 @@ def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
     return replace(overlaid, unread=unread, notices=notices)
 
 
-def report_forbidden(denied: Iterable[AccessDenial], printer: Printer) -> None:
+def report_forbidden(
+    denied: Iterable[AccessDenial], printer: Printer, *, are_required: bool = False
+) -> None:
     """Report each missing permission and its effect.
 
-    An omitted kind can make the result wrong, so it is a warning that -q does not hide.
+    An omitted kind can make the result wrong, so it is a warning that -q does not hide. That is
+    not so for the kinds of optional features, unless `are_required` is set.
     """
     for item in denied:
+        if item.resource.identity in kind_names.DETAIL_KINDS and not are_required:
+            continue
         name = kind_names.format_plural(item.resource)
         where = f"in namespace {item.namespace}" if item.namespace else "in all namespaces"
         fallback = _describe_fallback(item)
         text = f"no permission to {item.verb} {name} {where} ({fallback}): {item.reason}"
         remedy = f"request {item.verb} permission on {name} {where}"
-        is_optional = item.resource.identity in registry.OPTIONAL
+        is_optional = item.resource.identity in registry.OPTIONAL and not are_required
         if item.fallback_namespace or item.verb == "watch" or is_optional:
             printer.print_notices([Diagnostic(text, remedy, Origin("cluster"))])
         else:
@@ -194,21 +214,25 @@ def parse_duration(text: str, flag: str = "--request-timeout") -> float | None:
         ) from None
 
 
-def _build_queries(settings: Settings) -> Iterator[ListRequest]:
+def build_queries(settings: Settings) -> Iterator[ListRequest]:
     """Yield the kinds to list, limiting ConfigMaps to the KServe and Knative namespaces."""
     from ingressctl.cluster.client.lister import ListRequest
 
     manages_workloads = "workloads" in settings.write
     skipped = SKIPPED_KINDS - WORKLOAD_KINDS if manages_workloads else SKIPPED_KINDS
-    for resource in (
-        *kinds.BY_IDENTITY.values(),
-        *(registry.UNSUPPORTED if manages_workloads else ()),
-    ):
-        if resource.kind in skipped:
-            continue
+    known = (*kinds.BY_IDENTITY.values(), *(registry.UNSUPPORTED if manages_workloads else ()))
+    resources = {one.identity: one for one in known if one.kind not in skipped}
+    for resource in kind_names.SERVING_RESOURCES:
+        if "serving" in settings.write:
+            resources[resource.identity] = resource
+        elif resource.kind != HPA:
+            resources.pop(resource.identity, None)
+    for resource in resources.values():
         if resource.identity == ("", "ConfigMap"):
             namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))
             yield ListRequest(resource, tuple(namespaces))
+        elif resource == serving.POD:
+            yield ListRequest(resource, label_selector=keys.REVISION)
         else:
             yield ListRequest(resource)
 

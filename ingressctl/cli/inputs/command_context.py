@@ -7,10 +7,9 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import get_args
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import options, plugins, suggestions, templates
@@ -20,6 +19,7 @@ from ingressctl.cli.inputs import (
     config_location,
     git_base,
     installation_reader,
+    knative_serving,
     manifest_files,
     tls_secrets,
 )
@@ -27,6 +27,7 @@ from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.differences import Compat, UnknownSwitchError
+from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Origin
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Assume, Part, Settings
@@ -77,135 +78,196 @@ def build(
     need_files: bool = True,
     whole: bool = False,
     with_descendants: bool = False,
+    reconciles_base: bool = False,
 ) -> CommandContext:
     """Load the inputs and the base snapshot. Raises CommandError.
 
     Set `whole` if the command covers the entire base, not only the inputs. `with_descendants` also
-    reads Pods, Revisions and similar kinds in the selected namespace.
+    reads Pods, Revisions and similar kinds in the selected namespace. `reconciles_base` means that
+    the command simulates a cluster's objects even if there are no inputs.
     """
     settings, providers = resolve_settings(
         reconcile_flags, provider_flags, assume=reconcile_flags.assume
     )
-    on_commit, pinned = base.against.startswith(git_base.PREFIX), reconcile_flags.config_namespace
-    sources, baseline = _load_both(
-        input_flags,
-        base,
-        settings,
-        printer,
-        pinned=pinned,
-        need_files=need_files,
-        with_descendants=with_descendants,
-    )
-    if baseline.is_empty and not (input_flags.filename or input_flags.kustomize):
-        raise _build_no_input_error(base)
-    on_cluster = not (baseline.is_directory or baseline.is_empty)
-    if on_cluster and not pinned and not config_location.has_config(sources.documents):
-        baseline, settings = installation_reader.use_controller_config(
-            baseline, settings, base, printer
+    if reconcile_flags.knative_serving:
+        settings = knative_serving.enable(settings)
+    loader = _Loader(input_flags, reconcile_flags, base, printer, settings, providers)
+    loader.read(need_files=need_files, with_descendants=with_descendants)
+    if reconcile_flags.knative_serving is None:
+        loader.detect_serving(reconciles_base=reconciles_base)
+    context = loader.build_context(whole=whole)
+    _report_context(context, reconcile_flags, provider_flags, printer)
+    return context
+
+
+@dataclass(slots=True)
+class _Loader:
+    """Reads the inputs and the base, refining `settings` with what they contain."""
+
+    input_flags: options.InputFlags
+    reconcile_flags: options.SimulationFlags
+    base: options.BaselineFlags
+    printer: Printer
+    settings: Settings
+    providers: Mapping[str, Provider]
+    now: datetime = field(default_factory=lambda: datetime.now(UTC))
+    sources: manifest_files.LoadedManifests = field(init=False)
+    baseline: BaseSnapshot = field(init=False)
+
+    @property
+    def on_commit(self) -> bool:
+        return self.base.against.startswith(git_base.PREFIX)
+
+    @property
+    def on_cluster(self) -> bool:
+        return not (self.baseline.is_directory or self.baseline.is_empty)
+
+    @property
+    def namespace(self) -> str:
+        return self.input_flags.namespace or self.baseline.namespace or "default"
+
+    def read(self, *, need_files: bool, with_descendants: bool) -> None:
+        """Load the input, and then the base, which depends on its paths and its ConfigMap."""
+        flags, printer = self.input_flags, self.printer
+        if self.on_commit:
+            _validate_input_flags(flags, need_files=True)
+            committed, self.sources = git_base.read(self.base.against, flags)
+        else:
+            committed, self.sources = None, read_inputs(flags, need_files=need_files)
+        self.sources.documents = config_location.default_namespace(
+            self.sources.documents, self.settings.config_namespace
         )
-    base_settings = config_location.select(
-        replace(settings, absent=baseline.absent, listed=baseline.listed),
-        baseline.world.list(CONFIG_MAPS),
-        flag=pinned,
-    )
-    settings = config_location.select(
-        base_settings, (item.obj for item in sources.documents), flag=pinned
-    )
-    documents = (
-        *sources.documents,
-        *build_overrides(reconcile_flags, baseline, sources.documents, settings),
-    )
-    namespace = input_flags.namespace or baseline.namespace or "default"
-    is_explicit = bool(input_flags.namespace)
-    if on_cluster:
-        inputs, _ = overlay.default_namespaces(
-            documents, namespace=namespace, is_explicit=is_explicit
+        settings = self._locate_input_config(self.settings)
+        if committed is not None:
+            self.baseline, _ = _build_file_base(committed, settings, printer, flags.namespace)
+        else:
+            self.baseline = load_base(
+                self.base,
+                settings,
+                printer,
+                namespace=flags.namespace,
+                with_descendants=with_descendants,
+            )
+        if self.baseline.is_empty and not (flags.filename or flags.kustomize):
+            raise _build_no_input_error(self.base)
+        has_config = config_location.has_config(self.sources.documents)
+        if self.on_cluster and not (self.reconcile_flags.config_namespace or has_config):
+            self.baseline, self.settings = installation_reader.use_controller_config(
+                self.baseline, self.settings, self.base, printer
+            )
+
+    def detect_serving(self, *, reconciles_base: bool) -> None:
+        if not self.on_cluster:
+            objects = (*self.baseline.world, *(item.obj for item in self.sources.documents))
+            self.settings = knative_serving.detect_in_files(objects, self.settings, self.printer)
+        elif reconciles_base or self.sources.documents or self.reconcile_flags.set:
+            self.baseline, self.settings = knative_serving.detect_in_cluster(
+                self.baseline, self.settings, self.base, self.printer, self.input_flags.namespace
+            )
+
+    def build_context(self, *, whole: bool) -> CommandContext:
+        base_settings = config_location.select(
+            replace(self.settings, absent=self.baseline.absent, listed=self.baseline.listed),
+            self.baseline.world.list(CONFIG_MAPS),
+            flag=self.reconcile_flags.config_namespace,
         )
-        objects = (item.obj for item in inputs)
-        baseline = tls_secrets.add_to_baseline(baseline, objects, base, settings, printer)
-        settings = replace(settings, listed=baseline.listed)
-    overlaid = overlay.build(
-        baseline.world, documents, namespace=namespace, is_explicit=is_explicit
-    )
-    now = datetime.now(UTC)
-    if on_commit:
-        overlaid = directory_base.deploy_base(
-            overlaid, base_settings, now=now, providers=providers, whole=True, is_complete=True
+        self.settings = self._locate_input_config(base_settings)
+        overlaid = self._complete_base(self._overlay_inputs(), base_settings, whole=whole)
+        self.printer.print_notices((*self.sources.notices, *overlaid.notices))
+        is_assumed = not self.reconcile_flags.assume
+        has_no_config = self.baseline.is_empty and not self.reconcile_flags.config_namespace
+        return CommandContext(
+            overlaid,
+            replace(self.settings, fresh=overlaid.fresh) if is_assumed else self.settings,
+            self.providers,
+            self.now,
+            self.sources.texts,
+            namespace=self.namespace,
+            on_cluster=self.on_cluster,
+            on_commit=self.on_commit,
+            forbidden=self.baseline.forbidden,
+            uses_defaults=has_no_config and _is_config_missing(overlaid, self.settings),
+            implied_namespaces=frozenset(
+                item.ref.namespace
+                for item in overlaid.inputs
+                if not self.input_flags.namespace and item.ref[:2] != CONFIG_MAPS
+            ),
         )
-    elif baseline.is_directory:
-        overlaid = add_base_routes(overlaid, settings, now, providers, whole=whole)
-    elif on_cluster:
-        overlaid = cluster_reader.mark_unread(overlaid, settings)
-    printer.print_notices((*sources.notices, *overlaid.notices))
-    # Offline, a missing ConfigMap is normal and shares one notice with the assumed readiness.
-    uses_defaults = (
-        baseline.is_empty
-        and not reconcile_flags.config_namespace
-        and _is_config_missing(overlaid, settings)
+
+    def _locate_input_config(self, settings: Settings) -> Settings:
+        objects = (item.obj for item in self.sources.documents)
+        return config_location.select(settings, objects, flag=self.reconcile_flags.config_namespace)
+
+    def _overlay_inputs(self) -> Overlay:
+        files = self.sources.documents
+        documents, notices = overlay.default_namespaces(
+            (*files, *build_overrides(self.reconcile_flags, self.baseline, files, self.settings)),
+            namespace=self.namespace,
+            is_explicit=bool(self.input_flags.namespace),
+        )
+        if self.on_cluster:
+            objects = (item.obj for item in documents)
+            self.baseline = tls_secrets.add_to_baseline(
+                self.baseline, objects, self.base, self.settings, self.printer
+            )
+            self.settings = replace(self.settings, listed=self.baseline.listed)
+        return overlay.merge(self.baseline.world, documents, notices)
+
+    def _complete_base(self, overlaid: Overlay, base_settings: Settings, *, whole: bool) -> Overlay:
+        """Add the objects that files would generate, or mark what a cluster was not asked for."""
+        now, providers = self.now, self.providers
+        if self.on_commit:
+            return directory_base.deploy_base(
+                overlaid, base_settings, now=now, providers=providers, whole=True, is_complete=True
+            )
+        if self.baseline.is_directory:
+            return add_base_routes(overlaid, self.settings, now, providers, whole=whole)
+        return cluster_reader.mark_unread(overlaid, self.settings) if self.on_cluster else overlaid
+
+
+def add_cluster_objects(
+    context: CommandContext,
+    resources: Iterable[Resource],
+    namespace: str,
+    base: options.BaselineFlags,
+    printer: Printer,
+) -> CommandContext:
+    """List more kinds in `namespace`, or in all if it is "". Raises CommandError."""
+    if not (context.on_cluster and (resources := tuple(resources))):
+        return context
+    from ingressctl.cluster.client.lister import ListRequest
+
+    queries = (ListRequest(item, (namespace,) if namespace else ()) for item in resources)
+    result = cluster_reader.list_objects(queries, base, context.namespace)
+    cluster_reader.report_forbidden(result.refused, printer, are_required=True)
+    known = BaseSnapshot(context.overlay.base, absent=context.settings.absent)
+    extended = cluster_reader.extend(known, result, printer)
+    return replace(
+        context,
+        overlay=replace(context.overlay, base=extended.world).with_inputs(context.overlay.inputs),
+        settings=replace(context.settings, absent=extended.absent),
+        forbidden=context.forbidden | extended.forbidden,
     )
-    if not uses_defaults:
-        is_forbidden = CONFIG_MAPS in baseline.forbidden
+
+
+def _report_context(
+    context: CommandContext,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    printer: Printer,
+) -> None:
+    """Print what the command assumes about configuration and readiness. Raises CommandError."""
+    overlaid, settings = context.overlay, context.settings
+    if not context.uses_defaults:
+        is_forbidden = CONFIG_MAPS in context.forbidden
         check_config_map(overlaid, settings, reconcile_flags, printer, is_forbidden=is_forbidden)
     report_unused_templates(overlaid, settings, provider_flags, printer)
-    if not reconcile_flags.assume:
-        settings = replace(settings, fresh=overlaid.fresh)
-    _report_assumptions(overlaid, settings, printer, uses_defaults=uses_defaults)
-    return CommandContext(
-        overlaid,
-        settings,
-        providers,
-        now,
-        sources.texts,
-        namespace=namespace,
-        on_cluster=on_cluster,
-        on_commit=on_commit,
-        forbidden=baseline.forbidden,
-        uses_defaults=uses_defaults,
-        implied_namespaces=frozenset(
-            item.ref.namespace
-            for item in overlaid.inputs
-            if not input_flags.namespace and item.ref[:2] != CONFIG_MAPS
-        ),
-    )
-
-
-def _report_assumptions(
-    overlaid: Overlay, settings: Settings, printer: Printer, *, uses_defaults: bool
-) -> None:
-    if uses_defaults:
+    # Offline, a missing ConfigMap is normal and shares one notice with the assumed readiness.
+    if context.uses_defaults:
         ready = " and ready workloads" if _list_services(settings.fresh) else ""
         printer.info(f"notice: no {CONFIG_MAP} in the input; assuming KServe's defaults{ready}")
     elif settings.fresh:
         report_assumed_ready(overlaid, printer)
-
-
-def _load_both(
-    input_flags: options.InputFlags,
-    base: options.BaselineFlags,
-    settings: Settings,
-    printer: Printer,
-    *,
-    pinned: str,
-    need_files: bool,
-    with_descendants: bool,
-) -> tuple[manifest_files.LoadedManifests, BaseSnapshot]:
-    """Load the input, and then the base, which depends on its paths and its ConfigMap."""
-    if base.against.startswith(git_base.PREFIX):
-        _validate_input_flags(input_flags, need_files=True)
-        committed, sources = git_base.read(base.against, input_flags)
-    else:
-        committed, sources = None, read_inputs(input_flags, need_files=need_files)
-    sources.documents = config_location.default_namespace(
-        sources.documents, settings.config_namespace
-    )
-    settings = config_location.select(
-        settings, (item.obj for item in sources.documents), flag=pinned
-    )
-    if committed is not None:
-        return sources, _build_file_base(committed, settings, printer, input_flags.namespace)[0]
-    return sources, load_base(
-        base, settings, printer, namespace=input_flags.namespace, with_descendants=with_descendants
-    )
 
 
 def _build_no_input_error(base: options.BaselineFlags) -> CommandError:
@@ -330,7 +392,7 @@ def _parse_assume(text: str) -> Assume:
 
 
 def _parse_write(text: str) -> frozenset[Part]:
-    known: tuple[Part, ...] = get_args(Part)
+    known: tuple[Part, ...] = ("routes", "workloads")
     names = [part.strip() for part in text.split(",")]
     unknown = [part for part in names if part not in known]
     if unknown:

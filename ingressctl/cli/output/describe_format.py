@@ -19,7 +19,9 @@ from ingressctl.plan.describe import (
 from ingressctl.plan.describe.inspector import Description, FieldManager
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.revision_scales import RevisionScale
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+from ingressctl.plan.routing import activator_path
 
 INDENT = "  "
 MARKS = {"True": "++", "False": "!!", "Unknown": "??", "": "  "}
@@ -41,6 +43,7 @@ def format_lines(description: Description, *, now: datetime, origin: str = "") -
     )
     for item in description.splits:
         yield from _format_section(_format_split_title(item, description), _format_shares(item))
+    yield from _format_section("Replicas (desired, actual)", map(_format_scale, description.scales))
     yield from _format_section("Tags", tag_routes.format_lines(description.tags))
     if description.rows and description.ref in {row.source for row in description.rows}:
         yield from _format_section("Rules", _format_rules(description))
@@ -130,6 +133,13 @@ def _format_share_name(share: Share) -> str:
     role = f" ({share.role})" if share.role in ("canary", "leaving") else ""
     tag = f" #{share.tag}" if share.tag else ""
     return f"{share.name}{role}{tag}"
+
+
+def _format_scale(scale: RevisionScale) -> str:
+    desired, actual = ("-" if count is None else count for count in (scale.desired, scale.actual))
+    path = activator_path.format_path(scale.uses_activator)
+    name = f"{scale.revision} ({path})" if path else scale.revision
+    return f"{desired:>5} {actual:>5}   {name}{': ' if scale.reason else ''}{scale.reason}"
 
 
 def _format_rules(description: Description) -> Iterator[str]:
@@ -229,6 +239,8 @@ def to_json(description: Description, *, origin: str = "") -> dict[str, Any]:
         "below": [_node_to_json(node) for node in description.node.children],
         "tags": list(map(tag_to_json, description.tags)),
         "rollout": rollout_to_json(description.rollout),
+        **({"revisions": list(map(_scale_to_json, description.scales))} if description.scales
+           else {}),
     }  # fmt: skip
 
 
@@ -252,6 +264,16 @@ def rollout_to_json(progress: Progress | None) -> dict[str, Any] | None:
 def ref_to_json(ref: Ref) -> dict[str, str]:
     """Convert an object reference to JSON values."""
     return {"group": ref.group, "kind": ref.kind, "namespace": ref.namespace, "name": ref.name}
+
+
+def _scale_to_json(scale: RevisionScale) -> dict[str, Any]:
+    return {
+        "name": scale.revision,
+        "desiredReplicas": scale.desired,
+        "actualReplicas": scale.actual,
+        "reason": scale.reason,
+        "activator": scale.uses_activator,
+    }
 
 
 def _share_to_json(share: Share) -> dict[str, Any]:

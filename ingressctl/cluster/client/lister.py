@@ -38,6 +38,7 @@ class ListRequest:
     resource: Resource
     namespaces: tuple[str, ...] = ()
     field_selector: str = ""
+    label_selector: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,7 +176,7 @@ async def _list_kind(
     for namespace in namespaces:
         try:
             objects += await reader.list_objects(
-                resource, version, namespace, request.field_selector
+                resource, version, namespace, request.field_selector, request.label_selector
             )
         except ApiStatusError as error:
             if error.status == NOT_FOUND:
@@ -199,7 +200,11 @@ async def _list_fallback(
         return None
     try:
         return await reader.list_objects(
-            request.resource, version, default_namespace, request.field_selector
+            request.resource,
+            version,
+            default_namespace,
+            request.field_selector,
+            request.label_selector,
         )
     except ApiStatusError as error:
         if error.status != FORBIDDEN:

@@ -55,16 +55,28 @@ class ApiReader:
         }
 
     async def list_objects(
-        self, resource: Resource, version: str, namespace: str, field_selector: str = ""
+        self,
+        resource: Resource,
+        version: str,
+        namespace: str,
+        field_selector: str = "",
+        label_selector: str = "",
     ) -> list[Raw]:
         """List a kind in a namespace ("" for all). Raises ApiStatusError."""
-        return (await self.list_with_version(resource, version, namespace, field_selector))[0]
+        selectors = (field_selector, label_selector)
+        return (await self.list_with_version(resource, version, namespace, *selectors))[0]
 
     async def list_with_version(
-        self, resource: Resource, version: str, namespace: str, field_selector: str = ""
+        self,
+        resource: Resource,
+        version: str,
+        namespace: str,
+        field_selector: str = "",
+        label_selector: str = "",
     ) -> tuple[list[Raw], str]:
         """List a kind and return the resourceVersion to watch from. Raises ApiStatusError."""
-        query = {"fieldSelector": field_selector} if field_selector else {}
+        selectors = {"fieldSelector": field_selector, "labelSelector": label_selector}
+        query = {name: value for name, value in selectors.items() if value}
         items, resource_version = await self._list(resource.path(version, namespace), query)
         type_meta = {"apiVersion": resource.api_version(version), "kind": resource.kind}
         return [{**type_meta, **item} for item in items], resource_version

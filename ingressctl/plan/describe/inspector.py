@@ -23,13 +23,14 @@ from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
+from ingressctl.plan import kind_names, registry
 from ingressctl.plan.apply.safe_pruning import list_read_scopes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import (
     load_failures,
     owner_chain,
     ready_state,
+    revision_scales,
     rollout_state,
     route_rows,
     tag_routes,
@@ -37,6 +38,7 @@ from ingressctl.plan.describe import (
 )
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.revision_scales import RevisionScale
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
@@ -118,6 +120,7 @@ class Description:
     world: World
     tags: tuple[TagRoute, ...] = ()
     rollout: Progress | None = None
+    scales: tuple[RevisionScale, ...] = ()
 
     @property
     def ref(self) -> Ref:
@@ -155,7 +158,7 @@ def describe(
         only=frozenset((ref_of(root),)),
         passes=1 if is_live else engine.MAX_PASSES,
     )
-    result = next(iter(simulation.steps), None)
+    result = next((step for step in simulation.steps if step.ref == ref_of(root)), None)
     snapshot = world if is_live else simulation.world
     if is_live and settings.beside_kserve and result and result.status:
         snapshot = snapshot.overlay((route_status.mark_pending(root, result.status),))
@@ -166,7 +169,7 @@ def describe(
         else ()
     )
     node = owner_chain.build_tree(obj, snapshot, missing=missing)
-    reported = _collect_findings(node, root, result, simulation, world, settings)
+    reported = _collect_findings(node, root, simulation, world, settings)
     if result and _has_forbidden_runtimes(result, forbidden):
         reported = tuple(item for item in reported if item.code != "IC3001")
     reads = Reads(snapshot, settings, providers=providers)
@@ -179,12 +182,13 @@ def describe(
     untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
     splits = traffic_splits.find(node, untagged, snapshot, progress)
     node = traffic_splits.mark_starting_canaries(node, splits)
+    is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
     return Description(
         obj,
         node,
         tuple(_list_owner_nodes(obj, snapshot)),
         _find_cause(
-            node, reported, result if ref_of(root) == node.ref else None, is_partial=bool(forbidden)
+            node, reported, result if ref_of(root) == node.ref else None, is_partial=is_partial
         ),
         tuple(dict.fromkeys(_list_urls(obj, rows))),
         splits,
@@ -196,6 +200,7 @@ def describe(
         snapshot,
         tags,
         progress,
+        revision_scales.find(node, snapshot),
     )
 
 
@@ -210,14 +215,13 @@ def _list_owner_nodes(obj: Raw, world: World) -> Iterator[OwnerNode]:
 def _collect_findings(
     node: OwnerNode,
     root: Raw,
-    result: ReconcileResult | None,
     simulation: engine.Simulation,
     world: World,
     settings: Settings,
 ) -> tuple[Finding, ...]:
     """Return the findings for the object and its descendants, except shared gateways."""
     concerned = frozenset(item.ref for item in node.walk() if not _is_shared(item.ref, node))
-    reported = result.findings if result else ()
+    reported = tuple(finding for step in simulation.steps for finding in step.findings)
     if ref_of(root) == node.ref:
         reported = (
             *reported,

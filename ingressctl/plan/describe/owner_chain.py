@@ -21,6 +21,7 @@ from ingressctl.api.refs import (
     owner_of,
     ref_of,
 )
+from ingressctl.core.serving.resources import CONFIGURATION, POD_AUTOSCALER, REVISION
 from ingressctl.core.world import Kind, World
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -50,6 +51,16 @@ class OwnerNode:
         yield self
         for node in self.children:
             yield from node.walk()
+
+    def list_dependencies(self) -> tuple[OwnerNode, ...]:
+        """Return the children that can explain why this object is not ready."""
+        if self.ref[:2] == CONFIGURATION.identity:  # earlier revisions may have failed long ago
+            latest = ((self.obj or {}).get("status") or {}).get("latestCreatedRevisionName")
+            return tuple(item for item in self.children if latest in (None, item.ref.name))
+        if self.ref[:2] == REVISION.identity and self.state.status == "False":
+            # The autoscaler stops a failed revision, so its state is an effect and not the cause.
+            return tuple(item for item in self.children if item.ref[:2] != POD_AUTOSCALER.identity)
+        return self.children
 
 
 def list_owners(obj: Raw, world: World) -> tuple[Ref, ...]:
@@ -179,7 +190,9 @@ def _find_unready_leaves(node: OwnerNode, depth: int) -> Iterator[tuple[int, Own
     """
     if not node.state.is_unready and node.state.status:
         return
-    children = [end for item in node.children for end in _find_unready_leaves(item, depth + 1)]
+    children = [
+        end for item in node.list_dependencies() for end in _find_unready_leaves(item, depth + 1)
+    ]
     if children:
         yield from children
     elif node.state.is_unready:

@@ -12,6 +12,7 @@ from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import route_status
+from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.world import Kind
 from ingressctl.plan.kind_names import INTERNAL, KNATIVE
 from ingressctl.plan.manifests import overlay
@@ -130,6 +131,21 @@ def _read_required_summary(obj: Raw) -> ReadyState:
     return found if found.status else NO_STATUS
 
 
+def _read_pod_autoscaler(obj: Raw) -> ReadyState:
+    """A PodAutoscaler that has scaled to zero reports Ready=False, although nothing has failed."""
+    state = _read_required_summary(obj)
+    return state._replace(status="") if state.reason == "NoTraffic" else state
+
+
+def _read_serverless_service(obj: Raw) -> ReadyState:
+    """A ServerlessService without pods is not Ready, although the activator serves it."""
+    state = _read_required_summary(obj)
+    is_proxied = get_condition(obj, "ActivatorEndpointsPopulated").status == "True"
+    return (
+        state._replace(status="") if is_proxied and state.reason == "NoHealthyBackends" else state
+    )
+
+
 def _read_deployment(obj: Raw) -> ReadyState:
     outdated = _check_generation(obj)
     if outdated:
@@ -241,6 +257,8 @@ _READERS: Mapping[Kind, Callable[[Raw], ReadyState]] = {
     (KNATIVE, "Revision"): _read_required_summary,
     (KNATIVE, "Route"): _read_required_summary,
     (INTERNAL, "Ingress"): _read_required_summary,
+    POD_AUTOSCALER.identity: _read_pod_autoscaler,
+    SERVERLESS_SERVICE.identity: _read_serverless_service,
 }
 
 

@@ -26,6 +26,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = (KNATIVE, "Service")
 REVISION = (KNATIVE, "Revision")
+ROUTE = (KNATIVE, "Route")
 DEPLOYMENT = ("apps", "Deployment")
 FULL_PERCENT = 100
 STARTING = ReadyState("Unknown", "Starting", "no pod is ready yet")
@@ -67,7 +68,7 @@ class Share:
 
 @dataclass(frozen=True, slots=True)
 class TrafficSplit:
-    """The traffic shares of an InferenceService or a Knative Service."""
+    """The traffic shares of an InferenceService, or of a Knative Service or Route."""
 
     owner: Ref
     shares: tuple[Share, ...]
@@ -83,7 +84,8 @@ def find(
     knative_splits = tuple(
         TrafficSplit(item.ref, tuple(_list_knative_shares(item.obj, world)))
         for item in node.walk()
-        if item.ref[:2] == KNATIVE_SERVICE and item.obj is not None
+        if item.obj is not None
+        and (item.ref[:2] == KNATIVE_SERVICE or (item is node and item.ref[:2] == ROUTE))
     )
     if knative_splits or node.obj is None or node.ref[:2] != INFERENCE_SERVICE:
         return knative_splits

@@ -42,6 +42,8 @@ TERMINAL_REASONS = frozenset(
         "ProtocolNotSupported",
         "RouteLimitExceeded",
         "InvalidSpec",
+        "DomainAlreadyClaimed",
+        "RevisionNotOwned",
         KNATIVE_MISSING,
     )
 )
@@ -239,7 +241,7 @@ def _walk_unready(node: OwnerNode, excluded: frozenset[Ref]) -> Iterator[OwnerNo
     """Yield nodes bottom-up, skipping the subtrees of ready objects."""
     if node.ref in excluded or node.state.status == "True":
         return
-    for item in node.children:
+    for item in node.list_dependencies():
         yield from _walk_unready(item, excluded)
     yield node
 

@@ -10,6 +10,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Hop, Loss, NoRoute, Request
 from ingressctl.plan.explain import hop_timeouts
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
+from ingressctl.plan.routing import activator_path
 
 INDENT = "  "
 
@@ -92,7 +93,8 @@ def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
 def _format_branch_note(branch: Branch) -> str:
     if branch.status:
         return f"  returns {branch.status}: {branch.reason}"
-    return f"  ({branch.reason})" if branch.reason else ""
+    note = branch.reason or activator_path.format_path(branch.uses_activator)
+    return f"  ({note})" if note else ""
 
 
 def _format_percent(share: float) -> str:
@@ -184,6 +186,7 @@ def _branch_to_json(branch: Branch) -> dict[str, Any]:
         "status": branch.status or None,
         "reason": branch.reason or None,
         "limitSeconds": branch.limit.seconds if branch.limit else None,
+        **({} if branch.uses_activator is None else {"activator": branch.uses_activator}),
         "then": _attempt_to_json(branch.then) if branch.then else None,
     }
 

@@ -36,6 +36,8 @@ class Branch:
     reason: str = ""
     then: Attempt | None = None
     limit: HopTimeout | None = None
+    uses_activator: bool | None = None
+    """Whether the activator is in the path to a Knative revision, or None if that is unknown."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,7 +32,7 @@ from ingressctl.plan.explain import (
 from ingressctl.plan.explain.formats import as_json, render_text
 from ingressctl.plan.explain.gateway_selection import UnknownEntry
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation
-from ingressctl.plan.routing import cluster_dns, gateway_topology
+from ingressctl.plan.routing import activator_path, cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.host_tables import HostTables, check_domain_claims, relevant
 
@@ -195,7 +195,11 @@ def _finish_branch(branch: Branch, hop: Hop, trace: _Trace) -> Branch:
     source = hop.rule.source
     owner = Ref(*KNATIVE_SERVICE, source.namespace, source.name.removesuffix("-ingress"))
     limit = hop_timeouts.get_revision_timeout(_with_role(branch.split), owner, trace.reads)
-    return replace(branch, limit=limit)
+    target = branch.split.target
+    if not isinstance(target, Service):
+        return replace(branch, limit=limit)
+    uses_activator = activator_path.is_in_path(target.namespace, target.name, trace.reads.world)
+    return replace(branch, limit=limit, uses_activator=uses_activator)
 
 
 def _describe_missing_backend(split: Split, reads: Reads) -> str:

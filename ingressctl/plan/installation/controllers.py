@@ -93,7 +93,11 @@ def parse(deployment: Raw) -> InstalledController:
 
 
 def _list_features(flags: _Flags, providers: Iterable[str]) -> Iterator[Feature]:
-    write = frozenset(part for part in get_args(Part) if part in flags.split("write", "routes"))
+    parts = (
+        *flags.split("write", "routes"),
+        *(["serving"] if flags.has("knative-serving") else []),
+    )
+    write = frozenset(part for part in get_args(Part) if part in parts)
     yield from rbac.select_features(
         providers=providers,
         write=write,

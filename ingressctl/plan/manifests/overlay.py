@@ -86,7 +86,12 @@ def build(
     namespaced, namespace_notices = default_namespaces(
         tuple(documents), namespace=namespace, is_explicit=is_explicit
     )
-    notices = [*namespace_notices, *_report_unknown_kinds(namespaced)]
+    return merge(base, namespaced, namespace_notices)
+
+
+def merge(base: World, namespaced: tuple[Document, ...], notices: Iterable[Diagnostic]) -> Overlay:
+    """Overlay the documents and notices that `default_namespaces` returned."""
+    notices = (*notices, *_report_unknown_kinds(namespaced))
     inputs: dict[Ref, InputObject] = {}
     duplicates: list[Finding] = []
     for document in namespaced:
@@ -96,7 +101,7 @@ def build(
         before = base.get(ref)
         inputs[ref] = InputObject(ref, merge_object(before, document.obj), document.origin, before)
     world = base.overlay(item.obj for item in inputs.values()) if inputs else base
-    return Overlay(base, world, tuple(inputs.values()), tuple(notices), tuple(duplicates))
+    return Overlay(base, world, tuple(inputs.values()), notices, tuple(duplicates))
 
 
 def delete(overlaid: Overlay, refs: Iterable[Ref]) -> Overlay:

@@ -1,0 +1,94 @@
+"""Decide whether a command simulates Knative Serving, and read the objects that this needs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from ingressctl.api.refs import Raw, controller_of, ref_of
+from ingressctl.cli import options
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import CONFIG_MAP, SECRET
+from ingressctl.core.serving import resources
+from ingressctl.core.settings import Settings
+from ingressctl.core.source import permissions
+from ingressctl.core.source.checks import get_spec
+from ingressctl.plan import kind_names, kinds
+from ingressctl.plan.installation import controllers
+from ingressctl.plan.manifests import overlay
+
+_TEMPLATES = (resources.KSERVICE.identity, resources.CONFIGURATION.identity)
+_COMPANIONS = frozenset(
+    (
+        *_TEMPLATES,
+        resources.ROUTE.identity,
+        resources.DOMAIN_MAPPING.identity,
+        resources.DOMAIN_CLAIM.identity,
+        CONFIG_MAP,
+        SECRET,
+        ("", "Namespace"),
+    )
+)
+"""The kinds that the manifests of a plain Knative application consist of."""
+
+
+def enable(settings: Settings) -> Settings:
+    """Return settings under which Serving's kinds are reconciled."""
+    return replace(settings, write=settings.write | {"serving"})
+
+
+def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer) -> Settings:
+    """Simulate Serving if the manifests are a complete Knative application and nothing else."""
+    known = [obj for obj in objects if kinds.is_known(ref_of(obj)[:2])]
+    if not (all(map(_is_plain_manifest, known)) and _is_complete(known)):
+        return settings
+    printer.info("notice: simulating Knative Serving; use --no-knative-serving to disable")
+    return enable(settings)
+
+
+def _is_plain_manifest(obj: Raw) -> bool:
+    return ref_of(obj)[:2] in _COMPANIONS and not (overlay.is_live(obj) or controller_of(obj))
+
+
+def _is_complete(objects: list[Raw]) -> bool:
+    """Return whether there are workloads, and they create every revision that traffic names."""
+    templates = [get_spec(obj).get("template") for obj in objects if ref_of(obj)[:2] in _TEMPLATES]
+    if not templates or not all(templates):
+        return False
+    created = {(template.get("metadata") or {}).get("name") for template in templates}
+    pinned = {
+        target.get("revisionName")
+        for obj in objects
+        if ref_of(obj)[:2] in (resources.KSERVICE.identity, resources.ROUTE.identity)
+        for target in get_spec(obj).get("traffic") or ()
+    }
+    return pinned <= {None, "", *created}
+
+
+def detect_in_cluster(
+    baseline: BaseSnapshot,
+    settings: Settings,
+    base: options.BaselineFlags,
+    printer: Printer,
+    namespace: str,
+) -> tuple[BaseSnapshot, Settings]:
+    """Simulate Serving if an installed controller runs it. Raises CommandError."""
+    found = [one for one in controllers.find(baseline.world) if permissions.SERVING in one.features]
+    if not found:
+        return baseline, settings
+    serving = enable(settings)
+    # A new revision of an InferenceService starts with an update of its Knative Service.
+    if permissions.WORKLOADS in found[0].features and not settings.beside_kserve:
+        serving = replace(serving, write=serving.write | {"workloads"})
+    queries = set(cluster_reader.build_queries(serving)) - set(
+        cluster_reader.build_queries(settings)
+    )
+    result = cluster_reader.list_objects(sorted(queries, key=str), base, namespace)
+    if denied := [item.resource for item in result.refused if not item.fallback_namespace]:
+        names = ", ".join(map(kind_names.format_plural, denied))
+        printer.info(f"notice: not simulating Knative Serving: no permission to list {names}")
+        return baseline, settings
+    printer.info("notice: simulating Knative Serving, which the installed controller runs")
+    return cluster_reader.extend(baseline, result, printer), serving

@@ -1,0 +1,57 @@
+"""Report the size of each Knative revision, and the reason for it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, labels_of
+from ingressctl.core.autoscaling.runtime import SCALE_REASON
+from ingressctl.core.serving.resources import POD_AUTOSCALER
+from ingressctl.core.world import World
+from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.routing import activator_path
+
+
+@dataclass(frozen=True, slots=True)
+class RevisionScale:
+    """A revision's replica counts and activator mode, each None if unknown."""
+
+    revision: str
+    desired: int | None
+    actual: int | None
+    reason: str
+    uses_activator: bool | None
+
+
+def find(node: OwnerNode, world: World) -> tuple[RevisionScale, ...]:
+    """Return the scale of each revision in an object's tree that has a PodAutoscaler."""
+    return tuple(
+        _read(item, item.obj, world)
+        for item in node.walk()
+        if item.ref[:2] == POD_AUTOSCALER.identity and item.obj is not None
+    )
+
+
+def _read(node: OwnerNode, autoscaler: Raw, world: World) -> RevisionScale:
+    status = autoscaler.get("status") or {}
+    return RevisionScale(
+        labels_of(autoscaler).get(keys.REVISION, node.ref.name),
+        _parse_count(status.get("desiredScale")),
+        _parse_count(status.get("actualScale")),
+        str((status.get("annotations") or {}).get(SCALE_REASON) or _infer_reason(autoscaler)),
+        activator_path.is_in_path(node.ref.namespace, node.ref.name, world),
+    )
+
+
+def _parse_count(value: object) -> int | None:
+    """The autoscaler writes -1 until it has made a decision."""
+    return value if isinstance(value, int) and value >= 0 else None
+
+
+def _infer_reason(autoscaler: Raw) -> str:
+    """Knative's own autoscaler records no reason, but the spec and conditions may show it."""
+    if (autoscaler.get("spec") or {}).get("reachability") == "Unreachable":
+        return "no route refers to it"
+    return ready_state.get_condition(autoscaler, "Active").message

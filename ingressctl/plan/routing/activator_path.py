@@ -1,0 +1,21 @@
+"""Determine whether requests to a Knative revision pass through the activator."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.serving.resources import SERVERLESS_SERVICE
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.world import World
+
+
+def is_in_path(namespace: str, revision: str, world: World) -> bool | None:
+    """Return whether the revision's ServerlessService is in Proxy mode, or None if it has none."""
+    obj = world.get(Ref(*SERVERLESS_SERVICE.identity, namespace, revision))
+    return None if obj is None else get_spec(obj).get("mode") == "Proxy"
+
+
+def format_path(uses_activator: bool | None) -> str:
+    """Describe the result of `is_in_path`."""
+    if uses_activator is None:
+        return ""
+    return "through the activator" if uses_activator else "directly to the pods"

@@ -9,6 +9,7 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative import pod_cache
 from ingressctl.sources.knative.pod_autoscaler import reconcile
 
 _CHILDREN = (resources.SERVERLESS_SERVICE, resources.METRIC, resources.HPA)
@@ -34,6 +35,8 @@ POD_AUTOSCALER = Source(
         ),
     ),
     feature=SERVING,
+    watch_labels={resources.POD.identity: pod_cache.LABEL},
+    cache_transforms={resources.POD.identity: pod_cache.trim_pod},
     short_names=("kpa", "pa"),
     columns=(
         Column("DESIREDSCALE", build_status_cell("desiredScale")),

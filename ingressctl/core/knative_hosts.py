@@ -31,12 +31,13 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
     """Return the domain for these labels, or the cluster domain if cluster-local.
 
     The most specific selector wins, and ties are broken by domain name. Without config-domain,
-    KServe's default domain is used. Raises ConfigError.
+    KServe's default domain is assumed, except by a controller that reconciles the Routes itself.
+    Raises ConfigError.
     """
     local_domain = f"svc.{reads.settings.cluster_domain}"
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
         return local_domain
-    if _get_configmap("config-domain", reads) is None:
+    if _get_configmap("config-domain", reads) is None and not _is_serving_controller(reads):
         return ASSUMED_DOMAIN
     known = network_config.parse_domains(_read_data("config-domain", reads))
     if all(entry.selector for entry in known):
@@ -129,6 +130,16 @@ def get_scheme(labels: Mapping[str, str], *, reads: Reads) -> str:
 def load_network_config(reads: Reads) -> NetworkConfig:
     """Return the parsed config-network, or the defaults if it does not exist."""
     return network_config.parse_network(_read_data("config-network", reads))
+
+
+def load_valid_network_config(reads: Reads) -> NetworkConfig:
+    """Return the parsed config-network. Raises ConfigError if it is invalid."""
+    return network_config.parse_valid_network(_read_data("config-network", reads))
+
+
+def _is_serving_controller(reads: Reads) -> bool:
+    """Such a controller must not publish every Route just because config-domain was deleted."""
+    return "serving" in reads.settings.write and reads.world.probes is not None
 
 
 def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:

@@ -1,4 +1,4 @@
-"""Parsers for config-domain and config-network, which determine Knative host names.
+"""Parsers for config-domain and config-network, which determine how Routes are served.
 
 Results are cached by content, because all services share the two ConfigMaps. Legacy camelCase keys
 of config-network are accepted, but kebab-case keys take precedence.
@@ -6,17 +6,19 @@ of config-network are accepted, but kebab-case keys take precedence.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import TypeVar
 
 import yaml
 
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats import go_values, gotemplate
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 
+CERTIFICATE_CLASS = "cert-manager.certificate.networking.knative.dev"
 DOMAIN_TEMPLATE = "{{.Name}}.{{.Namespace}}.{{.Domain}}"
 TAG_TEMPLATE = "{{.Tag}}-{{.Name}}"
 HOST_STRINGS = frozenset({"Name", "Namespace", "Domain"})
@@ -33,7 +35,26 @@ _CHOICES = {
     "cluster-local-domain-tls": ("enabled", "disabled"),
     "system-internal-tls": ("enabled", "disabled"),
 }
+_BOOLEANS = (
+    "autocreate-cluster-domain-claims",
+    "enable-mesh-pod-addressability",
+    "internal-encryption",
+)
+_LEGACY_KEYS = {
+    "autoTLS": "external-domain-tls",
+    "auto-tls": "external-domain-tls",
+    "autocreateClusterDomainClaims": "autocreate-cluster-domain-claims",
+    "certificate.class": "certificate-class",
+    "defaultExternalScheme": "default-external-scheme",
+    "domainTemplate": "domain-template",
+    "httpProtocol": "http-protocol",
+    "ingress.class": "ingress-class",
+    "rolloutDuration": "rollout-duration",
+    "tagTemplate": "tag-template",
+}
+"""Current keys by legacy key. Of two legacy keys, the later one takes precedence."""
 
+_T = TypeVar("_T")
 Pairs = tuple[tuple[str, str], ...]
 
 
@@ -47,12 +68,21 @@ class Domain:
 
 @dataclass(frozen=True, slots=True)
 class NetworkConfig:
-    """The config-network settings that affect hosts and URLs."""
+    """The settings of config-network. `tls` applies to public hosts."""
 
     domain_template: str = DOMAIN_TEMPLATE
     tag_template: str = TAG_TEMPLATE
     scheme: str = "http"
     tls: bool = False
+    local_tls: bool = False
+    internal_tls: bool = False
+    """Whether gateways connect to revisions over TLS."""
+    http_protocol: str = "enabled"
+    ingress_class: str = ""
+    certificate_class: str = CERTIFICATE_CLASS
+    rollout_seconds: int = 0
+    creates_claims: bool = False
+    """Whether a DomainMapping creates its own ClusterDomainClaim."""
 
 
 def to_pairs(data: Mapping[str, object] | None) -> Pairs:
@@ -85,24 +115,50 @@ def _parse_selector(domain: str, text: str) -> Pairs:
 
 @lru_cache(maxsize=64)
 def parse_network(data: Pairs) -> NetworkConfig:
-    """Parse the host and URL settings of config-network."""
-    values = dict(data)
+    """Parse config-network. Values that `validate_network` rejects do not raise an error."""
+    values = {key: value for key, value in _rename_legacy_keys(dict(data)).items() if value}
 
-    def get(key: str, legacy: str, default: str) -> str:
-        return values.get(key) or values.get(legacy) or default
+    def is_enabled(key: str) -> bool:
+        return values.get(key, "").lower() == "enabled"
 
-    tls = get("external-domain-tls", "auto-tls", values.get("autoTLS", ""))
+    def get(parse: Callable[[Mapping[str, str], str, _T], _T], key: str, default: _T) -> _T:
+        try:
+            return parse(values, key, default)
+        except ConfigKeyError:
+            return default
+
     return NetworkConfig(
-        get("domain-template", "domainTemplate", DOMAIN_TEMPLATE),
-        get("tag-template", "tagTemplate", TAG_TEMPLATE),
-        get("default-external-scheme", "defaultExternalScheme", "http"),
-        tls.lower() == "enabled",
+        values.get("domain-template", DOMAIN_TEMPLATE),
+        values.get("tag-template", TAG_TEMPLATE),
+        values.get("default-external-scheme", "http"),
+        is_enabled("external-domain-tls"),
+        local_tls=is_enabled("cluster-local-domain-tls"),
+        internal_tls=is_enabled("system-internal-tls")
+        or get(_parse_boolean, "internal-encryption", False),
+        http_protocol=values.get("http-protocol", "enabled").lower(),
+        ingress_class=values.get("ingress-class", ""),
+        certificate_class=values.get("certificate-class", CERTIFICATE_CLASS),
+        rollout_seconds=get(serving_config.parse_integer, "rollout-duration", 0),
+        creates_claims=get(_parse_boolean, "autocreate-cluster-domain-claims", False),
     )
+
+
+@lru_cache(maxsize=64)
+def parse_valid_network(data: Pairs) -> NetworkConfig:
+    """Parse config-network. Raises ConfigError if Knative would reject it."""
+    try:
+        validate_network(dict(data))
+    except ConfigKeyError as error:
+        raise ConfigError(f"config-network: {error}") from None
+    return parse_network(data)
 
 
 def validate_network(data: Mapping[str, str]) -> None:
     """Raise ConfigKeyError if Knative would reject this config-network."""
+    data = _rename_legacy_keys(data)
     serving_config.parse_integer(data, "rollout-duration", 0)
+    for key in _BOOLEANS:
+        _parse_boolean(data, key, False)
     for key, choices in _CHOICES.items():
         if data.get(key, "").lower() not in ("", *choices):
             raise ConfigKeyError(key, f"is {data[key]!r}; use {' or '.join(choices)}")
@@ -110,6 +166,18 @@ def validate_network(data: Mapping[str, str]) -> None:
     host = _render_sample(data, "domain-template", HOST_STRINGS, HOST_MAPS)
     if host is not None and (not host or "/" in host):
         raise ConfigKeyError("domain-template", f"must produce a host name, not {host!r}")
+
+
+def _rename_legacy_keys(data: Mapping[str, str]) -> dict[str, str]:
+    renamed = {key: data[old] for old, key in _LEGACY_KEYS.items() if data.get(old)}
+    return {**renamed, **{key: text for key, text in data.items() if text or key not in renamed}}
+
+
+def _parse_boolean(data: Mapping[str, str], key: str, default: bool) -> bool:
+    try:
+        return go_values.parse_bool(data.get(key, str(default)))
+    except ValueError:
+        raise ConfigKeyError(key, f"is {data[key]!r}; use true or false") from None
 
 
 def _render_sample(

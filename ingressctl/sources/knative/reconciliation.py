@@ -6,10 +6,11 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref, owner_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
 from ingressctl.core import conditions
 from ingressctl.core.kinds import Resource
 from ingressctl.core.outcome import Child, Event, Fault, Finding, Outcome, Patch
+from ingressctl.core.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative.condition_set import READY, ConditionSet
 
@@ -41,7 +42,14 @@ class Reconciliation:
         self.events: list[Event] = []
         self.findings: list[Finding] = []
         self.faults: list[Fault] = []
+        self.shared = SharedChanges()
+        self.finalizers = Finalizers()
         self._delay: float | None = None
+
+    @property
+    def assumes_ready(self) -> bool:
+        """Whether a simulation assumes that the object's children become ready."""
+        return self.reads.assumes_ready(self.owner.ref)
 
     def get(self, resource: Resource, name: str) -> Raw | None:
         """Return an object of the same namespace, or None."""
@@ -101,6 +109,8 @@ class Reconciliation:
             findings=tuple(self.findings),
             faults=tuple(self.faults),
             again=self._delay,
+            shared=self.shared,
+            finalizers=self.finalizers,
         )
 
 
@@ -108,6 +118,12 @@ def read_config_map(name: str, reads: Reads) -> Mapping[str, str]:
     """Return the data of one of Knative's ConfigMaps. A missing ConfigMap has none."""
     config_map = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))
     return (config_map or {}).get("data") or {}
+
+
+def get_annotation(obj: Raw, spellings: tuple[str, ...]) -> str:
+    """Return the value of the first of several equivalent annotations that is present."""
+    annotations = annotations_of(obj)
+    return next((annotations[key] for key in spellings if key in annotations), "")
 
 
 def is_observed(obj: Raw) -> bool:

@@ -26,6 +26,7 @@ class TrafficTarget:
     tag: str = ""
     is_latest: bool = False
     is_h2c: bool = False
+    configuration: str = ""
 
 
 class TargetError(Exception):
@@ -75,6 +76,23 @@ def merge(
     return tuple(merged.values())
 
 
+def group_by_tag(targets: Iterable[TrafficTarget]) -> dict[str, tuple[TrafficTarget, ...]]:
+    """Group targets by tag, in sorted order, with all of them also listed under "".
+
+    Targets for the same revision are merged. A group with one revision sends it 100%.
+    """
+    groups: dict[str, list[TrafficTarget]] = {}
+    for target in targets:
+        for tag in {"", target.tag}:
+            groups.setdefault(tag, []).append(target)
+    return {tag: _merge_by_revision(groups[tag]) for tag in sorted(groups)}
+
+
+def _merge_by_revision(targets: Iterable[TrafficTarget]) -> tuple[TrafficTarget, ...]:
+    merged = merge(targets, key=lambda target: target.revision)
+    return (replace(merged[0], percent=100),) if len(merged) == 1 else merged
+
+
 def _resolve_pinned(entry: Raw, name: str, find: Find, service: str | None) -> TrafficTarget:
     revision = _get(REVISION, name, find)
     owner = labels_of(revision).get(SERVICE_LABEL)
@@ -84,6 +102,7 @@ def _resolve_pinned(entry: Raw, name: str, find: Find, service: str | None) -> T
     target = _build_target(entry, name, revision)
     if configuration := labels_of(revision).get(CONFIGURATION_LABEL):
         _get(CONFIGURATION, configuration, find)
+        return replace(target, configuration=configuration)
     return target
 
 
@@ -124,11 +143,13 @@ def _build_target(entry: Raw, name: str, revision: Raw) -> TrafficTarget:
         int(entry.get("percent") or 0),
         str(entry.get("tag") or ""),
         is_latest=bool(entry.get("latestRevision")),
-        is_h2c=_is_h2c(revision),
+        is_h2c=is_h2c(revision),
+        configuration=str(entry.get("configurationName") or ""),
     )
 
 
-def _is_h2c(revision: Raw) -> bool:
+def is_h2c(revision: Raw) -> bool:
+    """Return whether a Revision serves HTTP/2 without TLS."""
     return any(
         str(port.get("name") or "").startswith("h2c")
         for container in (revision.get("spec") or {}).get("containers") or ()

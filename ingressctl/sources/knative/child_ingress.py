@@ -1,0 +1,145 @@
+"""The parts of a KIngress that Routes and DomainMappings build and report on in the same way."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from ingressctl.api.knative import ingresses, keys, names
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core import conditions, knative_hosts
+from ingressctl.core.serving.resources import KINGRESS
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.reconciliation import (
+    Reconciliation,
+    get_annotation,
+    get_readiness,
+    is_observed,
+)
+
+INGRESS_READY = "IngressReady"
+
+_DEFAULT_CLASS = ingresses.expand_class("istio")
+_CLASS = (ingresses.CLASS_ANNOTATION, "networking.knative.dev/ingress-class")
+_HTTP_PROTOCOL = ("networking.knative.dev/httpOption", "networking.knative.dev/http-protocol")
+_HTTP_OPTIONS = {"enabled": "Enabled", "redirected": "Redirected"}
+_NOT_INHERITED = (keys.LAST_APPLIED, _CLASS[1], "networking.knative.dev/certificate-class")
+
+
+class HttpOptionError(ValueError):
+    """The http-protocol annotation has an unknown value."""
+
+
+@dataclass(frozen=True, slots=True)
+class Tls:
+    """The `spec.tls` entries of a KIngress, and the pending HTTP-01 challenges it must route."""
+
+    entries: Sequence[Raw] = ()
+    challenges: Sequence[Raw] = ()
+
+
+NO_TLS = Tls()
+
+
+def get_name(owner: Raw) -> str:
+    """Return the name of the owner's KIngress."""
+    return names.build_child_name(ref_of(owner).name, "")
+
+
+def inherit_annotations(owner: Raw) -> dict[str, str]:
+    """Return the annotations that the owner passes on to its KIngress and Certificates."""
+    return {key: text for key, text in annotations_of(owner).items() if key not in _NOT_INHERITED}
+
+
+def select_class(owner: Raw, reads: Reads) -> str:
+    """Return the annotated class, the configured one, the only served one, or else Istio's."""
+    served = reads.settings.ingress_classes or ()
+    return (
+        get_annotation(owner, _CLASS)
+        or knative_hosts.load_network_config(reads).ingress_class
+        or (next(iter(served)) if len(served) == 1 else _DEFAULT_CLASS)
+    )
+
+
+def build_spec(owner: Raw, rules: list[Raw], tls: Tls, reads: Reads) -> Raw:
+    """Return a KIngress spec. Raises HttpOptionError."""
+    annotated = get_annotation(owner, _HTTP_PROTOCOL)
+    if annotated and annotated.lower() not in _HTTP_OPTIONS:
+        raise HttpOptionError(
+            f"annotation {_HTTP_PROTOCOL[1]} is {annotated!r}; use enabled or redirected"
+        )
+    protocol = annotated.lower() or knative_hosts.load_network_config(reads).http_protocol
+    spec = {"rules": rules, "tls": list(tls.entries), "httpOption": _HTTP_OPTIONS.get(protocol)}
+    return {key: value for key, value in spec.items() if value}
+
+
+def build_rule(hosts: Sequence[str], visibility: ingresses.Visibility, paths: list[Raw]) -> Raw:
+    """Return a rule of a KIngress."""
+    return {"hosts": sorted(hosts), "visibility": visibility, "http": {"paths": paths}}
+
+
+def build_split(namespace: str, name: str, port: int | str, percent: int = 100) -> dict[str, Any]:
+    """Return a backend of a path."""
+    return {
+        "serviceNamespace": namespace,
+        "serviceName": name,
+        "servicePort": port,
+        "percent": percent,
+    }
+
+
+def group_challenge_paths(tls: Tls) -> dict[str, list[Raw]]:
+    """Return the paths that route ACME challenges to their solvers, by host."""
+    paths: dict[str, list[Raw]] = {}
+    for challenge in sorted(tls.challenges, key=lambda item: item.get("url") or ""):
+        url = urlsplit(challenge.get("url") or "")
+        backend = (challenge.get(f"service{field}") for field in ("Namespace", "Name", "Port"))
+        namespace, name, port = backend
+        if url.netloc and namespace and name and port:
+            path = {"path": url.path, "splits": [build_split(namespace, name, port)]}
+            paths.setdefault(url.netloc, []).append(path)
+    return paths
+
+
+def declare(
+    state: Reconciliation,
+    spec: Raw,
+    labels: Mapping[str, str],
+    annotations: Mapping[str, str],
+    *,
+    is_pinned: bool = False,
+) -> None:
+    """Add the KIngress as a child, and set IngressReady. Raises NotOwnedError."""
+    name = get_name(state.obj)
+    stored = state.get_child(KINGRESS, name)
+    annotations = {
+        **inherit_annotations(state.obj),
+        **annotations,
+        ingresses.CLASS_ANNOTATION: select_class(state.obj, state.reads),
+    }
+    state.add_child(KINGRESS, name, labels, annotations, is_pinned=is_pinned, spec=spec)
+    current = stored if stored and is_observed(stored) and _has_spec(stored, spec) else {}
+    if state.assumes_ready and not (current and get_readiness(current) == "False"):
+        state.conditions.set(INGRESS_READY, "True")
+    elif conditions.get_status(current.get("status") or {}, "Ready"):
+        state.copy_ready(INGRESS_READY, current)
+    else:
+        mark_not_configured(state)
+
+
+def mark_not_configured(state: Reconciliation) -> None:
+    """Report that no gateway serves the current spec yet."""
+    message = "Ingress has not yet been reconciled."
+    state.conditions.set(INGRESS_READY, "Unknown", "IngressNotConfigured", message)
+
+
+def _has_spec(stored: Raw, spec: Raw) -> bool:
+    """Return whether the stored spec equals `spec`, apart from empty and defaulted fields."""
+    if stored.get("spec") == spec:
+        return True
+    try:
+        return ingresses.parse(stored).hash == ingresses.parse({**stored, "spec": spec}).hash
+    except ingresses.IngressTypeError:
+        return False

@@ -1,0 +1,75 @@
+"""ClusterDomainClaims, which reserve a domain for the DomainMappings of one namespace."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Ref
+from ingressctl.core import knative_hosts
+from ingressctl.core.outcome import Fault
+from ingressctl.core.passes import tenancy
+from ingressctl.core.serving.resources import DOMAIN_CLAIM, KINGRESS
+from ingressctl.core.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative.reconciliation import Reconciliation
+
+DOMAIN_CLAIMED = "DomainClaimed"
+
+
+def find_holder(domain: str, reads: Reads) -> str | None:
+    """Return the namespace that has claimed a domain, or None if there is no claim."""
+    claim = reads.get(_get_ref(domain))
+    return None if claim is None else str((claim.get("spec") or {}).get("namespace") or "")
+
+
+def acquire(state: Reconciliation) -> bool:
+    """Claim the domain if possible, set DomainClaimed, and return whether it may be served.
+
+    A new claim counts only once it has been read back, because another namespace may be faster.
+    """
+    holder = find_holder(state.name, state.reads)
+    if finding := tenancy.check_host(state.name, state.owner.ref, state.reads):
+        state.findings.append(finding)
+        message = f"the namespace may not use host {state.name}"
+        state.conditions.set(DOMAIN_CLAIMED, "False", "HostNotAllowed", message)
+    elif holder == state.namespace:
+        state.conditions.set(DOMAIN_CLAIMED, "True")
+    elif holder is not None:
+        _refuse(state, f'namespace "{state.namespace}" does not own ClusterDomainClaim for')
+        # The stored KIngress would keep the host from the namespace that now holds the claim.
+        name = child_ingress.get_name(state.obj)
+        state.obsolete.append(Ref(*KINGRESS.identity, state.namespace, name))
+    elif knative_hosts.load_network_config(state.reads).creates_claims:
+        _create(state)
+    else:
+        _refuse(state, "autocreate-cluster-domain-claims is off; create a ClusterDomainClaim for")
+    return state.conditions.is_true(DOMAIN_CLAIMED)
+
+
+def release(mapping: Ref, reads: Reads) -> SharedChanges:
+    """Delete the claim of a deleted DomainMapping, unless administrators manage the claims."""
+    is_automatic = knative_hosts.load_network_config(reads).creates_claims
+    if is_automatic and find_holder(mapping.name, reads) == mapping.namespace:
+        return SharedChanges(obsolete=(_get_ref(mapping.name),))
+    return SharedChanges()
+
+
+def _create(state: Reconciliation) -> None:
+    claim = {
+        "apiVersion": DOMAIN_CLAIM.api_version(DOMAIN_CLAIM.versions[0]),
+        "kind": DOMAIN_CLAIM.kind,
+        "metadata": {"name": state.name},
+        "spec": {"namespace": state.namespace},
+    }
+    state.shared = SharedChanges(objects=(SharedObject(claim),))
+    message = "The ClusterDomainClaim is being created."
+    state.conditions.set(DOMAIN_CLAIMED, "Unknown", "DomainClaimPending", message)
+
+
+def _refuse(state: Reconciliation, problem: str) -> None:
+    message = "The domain name is already in use by another DomainMapping"
+    state.conditions.set(DOMAIN_CLAIMED, "False", "DomainAlreadyClaimed", message)
+    state.faults.append(Fault(f'{problem} "{state.name}"', "routes", "metadata.name"))
+
+
+def _get_ref(domain: str) -> Ref:
+    return Ref(*DOMAIN_CLAIM.identity, "", domain)

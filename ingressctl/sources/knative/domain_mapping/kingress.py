@@ -1,0 +1,33 @@
+"""Build the KIngress of a DomainMapping."""
+
+from __future__ import annotations
+
+from ingressctl.api.knative.ingresses import EXTERNAL
+from ingressctl.api.refs import Raw, labels_of, ref_of, uid_of
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.domain_mapping.reference import Backend
+
+UID_LABEL = "serving.knative.dev/domainMappingUID"
+
+_NAMESPACE_LABEL = "serving.knative.dev/domainMappingNamespace"
+_PORT = 80
+
+
+def build_spec(mapping: Raw, backend: Backend, reads: Reads, tls: Tls = NO_TLS) -> Raw:
+    """Return a spec that forwards the domain to the backend. Raises HttpOptionError."""
+    ref = ref_of(mapping)
+    split = child_ingress.build_split(ref.namespace, backend.service, _PORT)
+    split["appendHeaders"] = {"K-Original-Host": ref.name}
+    challenges = child_ingress.group_challenge_paths(tls)
+    path = {"rewriteHost": backend.host, "splits": [split]}
+    paths = {ref.name: [*reversed(challenges.pop(ref.name, [])), path], **challenges}
+    rules = [child_ingress.build_rule([host], EXTERNAL, paths[host]) for host in paths]
+    return child_ingress.build_spec(mapping, rules, tls, reads)
+
+
+def build_labels(mapping: Raw) -> dict[str, str]:
+    """Return the labels of the KIngress."""
+    own = {UID_LABEL: uid_of(mapping), _NAMESPACE_LABEL: ref_of(mapping).namespace}
+    return {**labels_of(mapping), **own}

@@ -1,0 +1,95 @@
+"""Reconcile a DomainMapping into a ClusterDomainClaim, a KIngress and a Certificate."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.knative import names
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import knative_hosts
+from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core.serving.resources import CERTIFICATE
+from ingressctl.core.shared_objects import Finalizers
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import certificates, child_ingress
+from ingressctl.sources.knative.certificates import PROVISIONED
+from ingressctl.sources.knative.child_ingress import INGRESS_READY, NO_TLS, HttpOptionError, Tls
+from ingressctl.sources.knative.domain_mapping import claims, kingress, reference
+from ingressctl.sources.knative.domain_mapping.reference import ResolveError
+from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation, is_observed
+
+FINALIZER = "domainmappings.serving.knative.dev"
+REFERENCE_RESOLVED = "ReferenceResolved"
+DEPENDENTS = (claims.DOMAIN_CLAIMED, REFERENCE_RESOLVED, INGRESS_READY, PROVISIONED)
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the children and status of a DomainMapping."""
+    if obj["metadata"].get("deletionTimestamp"):
+        return _finalize(obj, reads)
+    state = Reconciliation(obj, DEPENDENTS, reads, now)
+    state.finalizers = Finalizers(add=(FINALIZER,))
+    if not is_observed(obj):
+        child_ingress.mark_not_configured(state)
+    try:
+        _serve(state)
+    except ResolveError as error:
+        state.conditions.set(REFERENCE_RESOLVED, "False", "ResolveFailed", str(error))
+        state.faults.append(Fault(f"resolving reference: {error}", "routes", "spec.ref"))
+    except NotOwnedError as error:
+        _report_not_owned(state, error)
+    except (ConfigError, HttpOptionError) as error:
+        state.conditions.set(INGRESS_READY, "False", "ErrorConfig", str(error))
+        state.faults.append(Fault(str(error), "config"))
+    return state.finish()
+
+
+def _finalize(obj: Raw, reads: Reads) -> Outcome:
+    if FINALIZER not in (obj["metadata"].get("finalizers") or ()):
+        return Outcome(objects=())
+    shared = claims.release(ref_of(obj), reads)
+    return Outcome(objects=(), shared=shared, finalizers=Finalizers(remove=(FINALIZER,)))
+
+
+def _serve(state: Reconciliation) -> None:
+    _set_url(state, knative_hosts.load_valid_network_config(state.reads).scheme)
+    if not claims.acquire(state):
+        return
+    tls = _declare_tls(state)
+    backend = reference.resolve(state.obj, state.reads)
+    state.conditions.set(REFERENCE_RESOLVED, "True")
+    spec = kingress.build_spec(state.obj, backend, state.reads, tls)
+    child_ingress.declare(state, spec, kingress.build_labels(state.obj), {})
+
+
+def _declare_tls(state: Reconciliation) -> Tls:
+    """Use the Secret in the spec, or else request a Certificate if they are enabled."""
+    hosts = [state.name]
+    if secret := (state.spec.get("tls") or {}).get("secretName"):
+        message = "TLS certificate was provided externally"
+        state.conditions.set(PROVISIONED, "True", "CertificateExternallyProvided", message)
+        _set_url(state, "https")
+        return Tls([certificates.build_tls_entry(hosts, state.namespace, secret)])
+    if not certificates.is_enabled(state):
+        certificates.report_disabled(state)
+        return NO_TLS
+    name = names.build_child_name(state.name, "")
+    labels = {kingress.UID_LABEL: name, certificates.TYPE_LABEL: certificates.EXTERNAL}
+    certificate = certificates.declare(state, name, hosts, state.name, labels)
+    certificates.report(state, [certificate])
+    _set_url(state, certificate.scheme)
+    return certificates.build_tls([certificate], state.namespace)
+
+
+def _set_url(state: Reconciliation, scheme: str) -> None:
+    url = f"{scheme}://{state.name}"
+    state.status.update(url=url, address={"url": url})
+
+
+def _report_not_owned(state: Reconciliation, error: NotOwnedError) -> None:
+    state.faults.append(Fault(str(error), "routes"))
+    if error.ref[:2] == CERTIFICATE.identity:
+        certificates.report_not_owned(state, error)
+    else:
+        state.conditions.set(INGRESS_READY, "False", "NotOwned", str(error))

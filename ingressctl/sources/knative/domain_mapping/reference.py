@@ -1,0 +1,58 @@
+"""Resolve the target of a DomainMapping to a Service in its own namespace."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from ingressctl.api.refs import Raw, Ref, group_of, ref_of
+from ingressctl.core import naming
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.world import Reads
+
+_URL = re.compile(r"(?:[^:/]+://)?(?P<host>[^/?#]*)(?P<path>[^?#]*)")
+
+
+class ResolveError(Exception):
+    """The reference does not lead to a Service that the DomainMapping may use."""
+
+
+class Backend(NamedTuple):
+    """The Service that receives the requests, and the Host header that it expects."""
+
+    service: str
+    host: str
+
+
+def resolve(mapping: Raw, reads: Reads) -> Backend:
+    """Return the backend for `spec.ref`. Raises ResolveError."""
+    url, suffix = _find_url(mapping, reads), f".svc.{reads.settings.cluster_domain}"
+    parts = _URL.match(url)
+    host, path = parts.groups() if parts else ("", "")
+    labels = host.removesuffix(suffix).split(".")
+    if path not in ("", "/"):
+        raise ResolveError(f'resolved URI "{url}" contains a path')
+    if not host.endswith(suffix) or len(labels) != 2:
+        raise ResolveError(
+            f'resolved URI "{url}" must be of the form {{name}}.{{namespace}}{suffix}'
+        )
+    if labels[1] != ref_of(mapping).namespace:
+        raise ResolveError(f'resolved URI "{url}" must be in same namespace as DomainMapping')
+    return Backend(labels[0], host)
+
+
+def _find_url(mapping: Raw, reads: Reads) -> str:
+    fields = (mapping.get("spec") or {}).get("ref") or {}
+    group, kind = group_of(fields.get("apiVersion") or ""), fields.get("kind") or ""
+    namespace, name = fields.get("namespace") or ref_of(mapping).namespace, fields.get("name") or ""
+    target = reads.get(Ref(group, kind, namespace, name))
+    if target is None:
+        resource = f"{kind.lower()}s.{group}".rstrip(".")
+        raise ResolveError(
+            f'failed to get object {namespace}/{name}: {resource} "{name}" not found'
+        )
+    if (group, kind) == SERVICE:
+        return f"http://{naming.internal_host(name, namespace, reads.settings.cluster_domain)}"
+    if url := ((target.get("status") or {}).get("address") or {}).get("url"):
+        return str(url)
+    raise ResolveError(f"address not set for {kind} {namespace}/{name}")

@@ -1,0 +1,33 @@
+"""The source declaration for DomainMappings."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.domain_mapping import reconcile
+
+_CHILDREN = (resources.KINGRESS, resources.CERTIFICATE)
+_TARGETS = (resources.KSERVICE, resources.ROUTE, resources.SERVICE)
+
+DOMAIN_MAPPING = Source(
+    resource=resources.DOMAIN_MAPPING,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(resources.DOMAIN_MAPPING, SERVING),
+        replace(permissions.allow_write(resources.DOMAIN_MAPPING, SERVING), verbs=("patch",)),
+        *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),
+        *(permissions.allow_write(one, SERVING) for one in _CHILDREN),
+        permissions.allow_read(resources.DOMAIN_CLAIM, SERVING),
+        replace(
+            permissions.allow_write(resources.DOMAIN_CLAIM, SERVING), verbs=("create", "delete")
+        ),
+    ),
+    feature=SERVING,
+    short_names=("dm",),
+    columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
+)

@@ -1,0 +1,76 @@
+"""The hosts and visibility of each tag of a Route. The empty tag is the Route itself."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ingressctl.api import dns
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.serving.resources import SERVICE
+from ingressctl.core.world import Reads
+
+
+@dataclass(frozen=True, slots=True)
+class Hosts:
+    """The names of one tag. `local` starts with the FQDN, and `public` is empty if private."""
+
+    local: tuple[str, ...]
+    public: str
+
+    @property
+    def service(self) -> str:
+        """The name of the placeholder Service."""
+        return self.local[0].partition(".")[0]
+
+
+def resolve(route: Raw, tag: str, reads: Reads) -> Hosts:
+    """Return the hosts of a tag. Raises NameFault or ConfigError."""
+    ref = ref_of(route)
+    public = "" if is_private(route, tag, reads) else render_host(route, tag, reads)
+    local = knative_hosts.list_local_hosts(ref.name, ref.namespace, reads=reads, tag=tag)
+    _validate(local[0])
+    return Hosts(local, public)
+
+
+def render_host(route: Raw, tag: str, reads: Reads) -> str:
+    """Return the host that the Route's labels select. Raises NameFault or ConfigError."""
+    ref = ref_of(route)
+    host = knative_hosts.render_unvalidated_host(
+        ref.name,
+        ref.namespace,
+        labels=labels_of(route),
+        annotations=annotations_of(route),
+        reads=reads,
+        tag=tag,
+    )
+    _validate(host)
+    return host
+
+
+def is_private(route: Raw, tag: str, reads: Reads) -> bool:
+    """Return whether a tag is cluster-local. Raises NameFault or ConfigError."""
+    if knative_hosts.is_local(labels_of(route), reads=reads):
+        return True
+    name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reads=reads)
+    return is_placeholder_private(route, name, reads)
+
+
+def is_placeholder_private(route: Raw, name: str, reads: Reads) -> bool:
+    """Return whether a placeholder Service has a visibility label, whatever its value."""
+    ref = ref_of(route)
+    labels = labels_of(reads.get(Ref(*SERVICE.identity, ref.namespace, name)) or {})
+    return labels.get(keys.ROUTE) == ref.name and bool(labels.get(keys.VISIBILITY))
+
+
+def _validate(host: str) -> None:
+    """Raise NameFault in the words that Knative puts in a Route's status."""
+    value, problem = host, dns.fqdn_fault(host)
+    if not problem:
+        return
+    if long := [label for label in host.split(".") if len(label) > dns.LABEL_LIMIT]:
+        value, problem = long[0], f"must be no more than {dns.LABEL_LIMIT} characters"
+    raise naming.NameFault(
+        f'invalid domain name "{host}": url: Invalid value: "{value}": {problem}'
+    )

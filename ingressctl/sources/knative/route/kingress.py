@@ -1,0 +1,131 @@
+"""Build the KIngress of a Route from its resolved targets."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from ingressctl.api.knative import ingresses, keys, serving_config
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.core import knative_hosts
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import child_ingress, resolution
+from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.reconciliation import read_config_map
+from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.route import hosts, rollout
+from ingressctl.sources.knative.route.hosts import Hosts
+from ingressctl.sources.knative.route.rollout import Rollout, Share
+
+TAG_HEADER = "Knative-Serving-Tag"
+
+_TAG_TO_HOST = "networking.internal.knative.dev/tag-to-host"
+_HTTP1_PORT, _H2C_PORT, _TLS_PORT = 80, 81, 443
+
+
+@dataclass(frozen=True, slots=True)
+class Traffic:
+    """The targets and hosts of each tag, sorted by tag. The empty tag is the Route itself."""
+
+    targets: Mapping[str, tuple[TrafficTarget, ...]]
+    hosts: Mapping[str, Hosts]
+    rollout: Rollout
+
+
+def plan_traffic(route: Raw, targets: Iterable[TrafficTarget], reads: Reads) -> Traffic:
+    """Return the traffic after all rollouts have ended. Raises NameFault or ConfigError."""
+    by_tag = resolution.group_by_tag(targets)
+    tag_hosts = {tag: hosts.resolve(route, tag, reads) for tag in by_tag}
+    return Traffic(by_tag, tag_hosts, rollout.build_goal(by_tag))
+
+
+def build_spec(route: Raw, traffic: Traffic, reads: Reads, tls: Tls = NO_TLS) -> Raw:
+    """Return the spec: a cluster-local rule per tag, each followed by its public rule if any.
+
+    Raises HttpOptionError.
+    """
+    builder = _PathBuilder(ref_of(route).namespace, traffic, reads)
+    challenges = child_ingress.group_challenge_paths(tls)
+    rules = []
+    for tag, names in traffic.hosts.items():
+        paths = builder.build_paths(tag, is_public=False)
+        rules.append(child_ingress.build_rule(names.local, ingresses.CLUSTER_LOCAL, paths))
+        if names.public:
+            paths = [*challenges.get(names.public, ()), *builder.build_paths(tag, is_public=True)]
+            rules.append(child_ingress.build_rule([names.public], ingresses.EXTERNAL, paths))
+    return child_ingress.build_spec(route, rules, tls, reads)
+
+
+def build_labels(route: Raw) -> dict[str, str]:
+    """Return the labels of the KIngress."""
+    ref = ref_of(route)
+    return {**labels_of(route), keys.ROUTE: ref.name, keys.ROUTE_NAMESPACE: ref.namespace}
+
+
+def build_annotations(traffic: Traffic) -> dict[str, str]:
+    """Return the annotations that the KIngress has in addition to the Route's."""
+    annotations = {rollout.ANNOTATION: traffic.rollout.dump()}
+    tag_hosts = {
+        tag: [host for host in (names.local[0], names.public) if host]
+        for tag, names in traffic.hosts.items()
+        if tag
+    }
+    if tag_hosts:
+        annotations[_TAG_TO_HOST] = json.dumps(tag_hosts, separators=(",", ":"))
+    return annotations
+
+
+def has_tag_header_routing(reads: Reads) -> bool:
+    """Return whether a request header can select a tag on the Route's own hosts."""
+    features = serving_config.Features(read_config_map(serving_config.FEATURES, reads))
+    return features.is_enabled("tag-header-based-routing")
+
+
+class _PathBuilder:
+    """Builds the paths of one KIngress."""
+
+    def __init__(self, namespace: str, traffic: Traffic, reads: Reads) -> None:
+        self._namespace, self._traffic, self._reads = namespace, traffic, reads
+        self._routes_by_header = has_tag_header_routing(reads)
+        self._uses_tls = knative_hosts.load_network_config(reads).internal_tls
+
+    def build_paths(self, tag: str, *, is_public: bool) -> list[Raw]:
+        base = self._build_path(tag)
+        if not self._routes_by_header:
+            return [base]
+        if tag:
+            return [{**base, "appendHeaders": {TAG_HEADER: tag}}]
+        default = {**base, "appendHeaders": {"Knative-Serving-Default-Route": "true"}}
+        return [*self._iter_header_paths(hides_private=is_public), default]
+
+    def _iter_header_paths(self, *, hides_private: bool) -> Iterator[Raw]:
+        for tag, names in self._traffic.hosts.items():
+            if tag and (names.public or not hides_private):
+                yield {"headers": {TAG_HEADER: {"exact": tag}}, **self._build_path(tag)}
+
+    def _build_path(self, tag: str) -> Raw:
+        splits = [
+            self._build_split(target, share)
+            for target in self._traffic.targets[tag]
+            if target.percent
+            for share in self._traffic.rollout.list_shares(tag, target)
+        ]
+        return {"splits": splits}
+
+    def _build_split(self, target: TrafficTarget, share: Share) -> Raw:
+        namespace, name = self._namespace, share.revision_name
+        split = child_ingress.build_split(
+            namespace, name, self._get_port(target, name), share.percent
+        )
+        headers = {"Knative-Serving-Namespace": namespace, "Knative-Serving-Revision": name}
+        return {**split, "appendHeaders": headers}
+
+    def _get_port(self, target: TrafficTarget, revision: str) -> int:
+        """An earlier revision in a rollout may use another protocol than the latest one."""
+        if self._uses_tls:
+            return _TLS_PORT
+        ref = Ref(*resolution.REVISION, self._namespace, revision)
+        earlier = self._reads.get(ref) if revision != target.revision else None
+        is_h2c = resolution.is_h2c(earlier) if earlier else target.is_h2c
+        return _H2C_PORT if is_h2c else _HTTP1_PORT

@@ -1,0 +1,86 @@
+"""The placeholder Services, which make a Route's cluster-local hosts resolve to the gateway."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
+from ingressctl.core.knative_hosts import CLUSTER_LOCAL
+from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
+from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.route import hosts
+from ingressctl.sources.knative.route.hosts import Hosts
+
+_PORT = {"name": "http2", "appProtocol": "kubernetes.io/h2c", "port": 80}
+_PORTS = [{**_PORT, "targetPort": 80}]
+
+
+def check_ownership(state: Reconciliation, tag_hosts: Mapping[str, Hosts]) -> None:
+    """Raise NotOwnedError if the name of a placeholder is taken."""
+    for names in tag_hosts.values():
+        state.get_child(SERVICE, names.service)
+        state.get_child(ENDPOINTS, names.service)
+
+
+def declare(state: Reconciliation, tag_hosts: Mapping[str, Hosts], ingress: Raw | None) -> None:
+    """Add a placeholder for each tag as a child, and delete those of removed tags."""
+    for tag, names in tag_hosts.items():
+        _declare_one(state, tag, names.service, (ingress or {}).get("status") or {})
+    active = {names.service for names in tag_hosts.values()}
+    state.obsolete += (
+        ref
+        for ref in map(ref_of, state.reads.owned(state.owner))
+        if ref[:2] in (SERVICE.identity, ENDPOINTS.identity) and ref.name not in active
+    )
+
+
+def _declare_one(state: Reconciliation, tag: str, name: str, ingress_status: Raw) -> None:
+    stored = state.get(SERVICE, name) or {}
+    visibility = labels_of(stored).get(keys.VISIBILITY)
+    balancer = _select_load_balancer(ingress_status, is_private=visibility == CLUSTER_LOCAL)
+    spec = _build_spec(balancer)
+    if stored and spec is None:
+        return
+    spec = spec or _build_alias(hosts.render_host(state.obj, tag, state.reads))
+    inherited = {key: text for key, text in labels_of(state.obj).items() if key != keys.VISIBILITY}
+    labels, annotations = {**inherited, keys.ROUTE: state.name}, annotations_of(state.obj)
+    # Users label a placeholder to make its tag private, so stored metadata is never removed.
+    merged = ({**labels_of(stored), **labels}, {**annotations_of(stored), **annotations})
+    state.add_child(SERVICE, name, *merged, is_pinned=True, spec=spec)
+    if ip := balancer.get("ip"):
+        subsets = [{"addresses": [{"ip": ip}], "ports": [_PORT]}]
+        state.add_child(ENDPOINTS, name, labels, annotations, subsets=subsets)
+    elif endpoints := state.get(ENDPOINTS, name):
+        state.obsolete.append(ref_of(endpoints))
+
+
+def _select_load_balancer(status: Raw, *, is_private: bool) -> Raw:
+    """Return the gateway's address, or nothing unless the KIngress reports exactly one."""
+    private, public = (
+        (status.get(field) or {}).get("ingress") or ()
+        for field in ("privateLoadBalancer", "publicLoadBalancer")
+    )
+    addresses = private if private or is_private else public
+    return addresses[0] if len(addresses) == 1 else {}
+
+
+def _build_spec(balancer: Raw) -> Raw | None:
+    if balancer.get("ip"):
+        return {"type": "ClusterIP", "clusterIP": "None", "ports": _PORTS}
+    if host := balancer.get("domainInternal"):
+        return _build_alias(host)
+    if host := balancer.get("domain"):
+        return {"type": "ExternalName", "externalName": host, "ports": _PORTS}
+    if balancer.get("meshOnly"):
+        return {"type": "ClusterIP", "ports": [{"name": "http", "port": 80}]}
+    return None
+
+
+def _build_alias(host: str) -> Raw:
+    return {
+        "type": "ExternalName",
+        "externalName": host,
+        "sessionAffinity": "None",
+        "ports": _PORTS,
+    }

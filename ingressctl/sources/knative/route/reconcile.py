@@ -1,0 +1,183 @@
+"""Reconcile a Route into a KIngress, placeholder Services and Certificates."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+from ingressctl.api.formats import go_values
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
+from ingressctl.core import knative_hosts, naming
+from ingressctl.core.conditions import Status
+from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core.serving.resources import CERTIFICATE, ENDPOINTS, KINGRESS, SERVICE
+from ingressctl.core.shared_objects import Finalizers
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative import certificates, child_ingress, labeler, resolution
+from ingressctl.sources.knative.certificates import Certificate
+from ingressctl.sources.knative.child_ingress import INGRESS_READY, HttpOptionError
+from ingressctl.sources.knative.reconciliation import (
+    NotOwnedError,
+    Reconciliation,
+    get_annotation,
+    is_observed,
+)
+from ingressctl.sources.knative.resolution import Resolution, TrafficTarget
+from ingressctl.sources.knative.route import (
+    exposure,
+    hosts,
+    kingress,
+    placeholders,
+    rollout,
+    status,
+    tls,
+)
+from ingressctl.sources.knative.route.kingress import Traffic
+from ingressctl.sources.knative.route.rollout import Rollout
+
+TRAFFIC_ASSIGNED = "AllTrafficAssigned"
+DEPENDENTS = (TRAFFIC_ASSIGNED, INGRESS_READY, certificates.PROVISIONED)
+
+_EPOCH = datetime.fromtimestamp(0, UTC)
+_PLACEHOLDER_KINDS = {SERVICE.identity: "Service", ENDPOINTS.identity: "Endpoint"}
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Return the children and status of a Route."""
+    state = Reconciliation(obj, DEPENDENTS, reads, now)
+    if obj["metadata"].get("deletionTimestamp"):
+        return Outcome(objects=(), finalizers=Finalizers(remove=(labeler.ROUTE_FINALIZER,)))
+    if not is_observed(obj):
+        child_ingress.mark_not_configured(state)
+    try:
+        _serve(state)
+    except (ConfigError, naming.NameFault, NotOwnedError, HttpOptionError) as error:
+        _report_error(state, error)
+    if not state.children:
+        exposure.withdraw_private_hosts(state)
+    labeler.add_route(state)
+    return state.finish()
+
+
+def resolve_targets(route: Raw, reads: Reads) -> Resolution:
+    """Resolve `spec.traffic`, with its defaults, to ready revisions."""
+    namespace = route["metadata"].get("namespace") or ""
+    entries = (
+        {"latestRevision": not entry.get("revisionName"), **entry}
+        for entry in (route.get("spec") or {}).get("traffic") or ()
+    )
+    return resolution.resolve(
+        entries,
+        lambda kind, name: reads.get(Ref(*kind, namespace, name)),
+        service=labels_of(route).get(keys.SERVICE),
+    )
+
+
+def _serve(state: Reconciliation) -> None:
+    route, reads = state.obj, state.reads
+    scheme = knative_hosts.load_valid_network_config(reads).scheme
+    own_hosts = hosts.resolve(route, "", reads)
+    resolved = resolve_targets(route, reads)
+    if (error := resolved.error) is not None:
+        state.status["url"] = status.build_url(own_hosts, scheme)
+        verdict: Status = "False" if error.is_failure else "Unknown"
+        state.conditions.set(TRAFFIC_ASSIGNED, verdict, error.reason, str(error))
+    elif not resolved.targets:
+        message = "spec.traffic has no target with a revisionName or configurationName."
+        state.conditions.set(TRAFFIC_ASSIGNED, "False", "TrafficMissing", message)
+    else:
+        _assign_traffic(state, resolved.targets)
+
+
+def _assign_traffic(state: Reconciliation, targets: Sequence[TrafficTarget]) -> None:
+    traffic = kingress.plan_traffic(state.obj, targets, state.reads)
+    _report_traffic(state, targets, traffic)
+    state.conditions.set(TRAFFIC_ASSIGNED, "True")
+    placeholders.check_ownership(state, traffic.hosts)
+    issued = tls.declare(state, traffic.hosts)
+    stored = state.get_child(KINGRESS, child_ingress.get_name(state.obj))
+    traffic = replace(traffic, rollout=_roll_out(state, traffic.rollout, stored))
+    placeholders.declare(state, traffic.hosts, stored)
+    _declare_ingress(state, traffic, issued)
+    _report_traffic(state, targets, traffic, issued)
+
+
+def _roll_out(state: Reconciliation, goal: Rollout, ingress: Raw | None) -> Rollout:
+    """Return the current step of the rollout. A simulation that assumes readiness skips it."""
+    seconds = _get_rollout_seconds(state)
+    if ingress is None or seconds <= 0 or state.assumes_ready:
+        return goal
+    now = (state.now - _EPOCH) // timedelta(microseconds=1) * 1000
+    stored = rollout.parse(annotations_of(ingress).get(rollout.ANNOTATION, ""))
+    if ingresses.is_ready(ingress):
+        stored = rollout.schedule(stored, now, seconds)
+    current = rollout.advance(stored, goal, now)
+    if current.next_step_time:
+        state.requeue_after(max(0, current.next_step_time - now) / rollout.SECOND)
+    return current
+
+
+def _get_rollout_seconds(state: Reconciliation) -> int:
+    try:
+        seconds = int(go_values.parse_duration(get_annotation(state.obj, keys.ROLLOUT_DURATION)))
+    except ValueError:
+        seconds = 0
+    return seconds or knative_hosts.load_network_config(state.reads).rollout_seconds
+
+
+def _declare_ingress(
+    state: Reconciliation, traffic: Traffic, issued: Sequence[Certificate]
+) -> None:
+    is_rolling = traffic.rollout.is_in_progress
+    ingress_tls = certificates.build_tls(issued, state.namespace)
+    child_ingress.declare(
+        state,
+        kingress.build_spec(state.obj, traffic, state.reads, ingress_tls),
+        kingress.build_labels(state.obj),
+        kingress.build_annotations(traffic),
+        is_pinned=is_rolling,
+    )
+    if is_rolling and state.conditions.status(INGRESS_READY) != "False":
+        message = "A gradual rollout of the latest revision(s) is in progress."
+        state.conditions.set(INGRESS_READY, "Unknown", "RolloutInProgress", message)
+
+
+def _report_traffic(
+    state: Reconciliation,
+    targets: Sequence[TrafficTarget],
+    traffic: Traffic,
+    issued: Sequence[Certificate] = (),
+) -> None:
+    scheme = knative_hosts.load_network_config(state.reads).scheme
+    urls = {tag: status.build_url(names, scheme, issued) for tag, names in traffic.hosts.items()}
+    state.status.update(
+        url=urls[""],
+        address={"url": status.build_address(traffic.hosts[""], issued)},
+        traffic=status.build_traffic(targets, traffic.rollout, urls),
+    )
+
+
+def _report_error(state: Reconciliation, error: Exception) -> None:
+    """Report the error, and leave all children as they are."""
+    state.children.clear()
+    state.obsolete.clear()
+    message = f"domain name error: {error}" if isinstance(error, naming.NameFault) else str(error)
+    state.faults.append(Fault(message, "config" if isinstance(error, ConfigError) else "routes"))
+    if isinstance(error, NotOwnedError):
+        _report_not_owned(state, error)
+    else:
+        kind = INGRESS_READY if isinstance(error, HttpOptionError) else TRAFFIC_ASSIGNED
+        state.conditions.set(kind, "False", "ErrorConfig", message)
+
+
+def _report_not_owned(state: Reconciliation, error: NotOwnedError) -> None:
+    if error.ref[:2] == CERTIFICATE.identity:
+        certificates.report_not_owned(state, error)
+        return
+    message = str(error)
+    if kind := _PLACEHOLDER_KINDS.get(error.ref[:2]):
+        message = f'There is an existing placeholder {kind} "{error.ref.name}" that we do not own.'
+    state.conditions.set(INGRESS_READY, "False", "NotOwned", message)

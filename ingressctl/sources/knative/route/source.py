@@ -1,0 +1,32 @@
+"""The source declaration for Routes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.route import reconcile
+
+_CHILDREN = (resources.KINGRESS, resources.CERTIFICATE, resources.SERVICE, resources.ENDPOINTS)
+_TARGETS = (resources.CONFIGURATION, resources.REVISION)
+
+ROUTE = Source(
+    resource=resources.ROUTE,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(resources.ROUTE, SERVING),
+        *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),
+        *(permissions.allow_write(one, SERVING) for one in _CHILDREN),
+        *(
+            replace(permissions.allow_write(one, SERVING), verbs=("patch",))
+            for one in (resources.ROUTE, *_TARGETS)  # Knative's finalizer, and routing labels
+        ),
+    ),
+    feature=SERVING,
+    short_names=("rt",),
+    columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
+)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import yaml
@@ -20,6 +21,7 @@ class Case:
     expected: list[dict[str, Any]]
     status: dict[str, Any] | None
     error: dict[str, Any] | None
+    notes: str = ""
 
     @classmethod
     def load(cls, run: CaseRun) -> Case:
@@ -29,7 +31,7 @@ class Case:
         )
         inputs = comparison.parse_documents(run.case["input"])
         expected = comparison.parse_documents(run.expect.get("expected"))
-        return cls(run.case["name"], inputs, expected, status, error)
+        return cls(run.case["name"], inputs, expected, status, error, run.case.get("notes") or "")
 
     def get_spec(self, kind: str) -> Any:
         """Return the spec of the last input of a kind, or an empty mapping."""
@@ -39,6 +41,26 @@ class Case:
         maps = {obj["metadata"]["name"]: obj for obj in self.inputs if obj["kind"] == "ConfigMap"}
         return maps.get(name, {}).get("data") or {}
 
-    def reads(self) -> Reads:
-        objects = [obj for obj in self.inputs if obj["apiVersion"] != "cases/v1"]
+    def has_input(self, kind: str) -> bool:
+        return any(obj["kind"] == kind for obj in self.inputs)
+
+    def get_expected(self, kind: str) -> dict[str, Any] | None:
+        """Return the last expected document of a kind, or None."""
+        return {obj["kind"]: obj for obj in self.expected}.get(kind)
+
+    @property
+    def now(self) -> datetime:
+        nanoseconds = self.get_spec("Clock").get("nowNanoseconds", 0)
+        return datetime.fromtimestamp(0, UTC) + timedelta(microseconds=nanoseconds // 1000)
+
+    def reads(self, *extra: dict[str, Any]) -> Reads:
+        objects = [obj for obj in (*self.inputs, *extra) if obj["apiVersion"] != "cases/v1"]
         return Reads(World.of(objects), Settings(knative_namespace="knative-testing"), providers={})
+
+    def reads_with_network(self, settings: dict[str, str]) -> Reads:
+        """Return a reader in which config-network has additional settings."""
+        metadata = {"name": "config-network", "namespace": "knative-testing"}
+        data = {**self.get_config("config-network"), **settings}
+        return self.reads(
+            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+        )

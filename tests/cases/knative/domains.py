@@ -8,24 +8,30 @@ from ingressctl.api.knative import ingress_validation, ingresses, names, network
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import annotations_of, labels_of, ref_of
 from ingressctl.core import knative_hosts, naming
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative.domain_mapping import kingress, reconcile, reference
+from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.route import hosts
 from tests.cases import comparison
+from tests.cases.knative import writes
 from tests.cases.knative.case import Case
 
 SKIPPED = {
-    "domainmapping-.*": "not implemented: there is no DomainMapping reconciler",
     "hosts-per-visibility-.*": "left out: an upstream helper; the kingress suites cover its effect",
 }
-NETWORK_FIELDS = {
-    "domainTemplate": "domain_template",
-    "tagTemplate": "tag_template",
-    "defaultExternalScheme": "scheme",
-    "externalDomainTLS": "tls",
-}
-"""The settings that determine hosts and URLs. The others are not compared."""
+UNUSED_NETWORK_SETTINGS = (
+    "enableMeshPodAddressability",
+    "meshCompatibilityMode",
+    "namespaceWildcardCertSelector",
+)
+"""Settings that neither Routes nor DomainMappings read. They are not compared."""
 
 
 def evaluate(case: Case) -> list[str]:
+    if case.has_input("MappingTarget"):
+        return _check_mapping_ingress(case)
+    if case.has_input("DomainMapping"):
+        return writes.check_reconcile(case, reconcile.reconcile)
     compute = next(one for prefix, one in COMPUTATIONS.items() if case.name.startswith(prefix))
     try:
         actual = compute(case)
@@ -36,10 +42,24 @@ def evaluate(case: Case) -> list[str]:
     return comparison.diff_values(actual, _select_expected(case), "spec")
 
 
+def _check_mapping_ingress(case: Case) -> list[str]:
+    mapping, target = case.inputs[-1], case.get_spec("MappingTarget")
+    protocol = target.get("httpOption") or "Disabled"
+    reads = case.reads_with_network(
+        {"ingress-class": target["ingressClass"], "http-protocol": protocol}
+    )
+    backend = reference.Backend(target["backendService"], target["host"])
+    tls = child_ingress.Tls(target.get("tls") or (), target.get("challenges") or ())
+    state = Reconciliation(mapping, (), reads, case.now)
+    spec = kingress.build_spec(mapping, backend, reads, tls)
+    child_ingress.declare(state, spec, kingress.build_labels(mapping), {})
+    return writes.compare_objects([child.body for child in state.children], case.expected)
+
+
 def _select_expected(case: Case):
     kind, spec = case.expected[-1]["kind"], case.expected[-1]["spec"]
     if kind == "NetworkConfig":
-        return {key: spec[key] for key in NETWORK_FIELDS}
+        return {key: value for key, value in spec.items() if key not in UNUSED_NETWORK_SETTINGS}
     if kind == "DomainConfig":
         return {domain: entry["selector"] for domain, entry in spec.items()}
     if kind == "Ingress":
@@ -48,10 +68,20 @@ def _select_expected(case: Case):
 
 
 def _parse_network(case: Case):
-    data = case.get_config("config-network")
-    network_config.validate_network(data)
-    config = network_config.parse_network(network_config.to_pairs(data))
-    return {key: getattr(config, name) for key, name in NETWORK_FIELDS.items()}
+    config = knative_hosts.load_valid_network_config(case.reads())
+    return {
+        "autocreateClusterDomainClaims": config.creates_claims,
+        "certificateClass": config.certificate_class,
+        "clusterLocalDomainTLS": "enabled" if config.local_tls else "disabled",
+        "defaultExternalScheme": config.scheme,
+        "domainTemplate": config.domain_template,
+        "externalDomainTLS": config.tls,
+        "httpProtocol": config.http_protocol,
+        "ingressClass": child_ingress.select_class({}, case.reads()),
+        "rolloutDurationSecs": config.rollout_seconds,
+        "systemInternalTLS": "enabled" if config.internal_tls else "disabled",
+        "tagTemplate": config.tag_template,
+    }
 
 
 def _parse_domains(case: Case):
@@ -85,28 +115,23 @@ def _render_tags(case: Case):
 
 
 def _list_hosts(case: Case):
-    query, ref = case.get_spec("DomainQuery"), ref_of(case.inputs[-1])
-    if query["visibility"] == ingresses.EXTERNAL:
-        hosts = (_render(case, tag=query["tag"]),)
-    else:
-        reads = case.reads()
-        hosts = knative_hosts.list_local_hosts(
-            ref.name, ref.namespace, reads=reads, tag=query["tag"]
-        )
-    return {"primary": hosts[0], "hosts": sorted(hosts)}
+    query, route = case.get_spec("DomainQuery"), case.inputs[-1]
+    resolved = hosts.resolve(route, query["tag"], case.reads())
+    found = (resolved.public,) if query["visibility"] == ingresses.EXTERNAL else resolved.local
+    return {"primary": found[0], "hosts": sorted(found)}
 
 
 def _resolve_visibility(case: Case):
     route, targets = case.inputs[-1], case.get_spec("Route").get("traffic") or ()
     return {
-        tag: "ClusterLocal" if traffic.is_private(route, tag, reads=case.reads()) else "ExternalIP"
+        tag: "ClusterLocal" if hosts.is_private(route, tag, case.reads()) else "ExternalIP"
         for tag in ("", *(target.get("tag", "") for target in targets))
     }
 
 
 def _expand_hosts(case: Case):
-    hosts = case.get_spec("HostExpansion")["hosts"]
-    return {"hosts": list(names.expand_hosts(hosts, "cluster.local"))}
+    given = case.get_spec("HostExpansion")["hosts"]
+    return {"hosts": list(names.expand_hosts(given, "cluster.local"))}
 
 
 def _select_tls(case: Case):

@@ -11,10 +11,15 @@ import re
 import pytest
 
 from tests.cases.case_loader import CaseRun
-from tests.cases.knative import domains, traffic, validation
+from tests.cases.knative import domains, route, traffic, validation
 from tests.cases.knative.case import Case
 
-SUITES = {"knative-validation": validation, "knative-domains": domains, "knative-traffic": traffic}
+SUITES = {
+    "knative-validation": validation,
+    "knative-domains": domains,
+    "knative-traffic": traffic,
+    "knative-route": route,
+}
 
 
 def evaluate(run: CaseRun) -> list[str]:

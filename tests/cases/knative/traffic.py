@@ -1,19 +1,26 @@
-"""Run knative-traffic. The rollout state and the Configuration of a target are not compared."""
+"""Run knative-traffic: target resolution, status.traffic and the rollout state."""
 
 from __future__ import annotations
 
+import json
+
+import msgspec
+
 from ingressctl.api.refs import Ref, labels_of, ref_of
-from ingressctl.sources.knative import resolution, traffic
+from ingressctl.core import knative_hosts
+from ingressctl.sources.knative import resolution
+from ingressctl.sources.knative.route import hosts, rollout, status
 from tests.cases import comparison
 from tests.cases.knative.case import Case
 
-SKIPPED = {
-    "rollout-.*": "not implemented: gradual rollouts need a Route reconciler",
-    "status-.*": "not implemented: status.traffic is written by a Route reconciler",
-}
+SKIPPED = {}
 
 
 def evaluate(case: Case) -> list[str]:
+    if case.has_input("RolloutState"):
+        return _check_rollout(case)
+    if case.get_expected("StatusTraffic"):
+        return _check_status(case)
     route, reads = case.inputs[-1], case.reads()
     lookups = {}
 
@@ -29,6 +36,52 @@ def evaluate(case: Case) -> list[str]:
         failures += _check_lookups(lookups, table)
         failures += _check_targets(() if result.error else result.targets, table)
     return failures
+
+
+def parse_rollout(spec) -> rollout.Rollout:
+    """Convert a rollout state without the consistency check, which some fixtures would fail."""
+    return msgspec.convert(spec or {}, rollout.Rollout)
+
+
+def _check_rollout(case: Case) -> list[str]:
+    states = {obj["metadata"]["name"]: obj.get("spec") for obj in case.inputs}
+    stored, clock = parse_rollout(states.get("previous")), case.get_spec("Clock")
+    if not clock:
+        is_kept = rollout.parse(json.dumps(states["previous"])) == stored
+        return comparison.diff_values(is_kept, not case.error, "is valid")
+    now = clock["nowNanoseconds"]
+    if "current" in states:
+        result = rollout.advance(stored, parse_rollout(states["current"]), now)
+    else:
+        result = rollout.schedule(stored, now, clock["rolloutDurationSeconds"])
+    failures = _compare_rollouts(result, case.get_expected("RolloutState").get("spec"))
+    if step := case.get_expected("NextStep"):
+        expected = step["spec"]["nanoseconds"]
+        failures += comparison.diff_values(result.next_step_time, expected, "next step")
+    return failures
+
+
+def _compare_rollouts(actual: rollout.Rollout, expected) -> list[str]:
+    return comparison.diff_values(json.loads(actual.dump()), expected or {}, "rollout")
+
+
+def _check_status(case: Case) -> list[str]:
+    route, reads, table = case.inputs[-1], case.reads(), case.get_spec("TrafficTable")
+    targets = parse_targets(table["statusTargets"])
+    scheme, urls = knative_hosts.load_network_config(reads).scheme, {}
+    for target in targets:
+        names = resolve_hosts(route, target.tag, table, reads)
+        urls[target.tag] = status.build_url(names, scheme)
+    actual = status.build_traffic(targets, parse_rollout(table.get("rollout")), urls)
+    expected = case.get_expected("StatusTraffic")["spec"]["traffic"]
+    return comparison.diff_values(actual, expected, "traffic")
+
+
+def resolve_hosts(route, tag, table, reads) -> hosts.Hosts:
+    """Return the hosts of a tag with the visibility that the case gives it."""
+    names = hosts.resolve(route, tag, reads)
+    is_local = (table.get("visibility") or {}).get(tag) == "ClusterLocal"
+    return hosts.Hosts(names.local, "") if is_local else names
 
 
 def _check_error(case: Case, error) -> list[str]:
@@ -50,14 +103,16 @@ def _check_lookups(lookups, table) -> list[str]:
 
 
 def _check_targets(targets, table) -> list[str]:
-    by_tag = {tag: _parse_targets(entries) for tag, entries in table["targets"].items()}
+    by_tag = {tag: parse_targets(entries) for tag, entries in table["targets"].items()}
+    groups = resolution.group_by_tag(targets)
     return [
-        *comparison.diff_values(traffic.group_by_tag(targets), by_tag, "targets"),
-        *comparison.diff_values(targets, _parse_targets(table.get("statusTargets", ())), "status"),
+        *comparison.diff_values(groups, by_tag, "targets"),
+        *_compare_rollouts(rollout.build_goal(groups), table.get("rollout")),
+        *comparison.diff_values(targets, parse_targets(table.get("statusTargets", ())), "status"),
     ]
 
 
-def _parse_targets(entries):
+def parse_targets(entries):
     return tuple(
         resolution.TrafficTarget(
             entry["revisionName"],
@@ -65,6 +120,7 @@ def _parse_targets(entries):
             entry.get("tag", ""),
             is_latest=entry.get("latestRevision", False),
             is_h2c=entry["protocol"] == "h2c",
+            configuration=entry.get("configurationName", ""),
         )
         for entry in entries
     )

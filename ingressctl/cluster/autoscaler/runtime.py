@@ -42,20 +42,20 @@ class AutoscalerRuntime:
     ) -> None:
         self._list_activators = partial(list_activators, world, settings.activator_service)
         self._requeue = requeue
-        self._scalers: dict[Ref, RevisionScaler] = {}
+        self.scalers: dict[Ref, RevisionScaler] = {}
         self._has_revisions = asyncio.Event()
         connector = aiohttp.TCPConnector(limit=0)
         self._session = aiohttp.ClientSession(
             connector=connector, cookie_jar=aiohttp.DummyCookieJar(), auto_decompress=False
         )
         self._streams = ActivatorStreams(self._session, self._handle_report, self._handle_loss)
-        registry.register(AutoscalerMetrics(self._scalers, self._count_streams))
+        registry.register(AutoscalerMetrics(self.scalers, self._count_streams))
 
     async def run(self) -> None:
         """Read the activators' streams whenever there are revisions, until cancelled."""
         try:
             while await self._has_revisions.wait():
-                while self._scalers:
+                while self.scalers:
                     self._streams.update(self._list_activators())
                     await asyncio.sleep(DISCOVERY_SECONDS)
                 self._has_revisions.clear()
@@ -67,7 +67,7 @@ class AutoscalerRuntime:
 
     def get_state(self, autoscaler: Raw) -> ScalingState:
         """Return the result. That of a deleted object with the same name does not count."""
-        scaler = self._scalers.get(ref_of(autoscaler))
+        scaler = self.scalers.get(ref_of(autoscaler))
         is_current = scaler is not None and scaler.uid == uid_of(autoscaler)
         return scaler.decider.state if scaler and is_current else ScalingState()
 
@@ -79,25 +79,25 @@ class AutoscalerRuntime:
     def watch(self, autoscaler: Raw, request: ScalingRequest | None) -> None:
         """Start or continue to measure a revision, or stop if there is no `request`."""
         ref, uid = ref_of(autoscaler), uid_of(autoscaler)
-        scaler = self._scalers.get(ref)
+        scaler = self.scalers.get(ref)
         if request is not None and scaler is not None and scaler.uid == uid:
             scaler.update(request)
             return
         self.forget(ref)
         if request is not None:
-            self._scalers[ref] = scaler = self._create_scaler(ref, uid, request)
+            self.scalers[ref] = scaler = self._create_scaler(ref, uid, request)
             self._has_revisions.set()
             if scaler.decider.is_at_zero and request.spec.lower_bound:
                 self._requeue(ref)  # no tick will report this first decision
 
     def forget(self, ref: Ref) -> None:
         """Stop measuring a revision and drop its metrics."""
-        if (scaler := self._scalers.pop(ref, None)) is not None:
+        if (scaler := self.scalers.pop(ref, None)) is not None:
             scaler.stop()
 
     def reset(self) -> None:
         """Forget every revision, because the measurements will have a gap."""
-        for ref in tuple(self._scalers):
+        for ref in tuple(self.scalers):
             self.forget(ref)
 
     def _create_scaler(self, ref: Ref, uid: str, request: ScalingRequest) -> RevisionScaler:
@@ -110,7 +110,7 @@ class AutoscalerRuntime:
         return RevisionScaler(uid, request, pods, callbacks)
 
     def _find(self, namespace: str, name: str) -> RevisionScaler | None:
-        return self._scalers.get(Ref(*resources.POD_AUTOSCALER.identity, namespace, name))
+        return self.scalers.get(Ref(*resources.POD_AUTOSCALER.identity, namespace, name))
 
     def _has_all_activators(self) -> bool:
         return not self._streams.missing
@@ -126,5 +126,5 @@ class AutoscalerRuntime:
                 scaler.report(activator, usage, is_busy=stat.active > 0)
 
     def _handle_loss(self, activator: str) -> None:
-        for scaler in self._scalers.values():
+        for scaler in self.scalers.values():
             scaler.collector.remove_activator(activator)

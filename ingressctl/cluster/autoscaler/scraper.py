@@ -18,6 +18,7 @@ from ingressctl.cluster.autoscaler import pod_stats
 from ingressctl.cluster.autoscaler.pod_stats import PodStat
 from ingressctl.core.autoscaling.runtime import (
     COLLECTION_FAILED,
+    NO_ENDPOINTS,
     NO_STAT,
     Pod,
     ScrapeFailure,
@@ -29,9 +30,11 @@ MAX_RESPONSE_BYTES = 4096
 SERVICE_ROUNDS = 10
 """A Service picks the pod, so it can take several attempts to reach enough different ones."""
 
+NO_ADDRESS = ScrapeFailure(NO_ENDPOINTS, "failed to get endpoints")
+TOO_FEW_PODS = ScrapeFailure(NO_STAT, "did not receive stat from an unscraped pod")
+
 _TIMEOUT = aiohttp.ClientTimeout(total=TIMEOUT_SECONDS)
 _MESH_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE)
-_TOO_FEW = ScrapeFailure(NO_STAT, "did not receive stat from an unscraped pod")
 
 
 class FetchFailure(NamedTuple):
@@ -61,6 +64,8 @@ class Scraper:
 
     async def scrape(self, target: ScrapeTarget, pods: Sequence[Pod], window: float) -> Scrape:
         """Prefer pods that are older than the stable `window`; new ones get less traffic."""
+        if not any(pod.address for pod in pods):
+            return Scrape(failure=NO_ADDRESS)
         size = pod_stats.compute_sample_size(len(pods))
         if target.mode == "service" or (target.mode == "auto" and self._has_mesh):
             sample, errors = await self._sample_service(target, size, len(pods), window)
@@ -142,6 +147,11 @@ async def _read_stat(response: aiohttp.ClientResponse) -> PodStat | FetchFailure
     raise ValueError("the response is too large")
 
 
+def describe_collection_failure(cause: str) -> ScrapeFailure:
+    """Return a failure with Knative's reason and message."""
+    return ScrapeFailure(COLLECTION_FAILED, f"Failed to reconcile metric collection: {cause}")
+
+
 def _order_by_age(pods: Sequence[Pod], window: float) -> Iterator[str]:
     """Return the addresses of the old pods and then the young ones, each in random order."""
     cutoff = time.time() - window
@@ -152,6 +162,5 @@ def _order_by_age(pods: Sequence[Pod], window: float) -> Iterator[str]:
 def _describe_failure(errors: Sequence[FetchFailure]) -> ScrapeFailure:
     """The message names no pod, so that it does not change with every sample."""
     if not errors:
-        return _TOO_FEW
-    message = f"Failed to reconcile metric collection: port {pod_stats.PORT} {min(errors).cause}"
-    return ScrapeFailure(COLLECTION_FAILED, message)
+        return TOO_FEW_PODS
+    return describe_collection_failure(f"port {pod_stats.PORT} {min(errors).cause}")

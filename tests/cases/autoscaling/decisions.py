@@ -5,10 +5,9 @@ from __future__ import annotations
 import math
 from dataclasses import replace
 
-import pytest
-
 from ingressctl.core.autoscaling import decision
-from ingressctl.core.autoscaling.decision import Activity, Decision, History
+from ingressctl.core.autoscaling.decider import Decider
+from ingressctl.core.autoscaling.decision import Decision, History
 from ingressctl.core.autoscaling.load import Load
 from tests.cases.autoscaling import settings
 
@@ -27,47 +26,42 @@ def describe(history):
 
 
 def run_decision(case):
-    spec = load_decider(case["config"]["decider"])
-    history = History.start(case["config"].get("ready_at_creation", 0), 0)
-    result = {"at_creation": describe(history), "steps": []}
+    config = case["config"]
+    decider = Decider(load_decider(config["decider"]), replicas=0, now=0)
+    decider.history = History.start(config.get("ready_at_creation", 0), 0)
+    result = {"at_creation": describe(decider.history), "steps": []}
     for step in case["series"]:
-        if "metrics_error" in step or step.get("ready_error") == "other":
-            pytest.skip("not implemented: errors of the in-cluster scraper and pod lister")
         if "update" in step:
-            spec = load_decider(step["update"])
+            decider.spec = load_decider(step["update"])
         if preset := step.get("preset"):
-            history = History(preset["panic_since"], preset["max_panic_pods"])
-        load = Load(step["stable"], step["panic"])
-        size, excess, history = decision.recommend(
-            spec, history, load, ready=step.get("ready", 0), now=step["t"]
-        )
-        outcome = {"valid": True, "desired": size.replicas, "ebc": excess}
-        result["steps"].append(outcome | describe(history))
+            decider.history = History(preset["panic_since"], preset["max_panic_pods"])
+        # Counting pods in the cache cannot fail, so both errors mean that there is no measurement.
+        has_error = "metrics_error" in step or step.get("ready_error") == "other"
+        load, before = None if has_error else Load(step["stable"], step["panic"]), decider.decision
+        decider.decide(load, ready=step.get("ready", 0), now=step["t"])
+        outcome = {"valid": decider.decision is not before, **describe_decider(decider)}
+        result["steps"].append(outcome | describe(decider.history))
     return result
 
 
-def run_scale_to_zero(case):
-    """Check the resulting number of replicas. Requeues and probes belong to the reconciler."""
-    config, (step,), (expected,) = case["config"], case["series"], case["expect"]
-    if step["desired"] == 0 and expected["want"] <= 0 and not is_behind_activator(config):
-        pytest.skip("not implemented: the handover from pods to an in-cluster activator")
-    current, active = config["deployment_replicas"], config["pa"].get("active") or {}
-    activity = Activity(
-        config["pa"].get("scale_target_initialized", False),
-        active_for=active["for_s"] if active.get("status") == "True" else math.inf,
-        idle_for=active["for_s"] if active.get("status") == "False" else 0,
-    )
-    desired = Decision(current if step["desired"] < 0 else step["desired"], "")
-    replicas = decision.apply_bounds(settings.load_spec(config), desired, activity).replicas
-    assert replicas == (current if expected["patch"] is None else expected["patch"])
-    return [expected | ({"want": replicas} if expected["want"] > 0 else {})]
+def describe_decider(decider):
+    return {
+        "desired": -1 if decider.decision is None else decider.decision.replicas,
+        "ebc": decider.excess_burst_capacity,
+        "target_value": decider.spec.target,
+    }
 
 
-def is_behind_activator(config):
-    grace = settings.load_config(config).scale_to_zero_grace_period
-    is_inactive = (config["pa"].get("active") or {}).get("status") == "False"
-    proxied_for = config["sks"].get("proxied_for_s", 0)
-    return is_inactive and config["activator_probe"] == "ok" and proxied_for >= grace
+def run_same_sign(case):
+    """Return whether the two capacities put the activator in the same place."""
+
+    def needs_activator(excess):
+        decider = Decider(settings.load_spec({}), replicas=1, now=0)
+        decider.accept(Decision(1, ""), excess, 0)
+        return decider.state.needs_activator
+
+    pairs = (step.values() if isinstance(step, dict) else step for step in case["series"])
+    return [len(set(map(needs_activator, pair))) == 1 for pair in pairs]
 
 
 def run_max_window(case):
@@ -86,4 +80,4 @@ def run_max_window(case):
     return results
 
 
-KINDS = {"decision": run_decision, "scale-to-zero": run_scale_to_zero, "max-window": run_max_window}
+KINDS = {"decision": run_decision, "same-sign": run_same_sign, "max-window": run_max_window}

@@ -6,22 +6,27 @@ import math
 
 import pytest
 
-from tests.cases.autoscaling import decisions, settings, throttling, windows
+from tests.cases.autoscaling import (
+    collection,
+    decisions,
+    reconcilers,
+    settings,
+    throttling,
+    windows,
+)
 
 SUITES = ("autoscaler", "aggregation", "breaker", "pa-validation")
-KINDS = {**settings.KINDS, **decisions.KINDS, **windows.KINDS, **throttling.KINDS}
+KINDS = {
+    kind: run
+    for module in (settings, decisions, windows, collection, reconcilers, throttling)
+    for kind, run in module.KINDS.items()
+}
 
 NOT_RUN = {
-    "not implemented: needs the in-cluster PodAutoscaler reconciler": (
-        "activator-probe active-for decider-lifecycle defaults hpa-spec kpa-reconcile metric "
-        "metric-status num-activators pa-active pa-scales pod-autoscaler same-sign scrape-target"
-    ),
-    "not implemented: needs pods that are probed and scraped in a cluster": (
-        "pod-probing sample-size scrape"
-    ),
     "not implemented: needs an in-cluster activator with several replicas": (
         "activator-headers activator-health activator-probe-header activator-revision "
-        "activator-stats assign-slice infer-index pick-indices pod-assignment throttler-capacity"
+        "activator-stats assign-slice infer-index pick-indices pod-assignment pod-probing "
+        "throttler-capacity"
     ),
     "left out: internals of the queue-proxy": (
         "forwarded pod-stat queue-probe queue-proxy route-tag"

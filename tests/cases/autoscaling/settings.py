@@ -2,9 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import asdict, replace
 
-from ingressctl.api.knative import autoscaler_config, autoscaling
+from ingressctl.api.knative import (
+    autoscaler_config,
+    autoscaling,
+    autoscaling_admission,
+    serving_config,
+)
+from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core.autoscaling import decision, spec
 
@@ -24,9 +31,6 @@ SPEC_FIELDS = {
     "reachable": "is_reachable",
 }
 """The fields of ScalingSpec, by their names in the cases."""
-
-IN_CLUSTER_FIELDS = ("activator_capacity", "scrape_target")
-"""Only the PodAutoscaler reconciler would use these, so they are not checked."""
 
 
 def load_config(config):
@@ -50,13 +54,46 @@ def run_annotations(case):
     config = case["config"]
     violations = autoscaling.validate(config["annotations"] or {}, load_config(config))
     errors = [describe_error(one.message, paths=list(one.keys)) for one in violations]
+    return describe_verdict(case, errors)
+
+
+def describe_verdict(case, errors):
     order = [error["message"] for error in case["expect"].get("errors", ())]
     errors.sort(key=lambda one: order.index(one["message"]) if one["message"] in order else -1)
     return {"valid": not errors, "errors": errors}
 
 
+def run_validation(case):
+    root, config = Node(case["config"]["object"]), load_config(case["config"])
+    if case["kind"] == "metric":
+        refusals = autoscaling_admission.validate_metric(root, config)
+    else:
+        defaults = serving_config.parse_defaults({})
+        refusals = autoscaling_admission.validate_pod_autoscaler(root, config, defaults)
+    paths = {}
+    for refusal in refusals:  # Knative merges equal messages, and names fields only in the paths
+        message = re.sub(r"(?<=field\(s\)): .*", "", refusal.message)
+        paths.setdefault(message, []).append(refusal.path.replace('["', ".").replace('"]', ""))
+    return describe_verdict(case, [describe_error(one, paths=sorted(paths[one])) for one in paths])
+
+
+def run_defaults(case):
+    config = case["config"]
+    obj = {
+        "metadata": {"annotations": config["annotations"]},
+        "spec": {"containerConcurrency": config["container_concurrency"]},
+    }
+    obj = autoscaling_admission.default_pod_autoscaler(obj, load_config(config))
+    return {**obj["metadata"], "container_concurrency": obj["spec"]["containerConcurrency"]}
+
+
 def describe_error(message, default="generic", **more):
-    classes = {"invalid value": "invalid-value", "expected ": "out-of-bounds", "failed to": "parse"}
+    classes = {
+        "invalid value": "invalid-value",
+        "expected ": "out-of-bounds",
+        "failed to": "parse",
+        "missing field": "missing-field",
+    }
     name = next((name for start, name in classes.items() if message.startswith(start)), default)
     return {"class": name, "message": message, **more}
 
@@ -75,9 +112,9 @@ def run_config(case):
 
 def run_spec(case):
     result = load_spec(case["config"])
-    unchecked = {key: case["expect"].get(key) for key in IN_CLUSTER_FIELDS}
     fields = {key: getattr(result, name) for key, name in SPEC_FIELDS.items()}
-    return {**unchecked, **fields, "target": result.target, "total": result.capacity}
+    fields["activator_capacity"] = load_config(case["config"]).activator_capacity
+    return {**fields, "target": result.target, "total": result.capacity}
 
 
 def run_bounds(case):
@@ -91,7 +128,9 @@ KINDS = {
     "annotations": run_annotations,
     "config-autoscaler": run_config,
     "decider-spec": run_spec,
-    "metric-windows": run_spec,
+    "defaults": run_defaults,
+    "pod-autoscaler": run_validation,
+    "metric": run_validation,
     "scale-target": run_spec,
     "initial-scale": lambda case: load_spec(case["config"]).initial_scale,
     "scale-bounds": run_bounds,

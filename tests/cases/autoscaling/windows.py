@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.autoscaling.load import LoadWindows, RequestMeter, Window
+from ingressctl.core.autoscaling.load import RequestMeter, Window
 
-PROXIED = "left out: only the queue-proxy tells proxied requests from direct ones"
+PROXIED = "left out: internals of the queue-proxy, which tells proxied requests from direct ones"
 INTERNAL_OPERATIONS = ("buckets", "sum", "bucket-count")
 """Steps that inspect Knative's ring buffer. They are not checked."""
 
@@ -14,7 +14,7 @@ INTERNAL_OPERATIONS = ("buckets", "sum", "bucket-count")
 def run_window(case):
     config = case["config"]
     if config["granularity_s"] != 1:
-        pytest.skip("left out: the autoscaler only uses buckets of one second")
+        pytest.skip("left out: upstream helper; an autoscaler only uses buckets of one second")
     window = Window(config["window_s"], config["algorithm"] != "linear")
     return [
         expected if step["op"] in INTERNAL_OPERATIONS else apply_step(window, step)
@@ -37,33 +37,6 @@ def apply_step(window, step):
     raise ValueError(f"unknown step {step}")
 
 
-def run_collector(case):
-    config = case["config"]
-    if any("proxied_concurrency" in step for step in case["series"]):
-        pytest.skip(PROXIED)
-    if not config["scrape_target"] or any(step["op"] == "delete" for step in case["series"]):
-        pytest.skip("not implemented: needs the in-cluster Metric reconciler")
-    lengths = config["stable_window_s"], config["panic_window_s"]
-    is_weighted = config.get("algorithm", "linear") != "linear"
-    metrics = {
-        name: LoadWindows(*(Window(length, is_weighted) for length in lengths))
-        for name in ("concurrency", "requests")
-    }
-    return [collect(metrics, step) for step in case["series"]]
-
-
-def collect(metrics, step):
-    if step["op"] == "stat":
-        for name, windows in metrics.items():
-            windows.record(step["t"], step[name])
-        return None
-    concurrency, rps = (windows.compute_load(step["t"]) for windows in metrics.values())
-    if concurrency is None:
-        return {"error": "no-data"}
-    values = (round(value, step.get("digits", 15)) for value in (*concurrency, *rps))
-    return dict(zip(("stable", "panic", "stable_rps", "panic_rps"), values, strict=True))
-
-
 def run_request_stats(case):
     if any(step["event"].startswith("proxied") for step in case["series"]):
         pytest.skip(PROXIED)
@@ -79,4 +52,4 @@ def run_request_stats(case):
     return [actions[step["event"]](step["ms"] / 1000) for step in case["series"]]
 
 
-KINDS = {"window": run_window, "collector": run_collector, "request-stats": run_request_stats}
+KINDS = {"window": run_window, "request-stats": run_request_stats}

@@ -15,6 +15,7 @@ from ingressctl.sources.knative.pod_autoscaler import pods, scale_to_zero
 from ingressctl.sources.knative.pod_autoscaler.state import (
     ACTIVE,
     INITIALIZED,
+    SKS_READY,
     AutoscalerReconciliation,
     Mode,
 )
@@ -32,7 +33,7 @@ def reconcile(state: AutoscalerReconciliation) -> None:
     private_service = (sks.get("status") or {}).get("privateServiceName")
     if not private_service:
         state.add_serverless_service("Proxy", MIN_ACTIVATORS)
-        state.copy_services({}, "No Private Service Name")
+        state.conditions.set(SKS_READY, "Unknown", "NotReady", "No Private Service Name")
         report_scale(state, None, ready=0)
         return
     scraped = "" if state.scaling.target_burst_capacity == -1 else private_service

@@ -1,0 +1,1 @@
+"""The Revision reconciler: a Deployment with the queue-proxy, and a PodAutoscaler."""

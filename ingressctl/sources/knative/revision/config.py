@@ -1,0 +1,102 @@
+"""Load the settings that shape a Revision's pods from Knative's ConfigMaps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import TypeVar
+
+from ingressctl.api.knative import (
+    autoscaler_config,
+    deployment_config,
+    observability_config,
+    serving_config,
+)
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.reconciliation import read_config_map
+
+_LOGGING = "config-logging"
+_NETWORK = "config-network"
+_LOG_LEVEL_KEY = "loglevel.queueproxy"
+_LOG_LEVELS = ("", "debug", "info", "warn", "error", "dpanic", "panic", "fatal")
+
+_POD_KEYS = {
+    deployment_config.NAME: ("queue-sidecar-", "default-affinity-type", "runtime-class-name"),
+    serving_config.FEATURES: ("queueproxy.", "multi-container-probing", "autodetect-http2"),
+    _LOGGING: ("zap-logger-config", _LOG_LEVEL_KEY),
+    observability_config.NAME: ("tracing-", "request-metrics-", "runtime-", "logging.", "metrics-"),
+}
+"""Prefixes of the keys that end up in the pod template.
+
+Adding a prefix restarts the pods in every cluster that sets such a key.
+"""
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RevisionConfig:
+    """The parsed ConfigMaps."""
+
+    namespace: str
+    deployment: deployment_config.DeploymentConfig
+    autoscaler: autoscaler_config.AutoscalerConfig
+    features: serving_config.Features
+    observability: Raw
+    logger_config: str
+    log_level: str
+    pod_settings: Mapping[str, str]
+    """The settings that affect the pod template, as the user wrote them."""
+
+
+def load(reads: Reads) -> RevisionConfig:
+    """Return the configuration. Raises ConfigError, which names the ConfigMap."""
+    return reads.derived("revision-config", _load)
+
+
+def _load(reads: Reads) -> RevisionConfig:
+    _reject_internal_tls(reads)
+    return RevisionConfig(
+        namespace=reads.settings.knative_namespace,
+        deployment=_parse(deployment_config.NAME, deployment_config.parse, reads),
+        autoscaler=_parse(autoscaler_config.NAME, autoscaler_config.parse, reads),
+        features=_parse(serving_config.FEATURES, serving_config.Features, reads),
+        observability=_parse(observability_config.NAME, observability_config.parse, reads),
+        logger_config=read_config_map(_LOGGING, reads).get("zap-logger-config", ""),
+        log_level=_parse(_LOGGING, _parse_log_level, reads),
+        pod_settings={
+            f"{name}/{key}": value
+            for name, prefixes in _POD_KEYS.items()
+            for key, value in deployment_config.normalize(read_config_map(name, reads)).items()
+            if key.startswith(prefixes)
+        },
+    )
+
+
+def _parse(name: str, parse: Callable[[Mapping[str, str]], T], reads: Reads) -> T:
+    try:
+        return parse(read_config_map(name, reads))
+    except ConfigError as error:
+        raise ConfigError(f"ConfigMap {reads.settings.knative_namespace}/{name}: {error}") from None
+
+
+def _parse_log_level(data: Mapping[str, str]) -> str:
+    level = data.get(_LOG_LEVEL_KEY, "").lower().replace("warning", "warn")
+    if level not in _LOG_LEVELS:
+        problem = f"is {data[_LOG_LEVEL_KEY]!r}; use debug, info, warn or error"
+        raise serving_config.ConfigKeyError(_LOG_LEVEL_KEY, problem)
+    return level
+
+
+def _reject_internal_tls(reads: Reads) -> None:
+    """Refuse to start pods without the encryption that the cluster's settings ask for."""
+    namespace = reads.settings.knative_namespace
+    value = reads.config(namespace, _NETWORK, "system-internal-tls")
+    legacy = reads.config(namespace, _NETWORK, "internal-encryption")
+    if (value or legacy or "").lower() in ("enabled", "true"):
+        raise ConfigError(
+            f"ConfigMap {namespace}/{_NETWORK}: system-internal-tls is not supported; "
+            "disable it and encrypt pod traffic with a service mesh or the network plugin"
+        )

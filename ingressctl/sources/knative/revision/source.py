@@ -1,0 +1,40 @@
+"""The source declaration for Revision."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import labels_of
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.revision import reconcile
+
+REVISION = Source(
+    resource=resources.REVISION,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *permissions.allow_reconcile(resources.REVISION, SERVING),
+        # For removing the labels of Routes that no longer refer to it.
+        replace(permissions.allow_write(resources.REVISION, SERVING), verbs=("patch",)),
+        permissions.allow_read(resources.POD, SERVING),
+        permissions.allow_read(resources.POD_AUTOSCALER, SERVING),
+        *(
+            replace(permissions.allow_write(child, SERVING), verbs=("create", "patch"))
+            for child in (resources.DEPLOYMENT, resources.POD_AUTOSCALER)
+        ),
+    ),
+    feature=SERVING,
+    short_names=("rev",),
+    columns=(
+        Column("CONFIG", lambda obj: labels_of(obj).get(keys.CONFIGURATION)),
+        Column("GENERATION", lambda obj: labels_of(obj).get(keys.CONFIGURATION_GENERATION)),
+        "READY",
+        "REASON",
+        Column("ACTUAL", build_status_cell("actualReplicas")),
+        Column("DESIRED", build_status_cell("desiredReplicas")),
+    ),
+)

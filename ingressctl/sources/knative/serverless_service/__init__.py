@@ -1,0 +1,1 @@
+"""The ServerlessService reconciler, which puts the activator into a revision's request path."""

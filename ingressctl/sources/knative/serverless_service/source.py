@@ -1,0 +1,48 @@
+"""The source declaration for ServerlessService."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ingressctl.core.kinds import Resource
+from ingressctl.core.serving import resources
+from ingressctl.core.source import permissions
+from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.interface import Source
+from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.serverless_service import pod_addressability, reconcile
+
+_ISTIO = f"{permissions.KINGRESS}:istio"
+_DESTINATION_RULES = Resource(
+    *pod_addressability.DESTINATION_RULE, "destinationrules", ("v1beta1",)
+)
+
+SERVERLESS_SERVICE = Source(
+    resource=resources.SERVERLESS_SERVICE,
+    reconcile=reconcile.reconcile,
+    permissions=(
+        *(
+            rule
+            for rule in permissions.allow_reconcile(resources.SERVERLESS_SERVICE, _ISTIO)
+            if not rule.resource.endswith("/status")
+        ),
+        permissions.allow_read(_DESTINATION_RULES, _ISTIO),
+        permissions.allow_write(_DESTINATION_RULES, _ISTIO),
+        *permissions.allow_reconcile(resources.SERVERLESS_SERVICE, SERVING),
+        permissions.allow_read(resources.ENDPOINTS, SERVING),
+        *(
+            replace(permissions.allow_write(child, SERVING), verbs=("create", "patch"))
+            for child in (resources.SERVICE, resources.ENDPOINTS)
+        ),
+    ),
+    feature=_ISTIO,
+    short_names=("sks",),
+    columns=(
+        Column("MODE", lambda obj: (obj.get("spec") or {}).get("mode")),
+        Column("ACTIVATORS", lambda obj: (obj.get("spec") or {}).get("numActivators")),
+        Column("SERVICENAME", build_status_cell("serviceName")),
+        Column("PRIVATESERVICENAME", build_status_cell("privateServiceName")),
+        "READY",
+        "REASON",
+    ),
+)

@@ -264,8 +264,6 @@ class PlanWriter:
             body = build_merge_patch(apply.whole or {}, apply.stored or {})
             body["metadata"] = {**body.get("metadata", {}), "uid": apply.uid}
             return await self._merge(Patch(apply.ref, body, version=apply.version), manager)
-        if apply.method == "recreate":
-            await self._send_delete(Delete(apply.ref, apply.uid))
         api_version, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
         query = {"fieldManager": manager, "fieldValidation": "Ignore"}
         body = {**apply.body, "apiVersion": api_version}

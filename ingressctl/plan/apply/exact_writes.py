@@ -13,7 +13,6 @@ from ingressctl.api.refs import Raw, Ref, version_of
 from ingressctl.core import conditions
 from ingressctl.core.values import replace
 from ingressctl.plan.apply.write_plan import Apply
-from ingressctl.plan.simulate import exact_updates
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 
@@ -26,8 +25,6 @@ def convert_applies(applies: Iterable[Apply], result: ReconcileResult) -> Iterat
             yield apply
         elif apply.stored is None:
             yield replace(apply, method="create")
-        elif exact_updates.needs_recreation(apply.stored, apply.body):
-            yield replace(apply, method="recreate")
         else:
             version = version_of(apply.stored) if child.is_pinned else ""
             yield replace(apply, method="patch", version=version)

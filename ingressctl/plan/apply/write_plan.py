@@ -29,8 +29,8 @@ class Apply(Value, frozen=True):
     version: str = ""
     is_shared: bool = False
     """Whether other owners apply the same object, so that their writes are no conflict."""
-    method: Literal["apply", "create", "patch", "recreate"] = "apply"
-    """A server-side apply, a POST, a merge patch from `stored` to `whole`, or a DELETE and POST."""
+    method: Literal["apply", "create", "patch"] = "apply"
+    """A server-side apply, a POST, or a merge patch from `stored` to `whole`."""
 
     @property
     def changes_ports(self) -> bool:

@@ -37,13 +37,6 @@ def compute_update(stored: Raw, desired: Raw) -> Raw | None:
     return {key: value for key, value in updated.items() if value is not None}
 
 
-def needs_recreation(stored: Raw, desired: Raw) -> bool:
-    """Return whether a Service gives up its cluster IP or gains one, which no update can do."""
-    if ref_of(desired)[:2] != resources.SERVICE.identity or is_alias(stored):
-        return False
-    return is_alias(desired) or _is_headless(stored) != _is_headless(desired)
-
-
 def select_effective(patches: Iterable[Patch], reads: Reads) -> Iterator[Patch]:
     """Yield the patches that change an existing object that is not paused."""
     for patch in patches:
@@ -80,9 +73,15 @@ def _diff_autoscaler(stored: Raw, desired: Raw) -> Fields:
 
 
 def _diff_service(stored: Raw, desired: Raw) -> Fields:
-    if needs_recreation(stored, desired):
-        return {"spec": desired["spec"]}
+    """A cluster IP can be added or removed only by way of the type ExternalName.
+
+    Recreating the Service instead could lose a label that makes a Route's tag private.
+    """
     current = stored.get("spec") or {}
+    if is_alias(desired) != is_alias(stored):
+        return {"spec": desired["spec"]}
+    if _is_headless(desired) != _is_headless(stored):
+        return {"spec": {"type": "ExternalName", "externalName": "pending.invalid"}}
     spec = {**{k: v for k, v in current.items() if k not in _SERVICE_FIELDS}, **desired["spec"]}
     return {} if _default_service(spec) == _default_service(current) else {"spec": spec}
 

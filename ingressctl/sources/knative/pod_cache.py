@@ -20,14 +20,16 @@ def trim_pod(pod: Raw) -> Raw | None:
     if LABEL not in labels_of(pod):
         return None
     status = pod.get("status") or {}
-    containers = [
-        _select(item, _CONTAINER_STATUS) for item in status.get("containerStatuses") or ()
-    ]
+    containers = {
+        name: [_select(item, _CONTAINER_STATUS) for item in status[name]]
+        for name in ("containerStatuses", "initContainerStatuses")
+        if status.get(name)
+    }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": _select(pod["metadata"], _METADATA),
-        "status": {**_select(status, _STATUS), "containerStatuses": containers},
+        "status": {**_select(status, _STATUS), **containers},
     }
 
 

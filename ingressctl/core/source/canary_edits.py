@@ -28,6 +28,8 @@ class Request:
     command: str
     live_weights: Mapping[str, int] = field(default_factory=dict)
     """The weights that another controller has set on the routes, by canary."""
+    deployed: Raw | None = None
+    """The version in the cluster, if the edit is to a manifest that would replace it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks
+from ingressctl.sources.knative.canary_edits import actions
 from ingressctl.sources.knative.service import reconcile as service_reconcile
 from ingressctl.sources.knative.service.source import PERMISSIONS
 
@@ -31,6 +32,7 @@ SERVICE = Source(
     simulated_admission=dict.fromkeys(admission.KINDS, admission.admit),
     checks=(checks.check, admission.check_config_maps, resolution_checks.check),
     is_second_hop=True,
+    edit_canaries=actions.apply,
     columns=(
         Column("URL", build_status_cell("url")),
         Column("LATESTCREATED", build_status_cell("latestCreatedRevisionName")),

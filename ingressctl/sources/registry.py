@@ -13,15 +13,19 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
 from ingressctl.sources.knative.configuration import source as configuration
+from ingressctl.sources.knative.domain_mapping import source as domain_mapping
 from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.knative.metric import source as metric
 from ingressctl.sources.knative.pod_autoscaler import source as pod_autoscaler
+from ingressctl.sources.knative.route import source as route
 from ingressctl.sources.kserve import source as kserve
 from ingressctl.sources.pod_addressability import source as pod_addressability
 
 SERVING: tuple[Source, ...] = (
     knative.SERVICE,
     configuration.CONFIGURATION,
+    route.ROUTE,
+    domain_mapping.DOMAIN_MAPPING,
     pod_autoscaler.POD_AUTOSCALER,
     metric.METRIC,
     pod_addressability.SERVERLESS_SERVICE,

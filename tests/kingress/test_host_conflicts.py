@@ -51,7 +51,9 @@ def test_older_kingress_keeps_only_a_host_that_it_serves(invoke, is_serving):
             "publicLoadBalancer": {"ingress": [{"domainInternal": "gateway.test"}]},
         }
     service = {**build_service("team-b", NEW), "status": {"url": f"http://{host}"}}
-    assert ("IC2503" in invoke([obj, service], "check").out) != is_serving
+    output = invoke([obj, service], "check").out
+    assert ("IC2503" in output) != is_serving
+    assert ("IC2101" in output) == is_serving
 
 
 def test_tls_entry_cannot_name_the_host_of_another_namespace(invoke):

@@ -18,6 +18,9 @@ from ingressctl.core.world import Claim, Reads
 
 CODE = "IC2101"
 
+SERVED_BY_KINGRESS = "*/"
+"""The prefix under which a KIngress of any class claims the public hosts that it serves."""
+
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Remove the hosts that belong to another owner."""
@@ -69,7 +72,28 @@ def _find_conflicting_claims(host: Host, route: Route, reads: Reads) -> tuple[Cl
     return () if not claims or claims[0].holder == route.owner.ref else claims
 
 
+def rank_across_kinds(is_serving: bool, claim: Claim) -> tuple[bool, bool, str]:
+    """Sort an object that serves the host first, then the oldest. One not yet created is last."""
+    return not is_serving, not claim.created, claim.created
+
+
 def _rank_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
+    """Return the claims on a host, after a stronger one of another namespace's KIngress."""
+    claims = _rank_own_claims(host, reads)
+    serves_kingresses = reads.settings.ingress_classes != frozenset()
+    if not (claims and serves_kingresses and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)):
+        return claims
+    best = claims[0]
+    stronger = (
+        claim
+        for claim in reads.claims(SERVED_BY_KINGRESS + host.lower())
+        if claim.holder.namespace != best.holder.namespace
+        and rank_across_kinds(True, claim) < rank_across_kinds(best.holds, best)
+    )
+    return (*stronger, *claims)
+
+
+def _rank_own_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
     """Return the claims on a host, starting with owners whose stored routes have it."""
     claims = reads.claims(host)
     if len(claims) < 2:

@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Finding
-from ingressctl.core.passes import tenancy
+from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.values import replace
 from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.knative.ingress import problems, status
@@ -20,7 +20,7 @@ _ANY_HOST = ("*",)
 
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
-    """Return the claims of a KIngress, which compete only within its class.
+    """Return the claims of a KIngress, which compete with other KIngresses of its class.
 
     The KIngress whose current spec is configured wins, then one that was served before an edit.
     """
@@ -33,16 +33,17 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
         ingresses.is_observed(obj) and conditions.get_status(stored, status.CONFIGURED) == "True"
     )
     ingress_class = ingresses.get_class(obj)
-    hosts = dict.fromkeys(
-        host
+    is_local = {
+        host: rule.is_local
         for rule in ingresses.parse_rules(obj)
         for host in rule.hosts or _ANY_HOST
         if rule.is_local or tenancy.can_claim(host, owner.ref.namespace, reads)
-    )
-    return tuple(
-        Claim(owner.ref, _get_claim_key(ingress_class, host), holds, owner.created, serves or holds)
-        for host in hosts
-    )
+    }
+    keys = [_get_claim_key(ingress_class, host) for host in is_local]
+    if serves or holds:
+        public = (host for host in is_local if not is_local[host])
+        keys += (ownership.SERVED_BY_KINGRESS + host.lower() for host in public)
+    return tuple(Claim(owner.ref, key, holds, owner.created, serves or holds) for key in keys)
 
 
 CLAIMANT = Claimant(ingresses.KIND, list_claims)
@@ -136,13 +137,9 @@ def _find_other_holder(
     if not others or others[0].holder.namespace == ingress.namespace:
         return None
     rival = others[0]
-    keeps = claims and _rank(claims[0].serves, claims[0]) < _rank(rival.holds, rival)
+    rank = ownership.rank_across_kinds
+    keeps = claims and rank(claims[0].serves, claims[0]) < rank(rival.holds, rival)
     return None if keeps else rival.holder
-
-
-def _rank(is_serving: bool, claim: Claim) -> tuple[bool, bool, str]:
-    """Sort an object that serves the host first, then the oldest. One not yet created is last."""
-    return not is_serving, not claim.created, claim.created
 
 
 def _report_conflict(ingress: KIngress, host: str, holder: Ref) -> Finding:

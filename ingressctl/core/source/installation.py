@@ -59,6 +59,8 @@ class Installation:
     """Whether the user may read ConfigMaps, so that a missing one really does not exist."""
     unchecked: Mapping[str, str] = field(default_factory=dict)
     """The aspects that could not be checked, each with the reason."""
+    knative_leases: tuple[Raw, ...] = ()
+    """The Leases in Knative's namespace, which are read only if ingressctl is to replace it."""
 
 
 def list_selected_labels(webhook: Raw) -> tuple[str, ...]:

@@ -14,10 +14,10 @@ from ingressctl.core.source.installation import (
     InstalledController,
     list_selected_labels,
 )
-from ingressctl.core.source.permissions import KINGRESS
+from ingressctl.core.source.permissions import KINGRESS, SERVING
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds, rbac
-from ingressctl.plan.installation import controllers
+from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.plan.installation.controllers import DEPLOYMENT
 from ingressctl.sources import registry
 
@@ -36,6 +36,9 @@ def check(context: CheckContext) -> Iterator[Finding]:
         yield from _check_available(controller.ref, context)
         yield from _check_permissions(controller, installation.denied.get(controller.ref, ()))
         yield from _check_envoy_gateway(controller, context)
+    now = context.simulation.now
+    if now and (conflict := knative_leases.find_conflict(installation.knative_leases, now)):
+        yield conflict
     for aspect, reason in installation.unchecked.items():
         yield Finding.of("IC5705", aspect=aspect, reason=reason)
 
@@ -59,6 +62,8 @@ def _list_needed_kinds(installation: Installation, context: CheckContext) -> Ite
             yield from provider.kinds
         if KINGRESS in controller.features:
             yield KNATIVE_INGRESS
+        if SERVING in controller.features:
+            yield from (KNATIVE_INGRESS, *registry.SERVING_KINDS)
         for source in registry.PRIMARY:
             resource = source.resource
             if resource.group == kinds.KSERVE and controller.is_enabled(resource.kind.lower()):

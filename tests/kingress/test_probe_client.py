@@ -71,11 +71,17 @@ async def test_https_sends_the_host_as_sni_and_accepts_any_certificate(tmp_path)
 
 
 @pytest.mark.parametrize(
-    "response", [b"", b"SSH-2.0\r\n\r\n", b"HTTP/1.1 200 OK\r\n" + b"a" * 99_999], ids=len
+    "response", [b"HTTP/1.1", b"SSH-2.0\r\n\r\n", b"HTTP/1.1 200 OK\r\n" + b"a" * 99_999], ids=len
 )
 async def test_a_malformed_response_fails(response):
     result, _ = await probe(response)
     assert result == ProbeResult(False, "sent no valid HTTP response")
+
+
+async def test_a_connection_that_is_closed_at_once_points_to_load_shedding():
+    result, _ = await probe(b"")
+    assert not result.passed
+    assert "short of memory" in result.answer
 
 
 async def test_silence_fails(monkeypatch):

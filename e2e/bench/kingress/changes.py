@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from dataclasses import dataclass
 
 from e2e.bench import cluster
+from e2e.bench.__main__ import log_progress
 from e2e.bench.kingress import objects, traffic
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref
@@ -149,7 +150,9 @@ class Ingresses:
     async def _are_all_ready(self) -> bool:
         path = cluster.get_list_path(BY_IDENTITY[ingresses.KIND])
         pages = self._api.list_pages(path, codec.decode_object)
-        return all([all(map(ingresses.is_ready, items)) async for items, _ in pages])
+        ready = sum([sum(map(ingresses.is_ready, items)) async for items, _ in pages])
+        log_progress(f"{ready} of {len(self._revisions)} KIngresses are Ready")
+        return ready == len(self._revisions)
 
 
 def _get_path(number: int) -> str:

@@ -16,6 +16,8 @@ from e2e.bench.kingress import objects
 from e2e.chart_envoy import ChartEnvoy
 
 IDLE_TIMEOUT_SECONDS = 600
+GATEWAY_MEMORY = "4Gi"
+"""Enough for 10,000 KIngresses. With the chart's default, Envoy would shed all requests."""
 
 _PUBLIC_SERVICE, _LOCAL_SERVICE = "public", "local"
 
@@ -82,7 +84,8 @@ def _start_envoy(bed: Bed) -> int:
             *objects.build_service(charts.NAMESPACE, _LOCAL_SERVICE, {80: local}),
         ],
     )
-    values = _build_values("envoy", "kourier") | {"gateway": {"enabled": True}}
+    gateway = {"enabled": True, "resources": {"limits": {"memory": GATEWAY_MEMORY}}}
+    values = _build_values("envoy", "kourier") | {"gateway": gateway}
     flags = (
         f"--xds-port={xds}",
         f"--gateway-port={public}",

@@ -34,6 +34,8 @@ _STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
 _HASH = re.compile(rb"\r\n%s:[ \t]*(\S*)" % HASH_HEADER.encode(), re.IGNORECASE)
 _HTTPS_REDIRECT = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
 _PASSED = ProbeResult(True)
+_INVALID = "sent no valid HTTP response"
+_CLOSED = "closed the connection without a response (is it short of memory?)"
 
 
 async def send(request: ProbeRequest) -> ProbeResult:
@@ -48,8 +50,10 @@ async def send(request: ProbeRequest) -> ProbeResult:
     except OSError as error:
         cause = os.strerror(error.errno) if (error.errno or 0) > 0 and error.errno else "no answer"
         return ProbeResult(False, f"could not be reached ({cause.lower()})")
-    except (asyncio.IncompleteReadError, asyncio.LimitOverrunError, ValueError):
-        return ProbeResult(False, "sent no valid HTTP response")
+    except asyncio.IncompleteReadError as error:
+        return ProbeResult(False, _INVALID if error.partial else _CLOSED)
+    except (asyncio.LimitOverrunError, ValueError):
+        return ProbeResult(False, _INVALID)
 
 
 def judge(request: ProbeRequest, headers: bytes) -> ProbeResult:

@@ -225,4 +225,13 @@ DEFINITIONS = (
         "the published URL {url} only redirects to HTTPS, and many clients do not repeat a POST",
         'set ingress.urlScheme to "https"',
     ),
+    FindingDefinition(
+        "IC1980",
+        "error",
+        "Knative Serving is running",
+        "Knative Serving's own pods ({pods}) are running, so ingressctl does not reconcile or "
+        "scale Knative Services",
+        "scale the controller, autoscaler and autoscaler-hpa Deployments in namespace {namespace} "
+        "to zero, or run ingressctl without --knative-serving",
+    ),
 )

@@ -181,6 +181,7 @@ class Switch(StrEnum):
     KEEP_UNOWNED_ROUTE_ON_STOP = "Q30"
     SKIP_UNCHANGED_WRITES = "Q33"
     KINGRESS_STRICT_PROBES = "N-1"
+    SKS_MISSING_ENDPOINTS = "S-23"
 
     @property
     def label(self) -> str:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 
 from ingressctl.api.switches import Switch
-from ingressctl.core.difference_tables import graphs, kingress, routes, workloads
+from ingressctl.core.difference_tables import graphs, kingress, routes, serving, workloads
 from ingressctl.core.difference_tables.difference import Difference
 
 
@@ -81,7 +81,7 @@ TABLE: tuple[Difference, ...] = (
     *routes.DIFFERENCES,
     *workloads.DIFFERENCES,
     *graphs.DIFFERENCES,
-    *(replace(row, upstream="Knative") for row in kingress.DIFFERENCES),
+    *(replace(row, upstream="Knative") for row in (*kingress.DIFFERENCES, *serving.DIFFERENCES)),
 )
 
 ALWAYS: tuple[Difference, ...] = (

@@ -94,6 +94,9 @@
 {{- if not (or .Values.webhook.enabled .Values.dryRun) -}}
 {{- fail "knativeServing.enabled needs webhook.enabled, which defaults and validates Knative's resources" -}}
 {{- end -}}
+{{- if .Values.selector -}}
+{{- fail "knativeServing.enabled cannot be combined with selector: restrict the release with namespaces instead" -}}
+{{- end -}}
 {{- if and .Values.knativeServing.config (not .Values.knativeServing.createConfig) -}}
 {{- fail "knativeServing.config needs knativeServing.createConfig: enable it, or edit the ConfigMaps in namespace knative-serving instead" -}}
 {{- end -}}

@@ -6,6 +6,7 @@
   "config" (list (include "ingressctl.configNamespace" .))
   "knative" (list "knative-serving")
   "tls" (include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact)
+  "activator" (list .Release.Namespace)
   "own" (list .Release.Namespace) }}
 {{- range $role := (.Files.Get "rights.yaml" | fromYaml).roles }}
 {{- if include "ingressctl.covers" (dict "on" $on "wanted" $role.when) }}

@@ -182,6 +182,7 @@ class Switch(StrEnum):
     SKIP_UNCHANGED_WRITES = "Q33"
     KINGRESS_STRICT_PROBES = "N-1"
     SKS_MISSING_ENDPOINTS = "S-23"
+    ACTIVATOR_LEAST_BUSY = "A-1"
 
     @property
     def label(self) -> str:

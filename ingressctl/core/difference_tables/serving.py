@@ -14,4 +14,11 @@ DIFFERENCES = (
         "ready activator.",
         "Otherwise a revision scales to zero with nothing to receive its requests.",
     ),
+    Difference(
+        (Switch.ACTIVATOR_LEAST_BUSY,),
+        "With a containerConcurrency of up to 3, the activator fills one pod before it uses the "
+        "next. Above that it uses round robin, and without a limit the better of two random pods.",
+        "Each request goes to the pod with the fewest running requests.",
+        "Requests should not share a GPU while another one is idle.",
+    ),
 )

@@ -183,6 +183,7 @@ class Switch(StrEnum):
     KINGRESS_STRICT_PROBES = "N-1"
     SKS_MISSING_ENDPOINTS = "S-23"
     ACTIVATOR_LEAST_BUSY = "A-1"
+    HIDE_PRIVATE_TAGS = "S-28"
 
     @property
     def label(self) -> str:

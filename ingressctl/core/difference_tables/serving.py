@@ -21,4 +21,10 @@ DIFFERENCES = (
         "Each request goes to the pod with the fewest running requests.",
         "Requests should not share a GPU while another one is idle.",
     ),
+    Difference(
+        (Switch.HIDE_PRIVATE_TAGS,),
+        "The Knative-Serving-Tag header selects a cluster-local tag on a Route's public host.",
+        "The header selects such a tag only on cluster-local hosts.",
+        "Anyone can send that header to a public gateway.",
+    ),
 )

@@ -17,18 +17,20 @@ from ingressctl.sources.knative.domain_mapping import source as domain_mapping
 from ingressctl.sources.knative.ingress import source as kingress
 from ingressctl.sources.knative.metric import source as metric
 from ingressctl.sources.knative.pod_autoscaler import source as pod_autoscaler
+from ingressctl.sources.knative.revision import source as revision
 from ingressctl.sources.knative.route import source as route
+from ingressctl.sources.knative.serverless_service import source as serverless_service
 from ingressctl.sources.kserve import source as kserve
-from ingressctl.sources.pod_addressability import source as pod_addressability
 
 SERVING: tuple[Source, ...] = (
     knative.SERVICE,
     configuration.CONFIGURATION,
     route.ROUTE,
     domain_mapping.DOMAIN_MAPPING,
+    revision.REVISION,
     pod_autoscaler.POD_AUTOSCALER,
     metric.METRIC,
-    pod_addressability.SERVERLESS_SERVICE,
+    serverless_service.SERVERLESS_SERVICE,
 )
 """The sources that replace Knative Serving. Some also have a job beside Knative."""
 

@@ -11,6 +11,10 @@ from tests.kingress.builders import kingress, rule, split
 from tests.tls import Authority
 
 OLD, NEW = ({"creationTimestamp": f"{year}-01-01T00:00:00Z"} for year in (2020, 2021))
+SERVED = {
+    "conditions": [{"type": "NetworkConfigured", "status": "True"}],
+    "publicLoadBalancer": {"ingress": [{"domainInternal": "gateway.test"}]},
+}
 
 
 @pytest.fixture
@@ -46,14 +50,17 @@ def test_older_kingress_keeps_only_a_host_that_it_serves(invoke, is_serving):
     host = "iris-team-b.example.com"
     obj = kingress("web", rule(host), ingress_class="kourier", meta=OLD)
     if is_serving:
-        obj["status"] = {
-            "conditions": [{"type": "NetworkConfigured", "status": "True"}],
-            "publicLoadBalancer": {"ingress": [{"domainInternal": "gateway.test"}]},
-        }
+        obj["status"] = SERVED
     service = {**build_service("team-b", NEW), "status": {"url": f"http://{host}"}}
-    output = invoke([obj, service], "check").out
-    assert ("IC2503" in output) != is_serving
-    assert ("IC2101" in output) == is_serving
+    assert ("IC2503" in invoke([obj, service], "check").out) != is_serving
+
+
+@pytest.mark.parametrize(("compat", "yields"), [("better", True), ("kserve", False)])
+def test_new_inference_service_yields_to_a_serving_kingress(invoke, compat, yields):
+    obj = kingress("web", rule("iris-team-b.example.com"), ingress_class="kourier", meta=OLD)
+    obj["status"] = SERVED
+    output = invoke([obj, build_service("team-b", NEW)], "check", "--compat", compat).out
+    assert ("IC2101" in output and "KIngress team-a/web" in output) == yields
 
 
 def test_tls_entry_cannot_name_the_host_of_another_namespace(invoke):

@@ -1,38 +1,33 @@
-"""Predict the verdict of Knative's webhook on manifests. It is never served in a cluster.
+"""Predict the verdict of Knative's webhook on manifests. See `webhook` for clusters.
 
 A ConfigMap that is not in the snapshot may have any content, so it imposes no restrictions.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ingressctl.api.admission import Admitted
-from ingressctl.api.knative import autoscaler_config, network_config, serving_config
-from ingressctl.api.knative.admission import defaulting, validation
+from ingressctl.api.knative import autoscaler_config, serving_config
+from ingressctl.api.knative.admission import defaulting, users, validation
 from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
-from ingressctl.api.knative.serving_config import ConfigKeyError, Features
+from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, labels_of, uid_of
-from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.api.refs import Raw, annotations_of, controller_of, labels_of, uid_of
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.world import World
+from ingressctl.sources.knative import config_maps
 
 KINDS = tuple(("serving.knative.dev", kind) for kind in validation.KINDS)
 
-_UNKNOWN_DEFAULTS = replace(
+UNKNOWN_DEFAULTS = replace(
     serving_config.parse_defaults({}), max_timeout=MAX_INT32, max_concurrency=MAX_INT32
 )
-_UNKNOWN_AUTOSCALER = AutoscalerConfig(pod_autoscaler_class="", allow_zero_initial_scale=True)
-_CONFIG_VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
-    serving_config.DEFAULTS: serving_config.parse_defaults,
-    autoscaler_config.NAME: autoscaler_config.parse,
-    "config-network": network_config.validate_network,
-}
+UNKNOWN_AUTOSCALER = AutoscalerConfig(pod_autoscaler_class="", allow_zero_initial_scale=True)
 
 
 def admit(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Admitted | None:
@@ -44,40 +39,23 @@ def admit(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Adm
     except ConfigError:
         return None
     try:
-        return _admit(obj if old is None else _keep_users(obj, old), old, config)
+        return _admit(obj if old is None else users.carry_over(obj, old), old, config)
     except WrongTypeError as error:
         return Admitted(obj, (error.refusal,))
 
 
 def check_config_maps(context: CheckContext) -> Iterator[Finding]:
     """Report the ConfigMaps that Knative's webhook would reject."""
-    for name, validate in _CONFIG_VALIDATORS.items():
-        data = _read_data(name, context.world, context.settings) or {}
-        try:
-            validate(data)
-        except ConfigError as error:
-            ref = Ref(*CONFIG_MAP, context.settings.knative_namespace, name)
-            key = error.key if isinstance(error, ConfigKeyError) else _find_key(data, str(error))
-            yield Finding.of(
-                "IC1102",
-                ref,
-                path=f"data.{key}",
-                text=str(error),
-                key=key,
-                name=name,
-                namespace=ref.namespace,
-            )
-
-
-def _find_key(data: Mapping[str, str], message: str) -> str:
-    """Return the longest key that a message mentions."""
-    return max((key for key in data if key in message), key=len, default="")
+    for name in config_maps.VALIDATORS:
+        if obj := config_maps.find(name, context.world, context.settings):
+            yield from config_maps.check(obj)
 
 
 def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
+    defaulted = old if old and uid_of(old) else None  # a version from a file has no defaults yet
     stored = defaulting.default(
-        obj,
-        old=old if old and uid_of(old) else None,  # a version from a file has no defaults yet
+        validation.restore_template(obj, defaulted, config),
+        old=defaulted,
         defaults=config.defaults,
         features=config.features,
     )
@@ -96,26 +74,12 @@ def _is_stored(obj: Raw, old: Raw | None) -> bool:
     return is_unchanged and bool(uid_of(obj) or obj.get("status"))
 
 
-def _keep_users(obj: Raw, old: Raw) -> Raw:
-    """Add the annotations that Knative maintains, which applying a manifest does not remove."""
-    keys = (validation.CREATOR, validation.LAST_MODIFIER)
-    users = {key: value for key, value in annotations_of(old).items() if key in keys}
-    if not users:
-        return obj
-    return {**obj, "metadata": {**obj["metadata"], "annotations": {**users, **annotations_of(obj)}}}
-
-
 def _load_config(world: World, settings: Settings) -> validation.Config:
-    defaults = _read_data(serving_config.DEFAULTS, world, settings)
-    autoscaler = _read_data(autoscaler_config.NAME, world, settings)
+    defaults = config_maps.read_data(serving_config.DEFAULTS, world, settings)
+    autoscaler = config_maps.read_data(autoscaler_config.NAME, world, settings)
     return validation.Config(
-        _UNKNOWN_DEFAULTS if defaults is None else serving_config.parse_defaults(defaults),
-        Features(_read_data(serving_config.FEATURES, world, settings)),
-        _UNKNOWN_AUTOSCALER if autoscaler is None else autoscaler_config.parse(autoscaler),
+        UNKNOWN_DEFAULTS if defaults is None else serving_config.parse_defaults(defaults),
+        Features(config_maps.read_data(serving_config.FEATURES, world, settings)),
+        UNKNOWN_AUTOSCALER if autoscaler is None else autoscaler_config.parse(autoscaler),
         settings.cluster_domain,
     )
-
-
-def _read_data(name: str, world: World, settings: Settings) -> Mapping[str, str] | None:
-    obj = world.get(Ref(*CONFIG_MAP, settings.knative_namespace, name))
-    return None if obj is None else obj.get("data") or {}

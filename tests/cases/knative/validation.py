@@ -5,34 +5,55 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from ingressctl.api.knative import autoscaler_config, ingress_validation, ingresses, serving_config
-from ingressctl.api.knative.admission import defaulting, validation
+import orjson
+import pytest
+
+from ingressctl.api.knative import autoscaler_config, serving_config
+from ingressctl.api.knative.admission import defaulting, networking, validation
+from ingressctl.api.knative.admission.fields import Node
+from ingressctl.cluster.webhook import messages
 from tests.cases import comparison
 from tests.cases.knative.case import Case
+from tests.webhook.harness import build_review
 
-SKIPPED = {
-    "sks-.*": "not implemented: ServerlessService validation belongs with its reconciler",
-    "(service|configuration)-status-update-.*": (
-        "not implemented: only an in-cluster webhook sees updates of the status subresource"
-    ),
-    "traffictarget-.*-status": "left out: status.traffic is not validated by Knative's webhook",
-}
+SKIPPED: dict[str, str] = {}
 ZERO_INITIAL_SCALE_CASE = "revisiontemplatespec-valid-initial-scale-when-cluster-allows-zero"
-"""Upstream sets the flag in code, so the input lacks it."""
+"""Upstream sets the flag in code, so the input equals that of the case that is refused."""
+INTERNAL_KINDS = {
+    "Ingress": networking.validate_ingress,
+    "ServerlessService": networking.validate_serverless_service,
+}
 MATCH_LIMIT = 200
 """A `match` of this length was cut before its field path."""
 TEMPLATE = {"spec": {"containers": [{"image": "app"}]}}
 
 
 def evaluate(case: Case) -> list[str]:
-    if case.inputs[-1]["kind"] == "Ingress":
-        return _judge(case, _validate_ingress(case.inputs[-1]), "", compare_text=False)
+    context = case.get_spec("ValidationContext")
+    if context.get("inStatus"):
+        pytest.skip("left out: no webhook calls upstream's helper for targets in status.traffic")
     obj, prefix = _embed(case)
-    old, config = case.get_spec("Baseline") or None, _load_config(case)
-    if case.name.startswith("default-"):
+    if obj["kind"] in INTERNAL_KINDS:
+        return _judge(case, INTERNAL_KINDS[obj["kind"]](Node(obj)), prefix)
+    old, config = _get_baseline(case, obj), _load_config(case)
+    if case.expected:
         return _check_defaults(case, obj, old, config)
-    refusals = validation.validate(obj, old=old, config=config)
-    return _judge(case, [(one.path, one.message) for one in refusals], prefix)
+    if context.get("inStatusUpdate") and not _is_reviewed(obj, old, "status"):
+        return _judge(case, (), prefix)
+    return _judge(case, validation.validate(obj, old=old, config=config), prefix)
+
+
+def _get_baseline(case: Case, obj):
+    """Some upstream tests mark an update with a placeholder instead of an object."""
+    baseline = case.get_spec("Baseline")
+    if baseline and isinstance(baseline, dict):
+        return baseline
+    return obj if baseline or case.get_spec("ValidationContext").get("inUpdate") else None
+
+
+def _is_reviewed(obj, old, subresource: str) -> bool:
+    body = orjson.dumps(build_review(obj, old, subResource=subresource))
+    return messages.decode_request(body)[1] is not None
 
 
 def _load_config(case: Case) -> validation.Config:
@@ -89,23 +110,19 @@ def _drop_unset(value):
     return [_drop_unset(item) for item in value] if isinstance(value, list) else value
 
 
-def _validate_ingress(obj) -> list[tuple[str, str]]:
-    try:
-        return list(ingress_validation.validate(ingresses.parse(obj)))
-    except ingresses.IngressTypeError as error:
-        return [(error.path, error.problem)]
-
-
-def _judge(case: Case, errors, prefix: str, *, compare_text: bool = True) -> list[str]:
+def _judge(case: Case, refusals, prefix: str) -> list[str]:
+    errors = [(one.path, one.message) for one in refusals]
     if case.error is None:
         return [f"unexpected error: {message}: {path}" for path, message in errors]
     match = case.error["match"]
-    text, _, paths = (match, "", "") if len(match) == MATCH_LIMIT else match.rpartition(": ")
-    found = [_flatten(path) for path, message in errors if text in message or not compare_text]
+    text, _, paths = match.rpartition(": ")
+    if len(match) == MATCH_LIMIT or not text:
+        text, paths = match, ""
+    found = [_flatten(path) for path, message in errors if text in message]
     wanted = [_flatten(prefix + path.partition("=")[0]) for path in paths.split(", ")]
-    if any(_is_same_field(one, other) for one in found for other in wanted):
+    if all(any(_is_same_field(one, other) for one in found) for other in wanted):
         return []
-    return [f"errors are {errors}, expected {case.error['match']!r}"]
+    return [f"errors are {errors}, expected {match!r}"]
 
 
 def _flatten(path: str) -> str:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.formats import quantities
 from ingressctl.api.knative.admission import fields, probes
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import Features
@@ -103,7 +104,7 @@ def _validate_common(container: Node, features: Features) -> Iterator[Refusal]:
     for port in container.list_children("ports"):
         yield from _validate_port(port)
     yield from _validate_environment(container, features)
-    yield from fields.check_fields(container.get_child("resources"), ("limits", "requests"))
+    yield from _validate_resources(container.get_child("resources"))
     yield from _validate_security_context(container.get_child("securityContext"), features)
     yield from fields.check_choice(
         container, "terminationMessagePolicy", "File", "FallbackToLogsOnError"
@@ -115,6 +116,15 @@ def _validate_port(port: Node) -> Iterator[Refusal]:
     yield from fields.check_range(port, "containerPort", 0, _MAX_PORT)
     if port.get_number("containerPort") in _RESERVED_PORTS:
         yield port.refuse_value("containerPort", "use another port; the queue-proxy needs this one")
+
+
+def _validate_resources(resources: Node) -> Iterator[Refusal]:
+    sides = ("limits", "requests")
+    yield from fields.check_fields(resources, sides)
+    for amounts in map(resources.get_child, sides):
+        for name in filter(amounts.has, amounts.data):
+            if quantities.parse_quantity(amounts.data[name]) is None:
+                yield amounts.refuse_value(name, "use a quantity such as 100m or 256Mi")
 
 
 def _validate_environment(container: Node, features: Features) -> Iterator[Refusal]:

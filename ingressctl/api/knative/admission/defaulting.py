@@ -6,7 +6,7 @@ import itertools
 from collections.abc import Sequence
 from typing import Any
 
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats import gotemplate, quantities
 from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import probes, volumes
 from ingressctl.api.knative.admission.fields import Node
@@ -84,8 +84,9 @@ def _default_revision(spec: Node, parent: Node, defaults: Defaults, features: Fe
         is_serving = len(containers) == 1 or bool(container.list_children("ports"))
         probes.default(container, is_serving=is_serving)
         volumes.default_mounts(container, spec)
-    if features.has_secure_defaults:
-        for container in (*containers, *init):
+    for container in (*containers, *init):
+        _canonicalize_resources(container)
+        if features.has_secure_defaults:
             _default_security_context(container, spec.get_child("securityContext"), features)
 
 
@@ -124,6 +125,13 @@ def _default_resources(container: Node, defaults: Defaults) -> None:
     for side, resources in defaults.resources.items():
         for name, quantity in resources.items():
             container.ensure_child("resources").ensure_child(side).set_default(name, quantity)
+
+
+def _canonicalize_resources(container: Node) -> None:
+    """The CRD accepts only integers and strings, so `cpu: 0.5` must become 500m."""
+    for side in ("limits", "requests"):
+        amounts = container.get_child("resources").get_child(side).data
+        amounts.update({name: quantities.canonicalize(one) for name, one in amounts.items()})
 
 
 def _default_security_context(container: Node, pod_context: Node, features: Features) -> None:

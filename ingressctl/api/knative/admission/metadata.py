@@ -30,6 +30,7 @@ _SIDECAR_QUANTITIES = tuple(
     for resource in ("cpu", "memory", "ephemeral-storage")
     for side in ("request", "limit")
 )
+SIDECAR_PERCENTAGE = (f"{_SIDECAR}/resource-percentage", f"{_SIDECAR}/resourcePercentage")
 _MIN_PERCENTAGE, _MAX_PERCENTAGE = 0.1, 100
 
 
@@ -96,6 +97,13 @@ def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> It
             )
 
 
+def validate_networking_annotations(meta: Node) -> Iterator[Refusal]:
+    """Refuse the networking annotations that Knative does not define."""
+    for key in meta.get_strings("annotations"):
+        if key.startswith("networking.knative.dev") and key not in _NETWORKING_ANNOTATIONS:
+            yield _refuse_annotation(meta, key, "remove it; visibility is a label of the Service")
+
+
 def validate_rollout_duration(meta: Node) -> Iterator[Refusal]:
     """Validate the rollout duration of a Service or Route."""
     return _validate_duration(meta.get_child("annotations"), "rollout-duration", "rolloutDuration")
@@ -106,9 +114,7 @@ def validate_template(meta: Node, parent: Node) -> Iterator[Refusal]:
     yield from tuple(_validate_name_syntax(meta, "invalid value: ")) or _validate_prefix(
         meta, parent
     )
-    for key in meta.get_strings("annotations"):
-        if key.startswith("networking.knative.dev") and key not in _NETWORKING_ANNOTATIONS:
-            yield _refuse_annotation(meta, key, "remove it; visibility is a label of the Service")
+    yield from validate_networking_annotations(meta)
     annotations = meta.get_child("annotations")
     yield from _validate_duration(annotations, "progress-deadline")
     yield from _validate_sidecar_percentage(annotations)
@@ -154,8 +160,7 @@ def _validate_duration(annotations: Node, *names: str) -> Iterator[Refusal]:
 
 
 def _validate_sidecar_percentage(annotations: Node) -> Iterator[Refusal]:
-    keys = (f"{_SIDECAR}/resource-percentage", f"{_SIDECAR}/resourcePercentage")
-    key = next(filter(annotations.has, keys), "")
+    key = next(filter(annotations.has, SIDECAR_PERCENTAGE), "")
     if not key:
         return
     text, remedy = annotations.get_text(key), "use a percentage without a unit"

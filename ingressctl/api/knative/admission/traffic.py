@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator
 
 from ingressctl.api.admission.refusals import Refusal
@@ -17,7 +18,7 @@ _TOTAL_PERCENT = 100
 def validate(spec: Node, *, is_service: bool) -> Iterator[Refusal]:
     """Validate the targets. Those of a Service implicitly refer to its Configuration."""
     targets = spec.list_children("traffic")
-    seen: set[str] = set()
+    tags = Counter(target.get_text("tag") for target in targets)
     for target in targets:
         yield from fields.check_fields(target, _FIELDS)
         yield from fields.check_range(target, "percent", 0, _TOTAL_PERCENT)
@@ -26,9 +27,8 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[Refusal]:
         tag = target.get_text("tag")
         if tag and (problem := metadata.find_label_error(tag)):
             yield target.refuse("tag", f"invalid value: {problem}", metadata.LABEL_REMEDY)
-        if tag and tag in seen:
+        if tag and tags[tag] > 1:
             yield target.refuse("tag", f'Multiple definitions for "{tag}"', "use each tag once")
-        seen.add(tag)
     total = sum(target.get_number("percent") for target in targets)
     if total != _TOTAL_PERCENT:
         message = f"Traffic targets sum to {total}, want {_TOTAL_PERCENT}"

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from ingressctl.api.admission.refusals import Refusal
-from ingressctl.api.formats import quantities
-from ingressctl.api.knative.admission import defaulting, fields, metadata, pods, traffic
+from ingressctl.api.knative.admission import (
+    defaulting,
+    fields,
+    metadata,
+    normalization,
+    pods,
+    traffic,
+    users,
+)
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Defaults, Features
 from ingressctl.api.refs import Raw
-
-CREATOR = "serving.knative.dev/creator"
-LAST_MODIFIER = "serving.knative.dev/lastModifier"
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +40,23 @@ def validate(obj: Raw, *, old: Raw | None, config: Config) -> tuple[Refusal, ...
     if old is not None:
         refusals += _validate_update(root, Node(dict(old)), config)
     return tuple(refusals)
+
+
+def is_spec_changed(obj: Raw, old: Raw, config: Config) -> bool:
+    """Return whether an update changes more than defaults. Raises WrongTypeError."""
+    return _normalize_spec(Node(dict(obj)), config) != _normalize_spec(Node(dict(old)), config)
+
+
+def restore_template(obj: Raw, old: Raw | None, config: Config) -> Raw:
+    """Keep the stored template of a named revision if the update only omits its defaults.
+
+    Such an update is not defaulted, and `kubectl apply` replaces the whole list of containers.
+    Raises WrongTypeError.
+    """
+    if old is None or not defaulting.keeps_revision_name(Node(dict(obj)), Node(dict(old))):
+        return obj
+    restored = {**obj, "spec": {**obj["spec"], "template": old["spec"]["template"]}}
+    return obj if is_spec_changed(restored, obj, config) else restored
 
 
 def _validate_service(root: Node, config: Config) -> Iterator[Refusal]:
@@ -109,8 +129,8 @@ def _validate_update(root: Node, old: Node, config: Config) -> Iterator[Refusal]
         message = "Saw the following changes without a name change (-old +new)"
         template = spec.get_child("template").get_child("metadata")
         yield template.refuse("name", message, "give the new revision another name, or none")
-    if kind in ("Service", "DomainMapping") or not meta.list_children("ownerReferences"):
-        yield from _validate_users(meta, old.get_child("metadata"), is_changed=spec != old_spec)
+    if users.is_tracked(root.data):
+        yield from users.validate(meta, old.get_child("metadata"), is_spec_changed=spec != old_spec)
 
 
 def _normalize_spec(root: Node, config: Config) -> Node:
@@ -118,29 +138,7 @@ def _normalize_spec(root: Node, config: Config) -> Node:
     defaulted = defaulting.default(
         root.data, old=None, defaults=config.defaults, features=config.features
     )
-    return Node(_drop_empty(defaulted.get("spec")) or {}, "spec")
-
-
-def _drop_empty(value: Any) -> Any:
-    """Drop the empty values that Go adds or omits, and write quantities canonically."""
-    if isinstance(value, list):
-        return [_drop_empty(item) for item in value]
-    if not isinstance(value, dict):
-        return value
-    items = {key: _drop_empty(item) for key, item in value.items()}
-    for side in ("limits", "requests"):
-        if isinstance(items.get(side), dict):
-            items[side] = {name: quantities.canonicalize(one) for name, one in items[side].items()}
-    return {key: item for key, item in items.items() if item}
-
-
-def _validate_users(meta: Node, old_meta: Node, *, is_changed: bool) -> Iterator[Refusal]:
-    new, old = meta.get_child("annotations"), old_meta.get_child("annotations")
-    remedy = "remove the annotation from the manifest; Knative maintains it"
-    if new.get_text(CREATOR) != old.get_text(CREATOR):
-        yield new.refuse(CREATOR, "annotation value is immutable", remedy)
-    if not is_changed and new.get_text(LAST_MODIFIER) != old.get_text(LAST_MODIFIER):
-        yield new.refuse_value(LAST_MODIFIER, remedy)
+    return Node(normalization.normalize(Node(dict(defaulted)).get_child("spec").data), "spec")
 
 
 _VALIDATORS: Mapping[str, Callable[[Node, Config], Iterator[Refusal]]] = {

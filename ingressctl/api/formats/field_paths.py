@@ -1,0 +1,22 @@
+"""Field paths as they appear in findings, such as ``spec.canary[0].name``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+_STEP = re.compile(r'\["?([^\]"]*)"?\]|([^.\[]+)')
+
+
+def get_value(obj: Mapping[str, Any], path: str) -> Any:
+    """Return the value at a path, or None."""
+    value: Any = obj
+    for subscript, name in _STEP.findall(path):
+        if isinstance(value, Mapping):
+            value = value.get(subscript or name)
+        elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
+            value = value[int(subscript)]
+        else:
+            return None
+    return value

@@ -1,0 +1,58 @@
+"""Validate Knative's ConfigMaps, for `check` and for the webhook."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+
+from ingressctl.api.knative import autoscaler_config, gc_config, network_config, serving_config
+from ingressctl.api.knative.serving_config import ConfigKeyError
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+
+VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
+    serving_config.DEFAULTS: serving_config.parse_defaults,
+    autoscaler_config.NAME: autoscaler_config.parse,
+    gc_config.NAME: gc_config.parse,
+    "config-network": network_config.validate_network,
+    "config-domain": lambda data: network_config.parse_domains(network_config.to_pairs(data)),
+}
+"""A function for each ConfigMap that raises ConfigError if its data is invalid."""
+
+
+def find(name: str, world: World, settings: Settings) -> Raw | None:
+    """Return one of Knative's ConfigMaps, or None."""
+    return world.get(Ref(*CONFIG_MAP, settings.knative_namespace, name))
+
+
+def read_data(name: str, world: World, settings: Settings) -> Mapping[str, str] | None:
+    """Return the data of one of Knative's ConfigMaps, or None if it is missing."""
+    obj = find(name, world, settings)
+    return None if obj is None else obj.get("data") or {}
+
+
+def check(obj: Raw) -> Iterator[Finding]:
+    """Report the first invalid key. ConfigMaps that ingressctl does not read have none."""
+    ref, data = ref_of(obj), obj.get("data") or {}
+    try:
+        if validate := VALIDATORS.get(ref.name):
+            validate(data)
+    except ConfigError as error:
+        key = error.key if isinstance(error, ConfigKeyError) else _find_key(data, str(error))
+        yield Finding.of(
+            "IC1102",
+            ref,
+            path=f"data.{key}",
+            text=str(error),
+            key=key,
+            name=ref.name,
+            namespace=ref.namespace,
+        )
+
+
+def _find_key(data: Mapping[str, str], message: str) -> str:
+    """Return the longest key that a message mentions."""
+    return max((key for key in data if key in message), key=len, default="")

@@ -26,6 +26,8 @@ class Admitted:
     refusals: tuple[Refusal, ...]
     warnings: tuple[Refusal, ...] = ()
     """Problems that are reported but do not block the request."""
+    warning_code: str = "IC6001"
+    """The finding code of the warnings."""
 
 
 def admit(

@@ -6,14 +6,15 @@ changes do not fire. Any other object is validated as a create.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from ingressctl.api.admission import Refusal
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.source.interface import Admit
 from ingressctl.core.world import World
 from ingressctl.plan import kinds
 from ingressctl.sources import registry
@@ -48,7 +49,14 @@ def _review_as_is(obj: Raw, world: World, settings: Settings) -> ReviewResult:
     return review(obj, old=obj if exists else None, world=world, settings=settings)
 
 
-def review(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> ReviewResult:
+def review(
+    obj: Raw,
+    *,
+    old: Raw | None,
+    world: World,
+    settings: Settings,
+    rules: Mapping[Kind, Admit] = registry.ADMISSION,
+) -> ReviewResult:
     """Default and validate an object as an update of `old`, or as a create.
 
     An invalid ConfigMap rejects nothing here because it is reported separately.
@@ -57,15 +65,15 @@ def review(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Re
     unserved = _check_api_version(obj, ref)
     if unserved:
         return ReviewResult(obj, unserved)
-    if (ref.group, ref.kind) not in ADMITTED_KINDS:
+    if ref[:2] not in rules:
         return ReviewResult(obj)
-    admitted = registry.ADMISSION[ref[:2]](obj, old=old, world=world, settings=settings)
+    admitted = rules[ref[:2]](obj, old=old, world=world, settings=settings)
     if admitted is None:
         return ReviewResult(obj)
     return ReviewResult(
         admitted.stored,
         to_findings("IC1302", ref, admitted.refusals) or _check_field_types(obj, ref),
-        to_findings("IC6001", ref, admitted.warnings),
+        to_findings(admitted.warning_code, ref, admitted.warnings),
     )
 
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ingressctl.api.admission import Admitted
 from ingressctl.api.knative import autoscaler_config, serving_config
-from ingressctl.api.knative.admission import defaulting, users, validation
+from ingressctl.api.knative.admission import defaulting, users, validation, warnings
 from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Features
@@ -63,7 +63,7 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     if obj["kind"] == "Service" and "template" not in get_spec(obj):
         # Such a manifest describes only the routing of a Service that is defined elsewhere.
         return Admitted(obj, tuple(one for one in refusals if "spec.template" not in one.path))
-    return Admitted(stored, refusals)
+    return Admitted(stored, refusals, tuple(warnings.find_mistakes(stored)), warnings.CODE)
 
 
 def _is_stored(obj: Raw, old: Raw | None) -> bool:

@@ -5,68 +5,98 @@ Unlike in the offline prediction (`admission`), a missing ConfigMap means Knativ
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 
 from ingressctl.api.admission import Admitted, Refusal
-from ingressctl.api.knative import autoscaler_config, serving_config
+from ingressctl.api.knative import autoscaler_config, autoscaling_admission, serving_config
 from ingressctl.api.knative.admission import defaulting, networking, users, validation, warnings
 from ingressctl.api.knative.admission.fields import Node, WrongTypeError
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, controller_of, ref_of
+from ingressctl.api.refs import Kind, Raw, controller_of, ref_of
+from ingressctl.core.kinds import Resource
+from ingressctl.core.outcome import Finding
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
-from ingressctl.core.source.serving_webhook import ServingWebhook
+from ingressctl.core.source.interface import Admit
 from ingressctl.core.world import Reads, World
 from ingressctl.sources.knative import admission, config_maps
 
+_Review = Callable[[Raw, Raw | None, validation.Config], Admitted]
+"""Defaults and validates an object, given the old one. Raises WrongTypeError."""
 
-def admit(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Admitted:
-    """Default and validate a Service, Configuration, Revision, Route or DomainMapping.
 
-    While a ConfigMap is invalid, the rules that do not depend on it still apply, and the object is
-    stored without defaults.
-    """
-    config, problems = _load_config(world, settings)
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ServingWebhook:
+    """Pure functions that take the place of Knative's webhook."""
+
+    resources: tuple[Resource, ...]
+    admission: Mapping[Kind, Admit]
+    record_user: Callable[[Raw, Raw | None, str, Reads], Raw]
+    """Given the defaulted object and the old one, adds the requesting user's name."""
+    check_config_map: Callable[[Raw], Iterable[Finding]]
+    """Checks a ConfigMap in Knative's namespace."""
+
+
+def _review_public(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     if old is not None and users.is_tracked(obj):
         obj = users.carry_over(obj, old)
+    obj = validation.restore_template(obj, old, config)
+    stored = defaulting.default(obj, old=old, defaults=config.defaults, features=config.features)
+    refusals = validation.validate(stored, old=old, config=config)
+    if controller_of(obj):
+        return Admitted(stored, refusals)  # no user would see a warning
+    insecure = warnings.find_insecure_defaults(stored, config.features)
+    return Admitted(stored, refusals, (*warnings.find_mistakes(stored), *insecure))
+
+
+def _review_pod_autoscaler(obj: Raw, _: Raw | None, config: validation.Config) -> Admitted:
+    stored = autoscaling_admission.default_pod_autoscaler(obj, config.autoscaler)
+    refusals = autoscaling_admission.validate_pod_autoscaler(
+        Node(dict(stored)), config.autoscaler, config.defaults
+    )
+    return Admitted(stored, tuple(refusals))
+
+
+def _review_metric(obj: Raw, _: Raw | None, config: validation.Config) -> Admitted:
+    refusals = autoscaling_admission.validate_metric(Node(dict(obj)), config.autoscaler)
+    return Admitted(obj, tuple(refusals))
+
+
+def _review_ingress(obj: Raw, *_: object) -> Admitted:
+    return Admitted(obj, tuple(networking.validate_ingress(Node(dict(obj)))))
+
+
+def _review_serverless_service(obj: Raw, *_: object) -> Admitted:
+    return Admitted(obj, tuple(networking.validate_serverless_service(Node(dict(obj)))))
+
+
+def _admit(
+    review: _Review, obj: Raw, *, old: Raw | None, world: World, settings: Settings
+) -> Admitted:
+    """While a ConfigMap is invalid, apply the rules that do not need it, and store no defaults."""
+    config, problems = _load_config(world, settings)
     try:
-        obj = validation.restore_template(obj, old, config)
-        stored = defaulting.default(
-            obj, old=old, defaults=config.defaults, features=config.features
-        )
-        refusals = validation.validate(stored, old=old, config=config)
-        advice = () if controller_of(obj) else tuple(warnings.find(stored, config.features))
+        result = review(obj, old, config)
     except WrongTypeError as error:
         return Admitted(obj, (error.refusal,))
-    return Admitted(obj if problems else stored, refusals, (*problems, *advice))
+    stored = obj if problems else result.stored
+    return Admitted(stored, result.refusals, (*problems, *result.warnings), warnings.CODE)
 
 
-def record_user(obj: Raw, old: Raw | None, user: str, reads: Reads) -> Raw:
+def _record_user(obj: Raw, old: Raw | None, user: str, reads: Reads) -> Raw:
     """Name the user who creates an object or changes its spec."""
     if not user or ref_of(obj).group != resources.KSERVICE.group or not users.is_tracked(obj):
         return obj
-    config, _ = _load_config(reads.world, reads.settings)
-    try:
-        if old is not None and not validation.is_spec_changed(obj, old, config):
+    if old is None:
+        return users.record(obj, user, is_create=True)
+    obj, (config, _) = users.carry_over(obj, old), _load_config(reads.world, reads.settings)
+    with suppress(WrongTypeError):  # the update repairs a malformed spec, or will be refused
+        if not validation.is_spec_changed(obj, old, config):
             return obj
-    except WrongTypeError:
-        pass  # one version is malformed, so the spec has changed or is about to be refused
-    return users.record(obj, user, is_create=old is None)
-
-
-def _validate_only(
-    validate: Callable[[Node], Iterable[Refusal]],
-    obj: Raw,
-    *,
-    old: Raw | None,
-    world: World,
-    settings: Settings,
-) -> Admitted:
-    try:
-        return Admitted(obj, tuple(validate(Node(dict(obj)))))
-    except WrongTypeError as error:
-        return Admitted(obj, (error.refusal,))
+    return users.record(obj, user, is_create=False)
 
 
 def _load_config(world: World, settings: Settings) -> tuple[validation.Config, list[Refusal]]:
@@ -91,19 +121,21 @@ def _report_ignored(name: str, error: ConfigError, settings: Settings) -> Refusa
     return Refusal(message, "", f"fix ConfigMap {settings.knative_namespace}/{name}")
 
 
+_REVIEWS: Mapping[Resource, _Review] = {
+    resources.KSERVICE: _review_public,
+    resources.CONFIGURATION: _review_public,
+    resources.REVISION: _review_public,
+    resources.ROUTE: _review_public,
+    resources.DOMAIN_MAPPING: _review_public,
+    resources.POD_AUTOSCALER: _review_pod_autoscaler,
+    resources.METRIC: _review_metric,
+    resources.KINGRESS: _review_ingress,
+    resources.SERVERLESS_SERVICE: _review_serverless_service,
+}
+
 WEBHOOK = ServingWebhook(
-    admission={
-        resources.KSERVICE: admit,
-        resources.CONFIGURATION: admit,
-        resources.REVISION: admit,
-        resources.ROUTE: admit,
-        resources.DOMAIN_MAPPING: admit,
-        resources.KINGRESS: partial(_validate_only, networking.validate_ingress),
-        resources.SERVERLESS_SERVICE: partial(
-            _validate_only, networking.validate_serverless_service
-        ),
-    },
-    record_user=record_user,
+    resources=tuple(_REVIEWS),
+    admission={item.identity: partial(_admit, review) for item, review in _REVIEWS.items()},
+    record_user=_record_user,
     check_config_map=config_maps.check,
-    warning_code="IC1920",
 )

@@ -10,34 +10,41 @@ from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import FEATURES, Features
 from ingressctl.api.refs import Raw
 
+CODE = "IC1920"
+
 _POD_OR_CONTAINER_FIELDS = ("runAsNonRoot", "seccompProfile")
-_CONTAINER_FIELDS = ("allowPrivilegeEscalation", "capabilities")
+_FIELDS = ("allowPrivilegeEscalation", "capabilities", *_POD_OR_CONTAINER_FIELDS)
 
 
-def find(obj: Raw, features: Features) -> Iterator[Refusal]:
-    """Yield the warnings for a Service or Configuration. Raises WrongTypeError."""
-    template = Node(dict(obj)).get_child("spec").get_child("template")
-    annotations, pod = (
-        template.get_child("metadata").get_child("annotations"),
-        template.get_child("spec"),
-    )
+def find_mistakes(obj: Raw) -> Iterator[Refusal]:
+    """Yield the deprecated and ineffective settings. Raises WrongTypeError."""
+    template = _get_template(obj)
+    annotations = template.get_child("metadata").get_child("annotations")
     for key in filter(annotations.has, metadata.SIDECAR_PERCENTAGE):
         remedy = "use the annotations for the queue-proxy's CPU and memory requests and limits"
         yield annotations.refuse(key, "the annotation is deprecated", remedy)
-    for container in (*pod.list_children("containers"), *pod.list_children("initContainers")):
-        context = container.get_child("securityContext")
+    for context in _list_security_contexts(template.get_child("spec")):
         capabilities = context.get_child("capabilities")
         if capabilities.data.get("drop") == ["all"]:
             yield capabilities.refuse("drop", '"all" drops no capability', "write ALL")
-        unset = _list_unset_fields(context, pod.get_child("securityContext"))
-        if unset and not features.has_secure_defaults:
+
+
+def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[Refusal]:
+    """Yield each security context that leaves fields to Kubernetes. Raises WrongTypeError."""
+    if features.has_secure_defaults:
+        return
+    pod = _get_template(obj).get_child("spec")
+    inherited = set(filter(pod.get_child("securityContext").has, _POD_OR_CONTAINER_FIELDS))
+    for context in _list_security_contexts(pod):
+        if unset := [key for key in _FIELDS if key not in inherited and not context.has(key)]:
             message = f"Kubernetes defaults are insecure for {', '.join(unset)}"
             yield context.refuse("", message, f"set them, or secure-pod-defaults in {FEATURES}")
 
 
-def _list_unset_fields(context: Node, pod_context: Node) -> list[str]:
-    keys = (
-        *(key for key in _POD_OR_CONTAINER_FIELDS if not pod_context.has(key)),
-        *_CONTAINER_FIELDS,
-    )
-    return sorted(key for key in keys if not context.has(key))
+def _get_template(obj: Raw) -> Node:
+    return Node(dict(obj)).get_child("spec").get_child("template")
+
+
+def _list_security_contexts(pod: Node) -> list[Node]:
+    containers = (*pod.list_children("containers"), *pod.list_children("initContainers"))
+    return [container.get_child("securityContext") for container in containers]

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from ingressctl.core.differences import KSERVE
+from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, reconcile, services
 from tests.cases import comparison
@@ -11,14 +15,27 @@ from tests.cases.knative.case import Case
 SKIPPED: dict[str, str] = {}
 
 
+class _UpstreamCase(Case):
+    """The cases record Knative's handling of missing Endpoints, and its test namespace."""
+
+    def reads(self, *extra) -> Reads:
+        reads = super().reads(*extra)
+        activator = f"{reads.settings.knative_namespace}/activator-service"
+        reads.settings = replace(reads.settings, compat=KSERVE, activator_service=activator)
+        return reads
+
+
 def evaluate(case: Case) -> list[str]:
+    case = _UpstreamCase(**vars(case))
     if case.has_input("SubsetQuery"):
         return _check_subset(case)
     if case.get_expected("Writes") or case.status or case.error or case.has_input("Deployment"):
         return writes.check_reconcile(case, reconcile.reconcile)
     state = Reconciliation(case.inputs[-1], (), case.reads(), case.now)
     if case.has_input("PodSelector"):
-        built = services.declare_private(state, case.get_spec("PodSelector").get("matchLabels") or {})
+        built = services.declare_private(
+            state, case.get_spec("PodSelector").get("matchLabels") or {}
+        )
     elif case.has_input("Endpoints"):
         built = endpoints.declare(state, case.inputs[0].get("subsets") or ())
     else:

@@ -1,0 +1,1 @@
+"""Resolve image tags to digests by asking container registries."""

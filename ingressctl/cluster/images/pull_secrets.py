@@ -1,0 +1,93 @@
+"""Find the credentials that the kubelet would use to pull an image."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from urllib.parse import quote
+
+from ingressctl.api.formats.image_references import ImageReference, normalize_registry
+from ingressctl.api.refs import Raw
+from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import RestClient
+
+_API_PATHS = ("v1", "v2")
+"""Paths that old tools append to a registry's URL. They do not name a repository."""
+
+
+@dataclass(frozen=True, slots=True)
+class Credential:
+    """A Basic authorization header for the repositories below `path` of matching hosts."""
+
+    host: str
+    path: str
+    authorization: str = field(repr=False)
+
+    def applies_to(self, image: ImageReference) -> bool:
+        """Return whether the image is covered. A wildcard matches within one DNS label."""
+        labels, patterns = image.registry.split("."), self.host.split(".")
+        is_host = image.registry == self.host or (
+            len(labels) == len(patterns) and all(map(fnmatchcase, labels, patterns))
+        )
+        return is_host and (not self.path or f"{image.repository}/".startswith(f"{self.path}/"))
+
+
+async def fetch(
+    client: RestClient, namespace: str, service_account: str, names: Sequence[str]
+) -> list[Credential]:
+    """Read the named Secrets and those of the ServiceAccount, ignoring any that do not exist.
+
+    Raises ApiStatusError or TransportError.
+    """
+    account = await _get(client, namespace, "serviceaccounts", service_account)
+    inherited = (item.get("name") or "" for item in account.get("imagePullSecrets") or ())
+    credentials: list[Credential] = []
+    for name in dict.fromkeys((*names, *inherited)):
+        credentials += parse_secret(await _get(client, namespace, "secrets", name))
+    return credentials
+
+
+def select(credentials: Iterable[Credential], image: ImageReference) -> list[str]:
+    """Return the authorization headers to try for an image, the most specific first."""
+    matching = [credential for credential in credentials if credential.applies_to(image)]
+    matching.sort(key=lambda credential: ("*" in credential.host, -len(credential.path)))
+    return list(dict.fromkeys(credential.authorization for credential in matching))
+
+
+def parse_secret(secret: Raw) -> list[Credential]:
+    """Return the credentials of a Docker configuration. A malformed one has none."""
+    data = secret.get("data") or {}
+    try:
+        if ".dockerconfigjson" in data:
+            entries = json.loads(base64.b64decode(data[".dockerconfigjson"]))["auths"]
+        else:
+            entries = json.loads(base64.b64decode(data[".dockercfg"]))
+        return list(_parse_entries(entries))
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        return []
+
+
+def _parse_entries(entries: Raw) -> Iterator[Credential]:
+    for url, entry in entries.items():
+        host, _, path = url.rpartition("://")[2].strip("/").partition("/")
+        pair = base64.b64decode(entry.get("auth") or "")
+        if not pair and entry.get("username"):
+            pair = f"{entry['username']}:{entry.get('password') or ''}".encode()
+        if pair:
+            header = f"Basic {base64.b64encode(pair).decode()}"
+            yield Credential(normalize_registry(host), "" if path in _API_PATHS else path, header)
+
+
+async def _get(client: RestClient, namespace: str, resource: str, name: str) -> Raw:
+    if not name.strip("."):
+        return {}
+    try:
+        return await client.get(f"/api/v1/namespaces/{namespace}/{resource}/{quote(name, safe='')}")
+    except ApiStatusError as error:
+        if error.status != api_errors.NOT_FOUND:
+            raise
+        return {}

@@ -1,0 +1,204 @@
+"""Ask a registry for the digest of a tag, by the OCI distribution protocol.
+
+Users choose the registry, so nothing that it sends is trusted: responses are bounded, and no part
+of them appears in an error.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import ipaddress
+import json
+import re
+import urllib.request
+from collections.abc import Mapping, Sequence
+from http import HTTPStatus
+from typing import NamedTuple
+
+import aiohttp
+from yarl import URL
+
+from ingressctl.api.formats.image_references import DIGEST, ImageReference
+
+MAX_BODY_BYTES = 4 * 2**20
+MAX_REQUESTS = 6
+"""The limit on the redirects and authentication challenges of one lookup."""
+
+_MANIFEST_TYPES = (
+    "application/vnd.oci.image.index.v1+json",
+    "application/vnd.oci.image.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+_REDIRECTS = (301, 302, 303, 307, 308)
+_PARAMETER = re.compile(r'(\w+)=(?:"([^"]*)"|([^,\s]*))')
+_TOKEN = re.compile(r"[!-~]+")
+
+
+class RegistryError(Exception):
+    """A tag could not be resolved. The message is user-facing."""
+
+
+class _DeniedError(RegistryError):
+    """The credentials are missing or were rejected."""
+
+
+class _Response(NamedTuple):
+    status: int
+    headers: Mapping[str, str]
+    body: bytes
+
+
+async def resolve(
+    session: aiohttp.ClientSession, image: ImageReference, credentials: Sequence[str]
+) -> str:
+    """Return the digest, trying each Basic authorization header in turn. Raises RegistryError."""
+    try:
+        for credential in credentials or ("",):
+            try:
+                return await _resolve_with_any_scheme(session, image, credential)
+            except _DeniedError:
+                continue
+    except aiohttp.ClientConnectorError as error:
+        is_untrusted = isinstance(error, aiohttp.ClientConnectorCertificateError)
+        problem = "cannot verify the certificate of" if is_untrusted else "cannot connect to"
+        raise RegistryError(f"{problem} {error.host}:{error.port}") from None
+    except (aiohttp.ClientError, OSError, ValueError):  # their text may quote a header
+        raise RegistryError(f"{image.registry} sent an invalid response") from None
+    if credentials:
+        raise RegistryError(f"{image.registry} rejected the credentials in imagePullSecrets")
+    raise RegistryError(f"{image.registry} denied access, and no imagePullSecret applies to it")
+
+
+async def _resolve_with_any_scheme(
+    session: aiohttp.ClientSession, image: ImageReference, credential: str
+) -> str:
+    """Registries in a private network may use plain HTTP, which carries no credentials."""
+    url = URL(f"https://{image.registry}/v2/{image.repository}/manifests/{image.tag}")
+    try:
+        return await _Lookup(session, image, credential).find_digest(url)
+    except aiohttp.ClientConnectorError as error:
+        if isinstance(error, aiohttp.ClientConnectorCertificateError) or not _is_private(url):
+            raise
+    plain = URL(f"http://{image.registry}{url.path}")
+    return await _Lookup(session, image, credential if _is_loopback(url) else "").find_digest(plain)
+
+
+class _Lookup:
+    """The requests for one image with one credential, which may be empty."""
+
+    def __init__(
+        self, session: aiohttp.ClientSession, image: ImageReference, credential: str
+    ) -> None:
+        self._session, self._image, self._credential = session, image, credential
+
+    async def find_digest(self, url: URL) -> str:
+        """HEAD does not count against pull limits, but some registries omit the digest from it."""
+        response = await self._fetch_manifest("HEAD", url)
+        digest = response.headers.get("Docker-Content-Digest", "")
+        if DIGEST.fullmatch(digest):
+            return digest
+        response = await self._fetch_manifest("GET", url)
+        if "schemaVersion" not in _parse_object(response.body):
+            raise RegistryError(f"{self._image.registry} did not send an image manifest")
+        return f"sha256:{hashlib.sha256(response.body).hexdigest()}"
+
+    async def _fetch_manifest(self, method: str, url: URL) -> _Response:
+        credential, authorization = self._credential, ""
+        for _ in range(MAX_REQUESTS):
+            response = await self._send(method, url, authorization, ",".join(_MANIFEST_TYPES))
+            if response.status in _REDIRECTS:
+                target = _check_target(url, response.headers.get("Location", ""))
+                if target.origin() != url.origin():
+                    credential = authorization = ""
+                url = target
+            elif response.status == HTTPStatus.UNAUTHORIZED and not authorization:
+                challenge = response.headers.get("WWW-Authenticate", "")
+                authorization = await self._answer_challenge(url, challenge, credential)
+            elif response.status == HTTPStatus.NOT_FOUND:
+                raise RegistryError("the repository or tag does not exist (404 Not Found)")
+            else:
+                return _check_status(response, url)
+        raise RegistryError(f"{self._image.registry} redirected too often")
+
+    async def _answer_challenge(self, url: URL, challenge: str, credential: str) -> str:
+        """Return the Authorization header, fetching a token if the registry asks for one."""
+        scheme = challenge.partition(" ")[0].lower()
+        if scheme == "basic" and credential:
+            return credential
+        if scheme != "bearer":
+            raise _DeniedError
+        given = {key.lower(): quoted or bare for key, quoted, bare in _PARAMETER.findall(challenge)}
+        scope = given.get("scope") or f"repository:{self._image.repository}:pull"
+        query = {"scope": scope, **({"service": given["service"]} if "service" in given else {})}
+        realm = _check_target(url, given.get("realm", "")).update_query(query)
+        response = await self._send("GET", realm, credential, "application/json")
+        fields = _parse_object(_check_status(response, realm).body)
+        token = fields.get("token") or fields.get("access_token")
+        if not isinstance(token, str) or not _TOKEN.fullmatch(token):
+            raise RegistryError(f"{realm.host} did not send a token")
+        return f"Bearer {token}"
+
+    async def _send(self, method: str, url: URL, authorization: str, accept: str) -> _Response:
+        headers = {"Accept": accept, **({"Authorization": authorization} if authorization else {})}
+        async with self._session.request(
+            method, url, headers=headers, allow_redirects=False, proxy=_find_proxy(url)
+        ) as response:
+            body = bytearray()
+            async for chunk in response.content.iter_any():
+                body += chunk
+                if len(body) > MAX_BODY_BYTES:
+                    raise RegistryError(f"{url.host} sent more than {MAX_BODY_BYTES >> 20} MiB")
+            return _Response(response.status, response.headers, bytes(body))
+
+
+def _check_status(response: _Response, url: URL) -> _Response:
+    if response.status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+        raise _DeniedError
+    if response.status != HTTPStatus.OK:
+        raise RegistryError(f"{url.host} answered {response.status}")
+    return response
+
+
+def _check_target(url: URL, location: str) -> URL:
+    """Return the URL of a redirect or token service, unless following it would be unsafe."""
+    target = url.join(URL(location)).with_user(None)
+    if target.scheme != "https" and (target.scheme, target.host) != (url.scheme, url.host):
+        raise RegistryError(f"{url.host} refers to a URL that does not use HTTPS")
+    if _is_private(target) and not _is_private(url) and _parse_address(target):
+        raise RegistryError(f"{url.host} refers to a private address")
+    return target
+
+
+def _parse_object(body: bytes) -> Mapping[str, object]:
+    try:
+        value = json.loads(body)
+    except (ValueError, RecursionError):
+        return {}
+    return value if isinstance(value, dict) else {}
+
+
+def _find_proxy(url: URL) -> str | None:
+    """Follow HTTPS_PROXY and NO_PROXY. aiohttp's trust_env would also send logins from .netrc."""
+    if _is_loopback(url) or urllib.request.proxy_bypass(url.host or ""):
+        return None
+    return urllib.request.getproxies().get(url.scheme)
+
+
+def _parse_address(url: URL) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+    try:
+        return ipaddress.ip_address(url.host or "")
+    except ValueError:
+        return None
+
+
+def _is_loopback(url: URL) -> bool:
+    address = _parse_address(url)
+    return address.is_loopback if address else url.host == "localhost"
+
+
+def _is_private(url: URL) -> bool:
+    address = _parse_address(url)
+    if address:
+        return address.is_private
+    return _is_loopback(url) or (url.host or "").endswith((".local", ".localhost", ".svc"))

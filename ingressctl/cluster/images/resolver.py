@@ -1,0 +1,133 @@
+"""Resolve the images of new Revisions in the background.
+
+Each Revision has one task, which retries until it succeeds and requeues the Revision whenever its
+result changes. Pull secrets are read for each attempt and never cached.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from weakref import WeakValueDictionary
+
+import aiohttp
+
+from ingressctl.api.formats import image_references
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.cluster.images import pull_secrets, registry_client
+from ingressctl.cluster.images.pull_secrets import Credential
+from ingressctl.cluster.images.registry_client import RegistryError
+from ingressctl.core.serving.digests import DigestRequest, DigestResult
+
+MIN_RETRY_SECONDS, MAX_RETRY_SECONDS = 1.0, 300.0
+
+MAX_ATTEMPTS_PER_REGISTRY = 8
+"""The limit is per registry, so that one that does not answer cannot delay the others."""
+
+
+@dataclass(slots=True)
+class _Resolution:
+    uid: str
+    request: DigestRequest
+    result: DigestResult | None = None
+    task: asyncio.Task[None] | None = None
+
+
+class DigestResolver:
+    """Carries out the requests of reconcilers and keeps their results."""
+
+    def __init__(self, client: RestClient, requeue: Callable[[Ref], None]) -> None:
+        self._client, self._requeue = client, requeue
+        self._owners: dict[Ref, _Resolution] = {}
+        self._slots: WeakValueDictionary[str, asyncio.Semaphore] = WeakValueDictionary()
+
+    def get_result(self, owner: Raw, request: DigestRequest) -> DigestResult | None:
+        """Return the latest result of an owner's request, or None if there is none yet."""
+        resolution = self._find(owner, request)
+        return resolution.result if resolution else None
+
+    def watch(self, owner: Raw, request: DigestRequest | None) -> None:
+        """Start on a request unless it is already known. None ends the owner's request."""
+        if request is not None and self._find(owner, request):
+            return
+        ref = ref_of(owner)
+        self.forget(ref)
+        if request is not None:
+            resolution = self._owners[ref] = _Resolution(uid_of(owner), request)
+            resolution.task = asyncio.create_task(self._retry_until_resolved(ref, resolution))
+
+    def forget(self, ref: Ref) -> None:
+        """Drop an owner's request and result."""
+        resolution = self._owners.pop(ref, None)
+        if resolution is not None and resolution.task is not None:
+            resolution.task.cancel()
+
+    async def stop(self) -> None:
+        """Cancel all requests."""
+        tasks = [resolution.task for resolution in self._owners.values() if resolution.task]
+        for ref in list(self._owners):
+            self.forget(ref)
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+    def _find(self, owner: Raw, request: DigestRequest) -> _Resolution | None:
+        found = self._owners.get(ref_of(owner))
+        return found if found and (found.uid, found.request) == (uid_of(owner), request) else None
+
+    async def _retry_until_resolved(self, ref: Ref, resolution: _Resolution) -> None:
+        delay = MIN_RETRY_SECONDS
+        registry = image_references.get_registry(resolution.request.images[0])
+        while True:
+            async with self._slots.setdefault(
+                registry, asyncio.Semaphore(MAX_ATTEMPTS_PER_REGISTRY)
+            ):
+                result = await self._attempt(ref.namespace, resolution.request)
+            if result != resolution.result:
+                resolution.result = result
+                self._requeue(ref)
+            if not result.error:
+                return
+            await asyncio.sleep(delay)
+            delay = min(2 * delay, MAX_RETRY_SECONDS)
+
+    async def _attempt(self, namespace: str, request: DigestRequest) -> DigestResult:
+        try:
+            credentials = await pull_secrets.fetch(
+                self._client, namespace, request.service_account, request.pull_secrets
+            )
+        except (ApiStatusError, TransportError) as error:
+            return DigestResult({}, f"Unable to read the imagePullSecrets: {error}")
+        pinned = {}
+        async with aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar()) as session:
+            for image in request.images:
+                try:
+                    pinned[image] = await _pin(session, image, credentials, request.timeout)
+                except RegistryError as error:
+                    return DigestResult({}, _describe_failure(image, error))
+        return DigestResult(pinned)
+
+
+async def _pin(
+    session: aiohttp.ClientSession, image: str, credentials: Sequence[Credential], seconds: float
+) -> str:
+    try:
+        reference = image_references.parse(image)
+        async with asyncio.timeout(seconds):
+            applicable = pull_secrets.select(credentials, reference)
+            return reference.pin(await registry_client.resolve(session, reference, applicable))
+    except ValueError as error:
+        raise RegistryError(str(error)) from None
+    except TimeoutError:
+        raise RegistryError(
+            f"no answer within the digest-resolution-timeout of {seconds:g}s"
+        ) from None
+
+
+def _describe_failure(image: str, error: RegistryError) -> str:
+    return (
+        f'Unable to fetch image "{image}": {error}. To leave the tag to the kubelet, add '
+        f"{image_references.get_registry(image)} to registries-skipping-tag-resolving in "
+        "config-deployment"
+    )

@@ -1,0 +1,36 @@
+"""Requests to resolve a Revision's image tags to digests, and their results.
+
+The reconciler states the request and reads the result. The controller asks the registries.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Protocol
+
+from ingressctl.api.refs import Raw
+from ingressctl.core.values import Value
+
+
+class DigestRequest(Value, frozen=True):
+    """Images to resolve with the pull secrets of a pod. `timeout` is in seconds, per image."""
+
+    images: tuple[str, ...]
+    service_account: str
+    pull_secrets: tuple[str, ...]
+    timeout: float
+
+
+class DigestResult(Value, frozen=True):
+    """The pinned reference of every image, or the reason why one could not be resolved."""
+
+    pinned: Mapping[str, str]
+    error: str = ""
+
+
+class DigestLog(Protocol):
+    """The results of a running resolver."""
+
+    def get_result(self, owner: Raw, request: DigestRequest) -> DigestResult | None:
+        """Return the latest result of an owner's request, or None if there is none yet."""
+        ...

@@ -200,4 +200,11 @@ DEFINITIONS = (
         "recorded in its status",
         "delete and recreate the service to change its mode, or revert the annotation",
     ),
+    FindingDefinition(
+        "IC1920",
+        "warning",
+        "Knative setting is discouraged",
+        "{text}",
+        "{remedy}",
+    ),
 )

@@ -55,6 +55,7 @@ SUITES = (
     "knative-validation",
     "knative-domains",
     "knative-traffic",
+    "knative-route",
 )
 """The supported suites. Cases of other suites are reported as not run."""
 

@@ -6,6 +6,13 @@ from ingressctl.core.finding_codes.definition import FindingDefinition
 
 DEFINITIONS = (
     FindingDefinition(
+        "IC1940",
+        "warning",
+        "cluster-local tag reachable from outside",
+        "the header Knative-Serving-Tag: {tag} reaches the cluster-local tag at {host}",
+        "turn on the switch hide-private-tags, or disable tag-header-based-routing",
+    ),
+    FindingDefinition(
         "IC2001",
         "error",
         "invalid host",

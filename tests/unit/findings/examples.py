@@ -62,6 +62,12 @@ def _ksvc(name: str) -> Obj:
     return obj("serving.knative.dev/v1", "Service", name, labels=labels)
 
 
+def _dropping(capability: str) -> Obj:
+    container = {"image": "app", "securityContext": {"capabilities": {"drop": [capability]}}}
+    spec = {"template": {"spec": {"containers": [container]}}}
+    return obj("serving.knative.dev/v1", "Service", "hello", spec=spec)
+
+
 def _model(**fields: object) -> Obj:
     return knative(predictor={"model": {"modelFormat": {"name": "sklearn"}} | fields})
 
@@ -276,6 +282,12 @@ EXAMPLES = (
         (config(), service(), standard(status={"deploymentMode": "Serverless"})),
         (config(), service(), standard(status={"deploymentMode": "RawDeployment"})),
         ("InferenceService team-a/iris",),
+    ),
+    Example(
+        "IC1920",
+        (_dropping("all"),),
+        (_dropping("ALL"),),
+        ("KService team-a/hello",),
     ),
     Example(
         "IC2610",

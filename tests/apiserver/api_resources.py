@@ -34,6 +34,7 @@ _OTHERS = (
         for kind in ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
     ),
     Kind("coordination.k8s.io", "Lease", "leases", ("v1",)),
+    Kind("", "Pod", "pods", ("v1",)),
     Kind("", "ServiceAccount", "serviceaccounts", ("v1",)),
     Kind("events.k8s.io", "Event", "events", ("v1",)),
     Kind("", "Secret", "secrets", ("v1",)),

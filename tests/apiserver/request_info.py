@@ -7,6 +7,7 @@ from typing import Any
 
 from aiohttp import web
 
+from ingressctl.api.formats import selectors
 from tests.apiserver.api_resources import GroupResource
 from tests.apiserver.statuses import StatusError
 from tests.apiserver.store import Key
@@ -53,9 +54,9 @@ class RequestInfo:
         return self.request.query.get("fieldManager") or agent
 
     def matches_selector(self, obj: dict[str, Any]) -> bool:
-        """Match the label selector. Only an existence check on one key is supported."""
-        key = self.request.query.get("labelSelector")
-        return not key or key in (obj["metadata"].get("labels") or {})
+        """Match the label selector."""
+        selector = selectors.parse(self.request.query.get("labelSelector", ""))
+        return selector.selects(obj["metadata"].get("labels") or {})
 
     def convert(self, obj: dict[str, Any]) -> dict[str, Any]:
         """Return the object with the requested API version."""

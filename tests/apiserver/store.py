@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
+from ingressctl.sources import registry
 from tests.apiserver import api_resources
 from tests.apiserver.api_resources import GroupResource, Kind
 from tests.apiserver.field_ownership import FieldManagers, Object
@@ -24,7 +25,7 @@ WITH_STATUS = frozenset(
     {
         ("apps", "deployments"),
         ("serving.kserve.io", "inferenceservices"),
-        ("serving.knative.dev", "services"),
+        *((source.resource.group, source.resource.plural) for source in registry.SERVING),
         ("gateway.networking.k8s.io", "httproutes"),
         ("gateway.networking.k8s.io", "gateways"),
         ("networking.k8s.io", "ingresses"),
@@ -241,6 +242,8 @@ def _check_preconditions(stored: Object, preconditions: dict[str, Any]) -> None:
 
 def _restrict_to_subresource(kind: Kind, stored: Object, new: Object, subresource: str) -> Object:
     """Let a status update change only the status, and other updates only the rest."""
+    if subresource == "scale":
+        return {**stored, "spec": {**stored["spec"], "replicas": new["spec"]["replicas"]}}
     if subresource:
         return {**stored, "status": new.get("status") or {}}
     if kind.place not in WITH_STATUS:

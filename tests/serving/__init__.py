@@ -1,0 +1,1 @@
+"""The controller and the simulation in place of Knative Serving."""

@@ -1,0 +1,135 @@
+"""The simulation of Serving's reconcilers reaches the state that a cluster would."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from ingressctl.api.refs import ref_of
+from ingressctl.core.serving import resources
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.simulate import engine, exact_updates
+from tests.apiserver import builders
+from tests.kingress.builders import build, istio_gateways
+from tests.serving.cluster import config_map, is_ready, kservice
+
+NOW = datetime(2026, 1, 1, tzinfo=UTC)
+SETTINGS = Settings(write=frozenset({"routes", "workloads", "serving"}), assume="ready")
+HELLO = ref_of(kservice())
+BASE = (config_map("config-deployment", {"queue-sidecar-image": "queue:1"}), *istio_gateways())
+
+
+def simulate(*objects, world=None, settings=SETTINGS, **options):
+    result = engine.run((world or World.of(BASE)).overlay(objects), settings, now=NOW, **options)
+    assert result.passes < engine.MAX_PASSES // 2
+    return result.world
+
+
+def list_names(world, resource):
+    return [ref_of(obj).name for obj in world.list(resource.identity)]
+
+
+def first_version(name="hello"):
+    return kservice(name, generation=1)
+
+
+def test_the_chain_reaches_a_fixed_point():
+    world = simulate(first_version())
+    for resource in (resources.KSERVICE, resources.REVISION, resources.ROUTE, resources.KINGRESS):
+        (obj,) = world.list(resource.identity)
+        assert is_ready(obj), obj["status"]
+    assert list_names(world, resources.SERVERLESS_SERVICE) == ["hello-00001"]
+    assert engine.run(world, SETTINGS, now=NOW).world is world
+
+
+def test_a_new_template_makes_the_next_revision_ready_below_an_observed_service():
+    world = simulate(first_version())
+    edited = {**world.get(HELLO), "spec": kservice(version="2")["spec"]}
+    world = simulate(edited, world=world, settings=replace(SETTINGS, assume="observed"))
+    assert list_names(world, resources.REVISION) == ["hello-00001", "hello-00002"]
+    assert world.get(HELLO)["status"]["traffic"][0]["revisionName"] == "hello-00002"
+
+
+def test_only_includes_descendants():
+    world = simulate(first_version(), first_version("other"), only=frozenset({HELLO}))
+    assert list_names(world, resources.KINGRESS) == ["hello"]
+
+
+def test_nothing_is_reconciled_without_serving():
+    world = simulate(first_version(), settings=Settings(assume="ready"))
+    assert list_names(world, resources.CONFIGURATION) == []
+
+
+def test_stopping_an_inference_service_deletes_all_descendants():
+    annotations = {"serving.kserve.io/deploymentMode": "Knative"}
+    model = builders.service("iris", annotations=annotations)
+    world = simulate(model, builders.config(enableGatewayApi=False))
+    assert list_names(world, resources.DEPLOYMENT) == ["iris-predictor-00001-deployment"]
+    stopped = builders.service(
+        "iris", annotations={**annotations, "serving.kserve.io/stop": "true"}
+    )
+    world = simulate({**world.get(ref_of(model)), **stopped}, world=world)
+    assert list_names(world, resources.DEPLOYMENT) == list_names(world, resources.KINGRESS) == []
+
+
+def service(**spec):
+    return build("v1", "Service", "web", spec=spec)
+
+
+def deployment(replicas, image, **defaults):
+    template = {"spec": {"containers": [{"image": image, **defaults}]}}
+    return build("apps/v1", "Deployment", "web", spec={"replicas": replicas, "template": template})
+
+
+def knative(kind, **spec):
+    return build("serving.knative.dev/v1", kind, "web", spec=spec)
+
+
+PORT = {"port": 80}
+ALLOCATED = {"type": "ClusterIP", "clusterIP": "10.0.0.1", "sessionAffinity": "None"}
+DEFAULTED = service(**ALLOCATED, ports=[{**PORT, "protocol": "TCP", "targetPort": 80}])
+ALIAS = service(type="ExternalName", externalName="gateway.test")
+
+
+@pytest.mark.parametrize(
+    ("stored", "desired"),
+    [
+        (DEFAULTED, service(ports=[PORT])),
+        (deployment(7, "a", imagePullPolicy="Always"), deployment(1, "a")),
+        (build("v1", "Endpoints", "web"), build("v1", "Endpoints", "web", subsets=[])),
+        (knative("Configuration", metadata={"creationTimestamp": None}), knative("Configuration")),
+        (knative("Revision", timeoutSeconds=1), knative("Revision", timeoutSeconds=2)),
+    ],
+)
+def test_defaults_replicas_and_revisions_cause_no_update(stored, desired):
+    assert exact_updates.compute_update(stored, desired) is None
+
+
+@pytest.mark.parametrize(
+    ("stored", "desired", "expected"),
+    [
+        (deployment(7, "a"), deployment(1, "b"), deployment(7, "b")),
+        (
+            service(**ALLOCATED, selector={"a": "b"}),
+            service(),
+            service(clusterIP="10.0.0.1", sessionAffinity="None"),
+        ),
+        (DEFAULTED, ALIAS, ALIAS),
+        (
+            DEFAULTED,
+            service(clusterIP="None"),
+            service(type="ExternalName", externalName="pending.invalid"),
+        ),
+        (ALIAS, service(clusterIP="None"), service(clusterIP="None")),
+        (
+            knative("Route", traffic=[{"tag": "a"}]),
+            knative("Route", traffic=[{}]),
+            knative("Route", traffic=[{}]),
+        ),
+    ],
+)
+def test_updates(stored, desired, expected):
+    assert exact_updates.compute_update(stored, desired) == expected

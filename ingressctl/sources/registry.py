@@ -12,6 +12,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import source as knative
+from ingressctl.sources.knative import webhook
 from ingressctl.sources.knative.configuration import source as configuration
 from ingressctl.sources.knative.domain_mapping import source as domain_mapping
 from ingressctl.sources.knative.ingress import source as kingress
@@ -61,6 +62,7 @@ ADMISSION = {
 }
 POD_MUTATORS = tuple(source.pod_mutator for source in SOURCES if source.pod_mutator)
 TRANSFORMED_KINDS = frozenset(kind for source in SOURCES for kind in source.cache_transforms)
+SERVING_WEBHOOK = webhook.WEBHOOK
 SERVING_KINDS = frozenset(source.resource.identity for source in SERVING)
 UNSUPPORTED = tuple(item for source in SOURCES for item in source.unsupported)
 CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.checks))

@@ -156,7 +156,9 @@ def build_admission_config(
     """
     sources = [source for kind, source in registry.BY_KIND.items() if kind in config.sources]
     cached = registration.list_cached_resources(sources)
-    config_maps = (CONFIG_MAP, config.settings.config_namespace)
+    config_maps = {
+        (CONFIG_MAP, name) for name in registration.list_config_namespaces(config.settings)
+    }
     return AdmissionConfig(
         options=options,
         settings=config.settings,
@@ -168,7 +170,7 @@ def build_admission_config(
         watches=[
             (resource, scope)
             for resource, scope, _ in list_watches(config)
-            if resource in cached or (resource.identity, scope) == config_maps
+            if resource in cached or (resource.identity, scope) in config_maps
         ],
         timing=config.timing,
     )

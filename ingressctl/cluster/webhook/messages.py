@@ -21,12 +21,17 @@ class MalformedReviewError(Exception):
     """The request body is not a valid AdmissionReview. The message is user-facing."""
 
 
+class _UserInfo(msgspec.Struct):
+    username: str = ""
+
+
 class _Request(msgspec.Struct, rename="camel"):
     uid: Annotated[str, msgspec.Meta(min_length=1)]
     operation: Literal["CREATE", "UPDATE", "DELETE", "CONNECT"]
     namespace: str = ""
     sub_resource: str = ""
     dry_run: bool | None = None
+    user_info: _UserInfo = msgspec.field(default_factory=_UserInfo)
     object: dict[str, Any] | None = None
     old_object: dict[str, Any] | None = None
 
@@ -62,6 +67,7 @@ class AdmissionRequest:
     obj: Raw
     old: Raw | None
     dry_run: bool
+    user: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +96,9 @@ def decode_request(body: bytes) -> tuple[str, AdmissionRequest | None]:
     old = None
     if request.operation == "UPDATE":
         old = _complete_object(request.old_object, "oldObject", request.namespace)
-    return request.uid, AdmissionRequest(obj, old, bool(request.dry_run))
+    return request.uid, AdmissionRequest(
+        obj, old, bool(request.dry_run), request.user_info.username
+    )
 
 
 def _complete_object(obj: Any, field: str, namespace: str) -> Raw:

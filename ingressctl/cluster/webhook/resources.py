@@ -1,4 +1,4 @@
-"""The webhooks that default and validate the sources' kinds and the ConfigMap."""
+"""The webhooks that default and validate the sources' kinds and the ConfigMaps."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.core import findings
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import Provider
 from ingressctl.core.source.interface import Source
@@ -39,19 +40,20 @@ class ResourceWebhooks:
     async def mutate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Apply defaults. An invalid object is left as written, for validation to deny."""
         obj, old = request.obj, request.old
-        if self._cache.settings.beside_kserve or not self._is_managed(obj, old):
+        is_left_to_kserve = self._cache.settings.beside_kserve and not self._is_serving(obj)
+        if is_left_to_kserve or not self._is_managed(obj, old):
             return AdmissionResponse()
-        stored = decisions.apply_defaults(obj, old, self._read_cache())
+        stored = decisions.apply_defaults(obj, old, self._read_cache(), request.user)
         return AdmissionResponse(patch=tuple(json_patch.diff(obj, stored)))
 
     async def validate(self, request: AdmissionRequest) -> AdmissionResponse:
         """Deny an object for its new violations, and warn about the other findings."""
         obj, old = request.obj, request.old
-        if ref_of(obj) == self._config and not _is_terminating(old):
+        if self._is_configuration(obj) and not _is_terminating(old):
             return _to_response(decisions.review_config_map(obj, old, self._read_cache()))
         if not self._is_managed(obj, old):
             return AdmissionResponse()
-        if self._cache.misconfigured:
+        if self._cache.misconfigured and not self._is_serving(obj):
             warning = f"not validated, because {self._config} is invalid; run ingressctl check"
             return AdmissionResponse(warnings=(warning,))
         return _to_response(decisions.review_object(obj, old, self._read_cache()))
@@ -60,9 +62,17 @@ class ResourceWebhooks:
         self._cache.store.release_caches()
         return Reads(self._cache.store, self._cache.settings, providers=self._providers)
 
+    def _is_serving(self, obj: Raw) -> bool:
+        return registration.is_serving_kind(ref_of(obj)[:2], self._cache.settings)
+
+    def _is_configuration(self, obj: Raw) -> bool:
+        ref, settings = ref_of(obj), self._cache.settings
+        is_knative = ref[:3] == (*CONFIG_MAP, settings.knative_namespace)
+        return ref == self._config or (is_knative and "serving" in settings.write)
+
     def _is_managed(self, obj: Raw, old: Raw | None) -> bool:
         ref = ref_of(obj)
-        if ref[:2] not in self._admitted or _is_terminating(old):
+        if not (ref[:2] in self._admitted or self._is_serving(obj)) or _is_terminating(old):
             return False
         if ref.namespace and self._namespaces and ref.namespace not in self._namespaces:
             return False

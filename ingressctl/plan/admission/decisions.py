@@ -9,23 +9,23 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import Any
 
 import orjson
 
+from ingressctl.api.formats import field_paths
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Reads
 from ingressctl.plan import cache_filter
+from ingressctl.plan.admission import registration
 from ingressctl.plan.simulate import admission_review
 from ingressctl.sources import registry
 
 _INDEX = re.compile(r"\[\d+\]")
-_PATH_STEP = re.compile(r"\[([^\]]*)\]|([^.\[]+)")
 
 _Identity = tuple[str, str, bytes]
 
@@ -40,10 +40,14 @@ class Decision:
     warnings: tuple[Finding, ...] = ()
 
 
-def apply_defaults(obj: Raw, old: Raw | None, reads: Reads) -> Raw:
+def apply_defaults(obj: Raw, old: Raw | None, reads: Reads, user: str = "") -> Raw:
     """Return the object to store. Defaults could hide an error, so an invalid one is unchanged."""
     result = _admit(obj, old, reads)
-    return obj if result.rejections and review_object(obj, old, reads).errors else result.stored
+    if result.rejections and review_object(obj, old, reads).errors:
+        return obj
+    if registration.is_serving_kind(ref_of(obj)[:2], reads.settings):
+        return registry.SERVING_WEBHOOK.record_user(result.stored, old, user, reads)
+    return result.stored
 
 
 def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
@@ -76,7 +80,11 @@ def _select_existing(
 
 
 def _admit(obj: Raw, old: Raw | None, reads: Reads) -> admission_review.ReviewResult:
-    return admission_review.review(obj, old=old, world=reads.world, settings=reads.settings)
+    is_serving = registration.is_serving_kind(ref_of(obj)[:2], reads.settings)
+    rules = registry.SERVING_WEBHOOK.admission if is_serving else registry.ADMISSION
+    return admission_review.review(
+        obj, old=old, world=reads.world, settings=reads.settings, rules=rules
+    )
 
 
 def _find_spec_errors(obj: Raw, reads: Reads) -> tuple[Finding, ...]:
@@ -100,25 +108,12 @@ def _count_violations(obj: Raw, reads: Reads) -> Counter[_Identity]:
 
 def _identify(finding: Finding, obj: Raw) -> _Identity:
     """Identify a violation by its field's value, so that it may move within a list."""
-    value = orjson.dumps(_get_field(obj, finding.path), option=orjson.OPT_SORT_KEYS)
+    value = orjson.dumps(field_paths.get_value(obj, finding.path), option=orjson.OPT_SORT_KEYS)
     return _INDEX.sub("", finding.path), _INDEX.sub("", findings.format_message(finding)), value
 
 
-def _get_field(obj: Raw, path: str) -> Any:
-    """Return the value at a path such as ``spec.canary[0].name``, or None."""
-    value: Any = obj
-    for subscript, name in _PATH_STEP.findall(path):
-        if isinstance(value, Mapping):
-            value = value.get(subscript or name)
-        elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
-            value = value[int(subscript)]
-        else:
-            return None
-    return value
-
-
 def review_config_map(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
-    """Validate inferenceservice-config.
+    """Validate inferenceservice-config or one of Knative's ConfigMaps.
 
     Fixing one error can reveal another, so no error in an unchanged key denies the update.
     """
@@ -136,6 +131,8 @@ def review_config_map(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
 
 def _check_config_map(obj: Raw, reads: Reads) -> tuple[Finding, ...]:
     """Return why the controller would refuse to load the ConfigMap, and the sources' findings."""
+    if ref_of(obj) != cache_filter.get_config_map_ref(reads.settings):
+        return tuple(registry.SERVING_WEBHOOK.check_config_map(obj))
     found = [*cache_filter.filter_object(obj, None, reads.settings).refused]
     for source in registry.SOURCES:
         if source.check_configuration is not None:
@@ -148,8 +145,10 @@ def _select_errors(found: Iterable[Finding]) -> tuple[Finding, ...]:
 
 
 def _is_key_unchanged(finding: Finding, new: Raw, old: Raw) -> bool:
-    key_path = ".".join(finding.path.split(".")[:2])
-    return bool(_get_field(new, key_path) == _get_field(old, key_path))
+    key = finding.path.removeprefix("data.")
+    if key not in (new.get("data") or {}):  # the path leads into the key's JSON value
+        key = key.partition(".")[0].partition("[")[0]
+    return bool((new.get("data") or {}).get(key) == (old.get("data") or {}).get(key))
 
 
 def _exclude(found: Iterable[Finding], excluded: Iterable[Finding]) -> tuple[Finding, ...]:

@@ -7,13 +7,26 @@ from typing import Any
 
 from ingressctl.api.refs import Kind
 from ingressctl.core.kinds import Resource
+from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Source
 from ingressctl.plan import kinds
+from ingressctl.sources import registry
 
 
 def list_admitted_kinds(sources: Iterable[Source]) -> tuple[Kind, ...]:
     """Return the kinds that the sources default and validate."""
     return tuple(dict.fromkeys(kind for source in sources for kind in source.admission))
+
+
+def is_serving_kind(kind: Kind, settings: Settings) -> bool:
+    """Return whether the webhooks admit a kind in place of Knative's."""
+    return "serving" in settings.write and kind in registry.SERVING_WEBHOOK.admission
+
+
+def list_config_namespaces(settings: Settings) -> frozenset[str]:
+    """Return the namespaces of the ConfigMaps that admission reads."""
+    knative = (settings.knative_namespace,) if "serving" in settings.write else ()
+    return frozenset((settings.config_namespace, *knative))
 
 
 def list_cached_resources(sources: Iterable[Source]) -> frozenset[Resource]:
@@ -34,6 +47,7 @@ def to_chart_data(sources: Sequence[Source]) -> dict[str, Any]:
     return {
         "namespaced": [_serialize_rule(item) for item in resources if item.namespaced],
         "cluster": [_serialize_rule(item) for item in resources if not item.namespaced],
+        "serving": [_serialize_rule(item) for item in registry.SERVING_WEBHOOK.resources],
         "podLabels": {
             source.resource.kind.lower(): source.pod_mutator.label
             for source in sources

@@ -12,6 +12,7 @@ from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.autoscaling.runtime import ScalingRequest
 from ingressctl.core.model import Route
 from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.settings import Part
 from ingressctl.core.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.values import Value, replace
@@ -197,6 +198,8 @@ class Outcome(Value, frozen=True):
     probes: tuple[ProbeRequest, ...] = ()
     scaling: ScalingRequest | None = None
     """The revision for the running autoscaler to measure."""
+    digests: DigestRequest | None = None
+    """The image tags for the controller to resolve."""
     patches: tuple[Patch, ...] = ()
     shared: SharedChanges = SharedChanges()
     finalizers: Finalizers = Finalizers()

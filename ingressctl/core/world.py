@@ -19,6 +19,7 @@ from ingressctl.core.values import Value
 if TYPE_CHECKING:
     from ingressctl.core.autoscaling.runtime import AutoscalerView
     from ingressctl.core.ports import Provider
+    from ingressctl.core.serving.digests import DigestLog
 
 
 class Claim(Value, frozen=True):
@@ -65,6 +66,7 @@ class World:
         "_objects",
         "autoscaler",
         "derivations",
+        "digests",
         "get",
         "memo",
         "probes",
@@ -81,6 +83,8 @@ class World:
         """The controller's probe results, or None in a snapshot that is only simulated."""
         self.autoscaler: AutoscalerView | None = None
         """The controller's running autoscaler, if it has one."""
+        self.digests: DigestLog | None = None
+        """The controller's resolved image tags, or None if tags are left as they are."""
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
 
     @classmethod

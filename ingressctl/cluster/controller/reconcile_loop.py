@@ -33,6 +33,7 @@ from ingressctl.cluster.controller.writer import (
     StaleWriteError,
     WriteResult,
 )
+from ingressctl.cluster.images.resolver import DigestResolver
 from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
@@ -146,6 +147,8 @@ class Controller:
         self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue)
         self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
+        self._resolver = DigestResolver(client, self.requeue)
+        self.cache.store.digests = None if options.dry_run else self._resolver
         self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
         self._config = cache_filter.get_config_map_ref(settings)
         self._gate = ServingGate(
@@ -187,6 +190,7 @@ class Controller:
         finally:
             await self._prober.stop()
             await self._pod_prober.stop()
+            await self._resolver.stop()
             await self._rollouts.stop()
 
     def requeue(self, ref: Ref) -> None:
@@ -311,6 +315,7 @@ class Controller:
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
         may_probe = not dry_run and self._may_write()
         self._pod_prober.watch(obj, result.outcome.probes if may_probe else ())
+        self._resolver.watch(obj, result.outcome.digests if may_probe else None)
         if self._options.probes and may_probe:
             self._probe(result, plan)
         return plan, write_result
@@ -429,6 +434,7 @@ class Controller:
         self._reporter.forget(ref)
         self._prober.forget(ref)
         self._pod_prober.forget(ref)
+        self._resolver.forget(ref)
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)

@@ -8,7 +8,9 @@ from dataclasses import dataclass
 
 from ingressctl.api.knative import ingresses, keys, serving_config
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core import knative_hosts
+from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative import child_ingress, resolution
 from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
@@ -76,7 +78,16 @@ def build_annotations(traffic: Traffic) -> dict[str, str]:
     return annotations
 
 
-def has_tag_header_routing(reads: Reads) -> bool:
+def find_exposed_tags(route: Raw, traffic: Traffic, reads: Reads) -> Iterator[Finding]:
+    """Report the cluster-local tags that a request header selects on the public host."""
+    host, switch = traffic.hosts[""].public, Switch.HIDE_PRIVATE_TAGS
+    if host and not reads.differs(switch) and _has_tag_header_routing(reads):
+        for tag, names in traffic.hosts.items():
+            if not names.public:
+                yield Finding.of("IC1940", ref_of(route), difference=switch, tag=tag, host=host)
+
+
+def _has_tag_header_routing(reads: Reads) -> bool:
     """Return whether a request header can select a tag on the Route's own hosts."""
     features = serving_config.Features(read_config_map(serving_config.FEATURES, reads))
     return features.is_enabled("tag-header-based-routing")
@@ -87,7 +98,8 @@ class _PathBuilder:
 
     def __init__(self, namespace: str, traffic: Traffic, reads: Reads) -> None:
         self._namespace, self._traffic, self._reads = namespace, traffic, reads
-        self._routes_by_header = has_tag_header_routing(reads)
+        self._routes_by_header = _has_tag_header_routing(reads)
+        self._hides_private_tags = reads.differs(Switch.HIDE_PRIVATE_TAGS)
         self._uses_tls = knative_hosts.load_network_config(reads).internal_tls
 
     def build_paths(self, tag: str, *, is_public: bool) -> list[Raw]:
@@ -97,7 +109,10 @@ class _PathBuilder:
         if tag:
             return [{**base, "appendHeaders": {TAG_HEADER: tag}}]
         default = {**base, "appendHeaders": {"Knative-Serving-Default-Route": "true"}}
-        return [*self._iter_header_paths(hides_private=is_public), default]
+        return [
+            *self._iter_header_paths(hides_private=is_public and self._hides_private_tags),
+            default,
+        ]
 
     def _iter_header_paths(self, *, hides_private: bool) -> Iterator[Raw]:
         for tag, names in self._traffic.hosts.items():

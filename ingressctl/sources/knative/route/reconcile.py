@@ -103,6 +103,7 @@ def _assign_traffic(state: Reconciliation, targets: Sequence[TrafficTarget]) -> 
     placeholders.declare(state, traffic.hosts, stored)
     _declare_ingress(state, traffic, issued)
     _report_traffic(state, targets, traffic, issued)
+    state.findings += kingress.find_exposed_tags(state.obj, traffic, state.reads)
 
 
 def _roll_out(state: Reconciliation, goal: Rollout, ingress: Raw | None) -> Rollout:

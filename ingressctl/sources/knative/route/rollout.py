@@ -148,7 +148,9 @@ def _schedule_entry(entry: Entry, now: int, seconds: int) -> Entry:
 def _advance_entry(stored: Entry | None, goal: Entry, now: int) -> Entry:
     if stored is None or not stored.revisions or goal.percent == 1:
         return goal
-    shares, params = _resize(stored, goal.percent), stored.step_params
+    shares = _resize(stored, goal.percent)
+    # A step that exceeds a reduced percentage would make the whole annotation inconsistent.
+    params = replace(stored.step_params, step_size=min(stored.step_params.step_size, goal.percent))
     latest = goal.revisions[0].revision_name
     if shares[-1].revision_name != latest:
         shares, params = _move_to_last([*shares, Share(latest, 0)], 1), Schedule(starttime=now)

@@ -66,7 +66,7 @@ def _needs_certificate(state: Reconciliation, host: str) -> bool:
     return (
         bool(host)
         and not host.endswith(f".{state.reads.settings.cluster_domain}")
-        and tenancy.can_claim(host, state.namespace, state.reads)
+        and tenancy.check_host(host, state.owner.ref, state.reads) is None
     )
 
 

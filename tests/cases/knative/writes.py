@@ -10,8 +10,8 @@ import dataclasses
 import json
 import re
 
-from ingressctl.api.refs import ref_of
-from ingressctl.plan.simulate import engine, exact_updates
+from ingressctl.api.refs import is_alias, ref_of
+from ingressctl.plan.simulate import engine
 from tests.cases import comparison
 from tests.cases.knative.case import Case
 
@@ -30,10 +30,11 @@ FAULTS = {
 """Knative's log messages, and the corresponding part of ingressctl's."""
 
 
-def run(case: Case, reconcile):
-    """Return the reconcile results and the initial snapshot.
+def _run(case: Case, reconcile):
+    """Return the reconcile results.
 
-    A ClusterDomainClaim is read back before it is used, which takes a second reconcile.
+    Two changes take a second reconcile: a ClusterDomainClaim is read back before it is used, and
+    a Service gains or loses its cluster IP by way of an alias.
     """
     reads, obj = case.reads(), case.inputs[-1]
     settings = dataclasses.replace(reads.settings, write=frozenset({"serving"}))
@@ -42,15 +43,16 @@ def run(case: Case, reconcile):
         return engine.reconcile_one(current, reconcile, world, settings, now=case.now, providers={})
 
     steps = [reconcile_in(reads.world, obj)]
-    if claims := steps[0].shared.created:
-        updated = {**obj, "status": steps[0].status}
-        steps.append(reconcile_in(reads.world.overlay(claims), updated))
-    return steps, reads.world
+    first = steps[0]
+    if first.shared.created or _has_interim_alias(first):
+        written = (*first.shared.created, *first.settlement.created, *first.settlement.changed)
+        steps.append(reconcile_in(reads.world.overlay(written), {**obj, "status": first.status}))
+    return steps
 
 
 def check_reconcile(case: Case, reconcile) -> list[str]:
-    steps, world = run(case, reconcile)
-    verbs, written = _collect_writes(steps, world)
+    steps = _run(case, reconcile)
+    verbs, written = _collect_writes(steps)
     failures = _check_faults(case, steps[-1].errors) + _check_status(case, steps[-1].status)
     expected = [obj for obj in case.expected if obj["apiVersion"] != "cases/v1"]
     stated = case.get_expected("Writes")
@@ -83,15 +85,18 @@ def _select_fields(obj):
     return {key: value for key, value in fields.items() if value}
 
 
-def _collect_writes(steps, world):
+def _has_interim_alias(step) -> bool:
+    desired = {child.ref: child.body for child in step.outcome.children}
+    return any(is_alias(obj) != is_alias(desired[ref_of(obj)]) for obj in step.settlement.changed)
+
+
+def _collect_writes(steps):
     verbs, written = {}, []
     for result in (part for step in steps for part in (step.shared, step.settlement)):
         written += (*result.created, *result.changed)
         verbs |= {_get_key(ref_of(obj)): "create" for obj in result.created}
+        verbs |= {_get_key(ref_of(obj)): "update" for obj in result.changed}
         verbs |= {_get_key(ref): "delete" for ref in result.deleted}
-        for obj in result.changed:
-            is_recreated = exact_updates.needs_recreation(world.get(ref_of(obj)), obj)
-            verbs[_get_key(ref_of(obj))] = "recreate" if is_recreated else "update"
     return verbs, written
 
 
@@ -100,12 +105,16 @@ def _get_key(ref) -> str:
 
 
 def _reduce_writes(spec) -> dict[str, str]:
-    """Knative deletes a Certificate that it has just updated, because its cache is stale."""
+    """Return the net verb for each object.
+
+    Knative recreates a Service to change its type, where ingressctl updates it. Knative also
+    deletes a Certificate that it has just updated, because its cache is stale.
+    """
     verbs = {f"{KINDS[one['resource']]} {one['name']}": "delete" for one in spec["deletes"]}
     deleted = set(verbs)
     verbs |= {f"{one['kind']} {one['name']}": "update" for one in spec["updates"]}
     for key in (f"{one['kind']} {one['name']}" for one in spec["creates"]):
-        verbs[key] = "recreate" if key in deleted else "create"
+        verbs[key] = "update" if key in deleted else "create"
     return verbs
 
 

@@ -21,6 +21,7 @@ ROUTE = "routes.serving.knative.dev"
 KINGRESS = "ingresses.networking.internal.knative.dev"
 KNATIVE = "knative-serving"
 POD_IP, ACTIVATOR_IP = "127.0.0.2", "127.0.0.3"
+DEPLOYMENT_CONFIG = {"queue-sidecar-image": "queue:1", "registries-skipping-tag-resolving": "*"}
 PORTS = [{"name": "http", "port": 8012, "protocol": "TCP"}]
 SETTINGS = Settings(
     write=frozenset({"routes", "workloads", "serving"}), ingress_classes=frozenset()

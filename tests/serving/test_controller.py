@@ -21,6 +21,7 @@ from tests.apiserver.statuses import build_status
 from tests.kingress.builders import build
 from tests.serving.cluster import (
     ACTIVATOR_IP,
+    DEPLOYMENT_CONFIG,
     KINGRESS,
     KNATIVE,
     KSERVICE,
@@ -52,7 +53,7 @@ async def cluster(tmp_path, monkeypatch, caplog):
     monkeypatch.setattr(probe_client, "send", AsyncMock(return_value=ProbeResult(False, "is fake")))
     async with ApiServer() as server:
         server.put(config_map("config-domain", {"example.com": ""}))
-        server.put(config_map("config-deployment", {"queue-sidecar-image": "queue:1"}))
+        server.put(config_map("config-deployment", DEPLOYMENT_CONFIG))
         server.put(endpoints("activator-service", KNATIVE, ACTIVATOR_IP))
         yield Cluster(server, server.kubeconfig(tmp_path / "kubeconfig"))
     assert not [one for one in caplog.get_records("call") if "internal error" in one.message]
@@ -63,8 +64,9 @@ def list_addresses(server, name):
     return [address["ip"] for subset in subsets for address in subset["addresses"]]
 
 
-def get_ready(obj):
-    return conditions.get_condition((obj or {}).get("status") or {}, "Ready")
+def get_message(server):
+    status = server.get(KSERVICE, "hello").get("status") or {}
+    return conditions.get_condition(status, "ConfigurationsReady").get("message", "")
 
 
 def reject(verb, plural, code, times=1_000):
@@ -143,12 +145,7 @@ async def test_a_rejected_child_is_reported_until_it_is_accepted(cluster):
     server.faults.append(reject("create", "deployments", 403))
     server.put(kservice())
     async with cluster.run():
-        await eventually(
-            "the cause reaches the Service",
-            lambda: (
-                "denied by policy" in get_ready(server.get(KSERVICE, "hello")).get("message", "")
-            ),
-        )
+        await eventually("the cause is reported", lambda: "denied by policy" in get_message(server))
         server.faults.clear()
         await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
 
@@ -224,7 +221,10 @@ async def test_an_inference_service_waits_for_kserves_configuration(cluster, cap
         server.put(builders.config(enableGatewayApi=False))
         await eventually(
             "Ready",
-            lambda: get_ready(server.get("InferenceService", "iris")).get("status") == "True",
+            lambda: (
+                builders.get_condition_status(server.get("InferenceService", "iris"), "Ready")
+                == "True"
+            ),
         )
         await cluster.settle()
     assert cluster.list_names(*REVISIONS) == ["iris-predictor-00001"]

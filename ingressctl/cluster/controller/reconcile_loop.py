@@ -13,7 +13,6 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
-from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
@@ -25,7 +24,7 @@ from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
-from ingressctl.cluster.controller.serving_gate import ServingGate
+from ingressctl.cluster.controller.serving_runtime import ServingRuntime
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import (
     NotLeaderError,
@@ -33,7 +32,6 @@ from ingressctl.cluster.controller.writer import (
     StaleWriteError,
     WriteResult,
 )
-from ingressctl.cluster.images.resolver import DigestResolver
 from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
@@ -147,20 +145,18 @@ class Controller:
         self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue)
         self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
-        self._resolver = DigestResolver(client, self.requeue)
-        self.cache.store.digests = None if options.dry_run else self._resolver
         self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
         self._config = cache_filter.get_config_map_ref(settings)
-        self._gate = ServingGate(
-            self.cache, recorder, metrics, now=client.now, on_change=self._requeue_serving
-        )
-        self._autoscaler: AutoscalerRuntime | None = None
+        self._serving: ServingRuntime | None = None
         if "serving" in settings.write:
-            self._autoscaler = self.cache.store.autoscaler = AutoscalerRuntime(
-                self.cache.store,
-                settings,
-                requeue=lambda ref: self.queue.add(ref, Priority.EDIT),
-                registry=metrics.registry,
+            self._serving = ServingRuntime(
+                client,
+                self.cache,
+                self.queue,
+                kinds=(kind for kind in sources if kind in source_registry.SERVING_KINDS),
+                recorder=recorder,
+                metrics=metrics,
+                dry_run=options.dry_run,
             )
         self._writer = PlanWriter(
             client,
@@ -179,9 +175,8 @@ class Controller:
         try:
             async with asyncio.TaskGroup() as group:
                 group.create_task(self._guard.run())
-                if self._autoscaler is not None:
-                    group.create_task(self._gate.run())
-                    group.create_task(self._autoscaler.run())
+                if self._serving is not None:
+                    group.create_task(self._serving.run())
                 for _ in range(self._options.workers):
                     group.create_task(self._run_worker())
                 group.create_task(
@@ -190,7 +185,6 @@ class Controller:
         finally:
             await self._prober.stop()
             await self._pod_prober.stop()
-            await self._resolver.stop()
             await self._rollouts.stop()
 
     def requeue(self, ref: Ref) -> None:
@@ -209,11 +203,6 @@ class Controller:
         if self.cache.running:
             self.cache.enqueue_all()
 
-    def _requeue_serving(self) -> None:
-        for kind in source_registry.SERVING_KINDS.intersection(self._sources):
-            for ref in self.cache.store.index.list_refs(kind, None):
-                self.queue.add(ref, Priority.BULK)
-
     def take_over(self) -> None:
         """Catch up on the writes and Events skipped while this replica was not the leader."""
         self._reporter.forget_events()
@@ -224,8 +213,8 @@ class Controller:
         """Abort all in-flight writes, because another replica may become the leader."""
         self._writer.abort_writes()
         self._rollouts.cancel_checks()
-        if self._autoscaler is not None:
-            self._autoscaler.reset()
+        if self._serving is not None:
+            self._serving.reset()
 
     async def close(self, seconds: float) -> None:
         """Reject new writes and wait up to `seconds` for in-flight ones."""
@@ -271,7 +260,7 @@ class Controller:
 
     async def _reconcile(self, ref: Ref) -> None:
         obj = self.cache.store.get(ref)
-        is_suspended = self._is_serving(ref) and not self._gate.is_open
+        is_suspended = self._serving is not None and self._serving.is_suspended(ref)
         if obj is None or is_suspended or not self._matches_selector(obj):
             self._forget(ref)
             return
@@ -308,14 +297,13 @@ class Controller:
             plan = plan.without_status()
         leading, dry_run = self._may_write(), self._options.dry_run
         self._reporter.log_plan(ref, plan, dry_run=dry_run, leading=leading)
-        if self._autoscaler is not None:
-            self._autoscaler.watch(obj, result.outcome.scaling if leading and not dry_run else None)
+        if self._serving is not None:
+            self._serving.watch(obj, result.outcome, is_leader=leading and not dry_run)
         write_result = WriteResult()
         if leading and not (dry_run or plan.is_empty):
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
         may_probe = not dry_run and self._may_write()
         self._pod_prober.watch(obj, result.outcome.probes if may_probe else ())
-        self._resolver.watch(obj, result.outcome.digests if may_probe else None)
         if self._options.probes and may_probe:
             self._probe(result, plan)
         return plan, write_result
@@ -434,12 +422,11 @@ class Controller:
         self._reporter.forget(ref)
         self._prober.forget(ref)
         self._pod_prober.forget(ref)
-        self._resolver.forget(ref)
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)
-        if self._autoscaler is not None:
-            self._autoscaler.forget(ref)
+        if self._serving is not None:
+            self._serving.forget(ref)
 
     def _is_serving(self, ref: Ref) -> bool:
         return source_registry.is_serving(ref[:2], self.cache.settings)

@@ -1,0 +1,79 @@
+"""The parts of the controller that run only in place of Knative Serving."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+
+from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
+from ingressctl.cluster.cache.cluster_cache import ClusterCache
+from ingressctl.cluster.client.rest import RestClient
+from ingressctl.cluster.controller.serving_gate import ServingGate
+from ingressctl.cluster.images.resolver import DigestResolver
+from ingressctl.cluster.telemetry.events import EventRecorder
+from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.cluster.workqueue import Priority, WorkQueue
+from ingressctl.core.outcome import Outcome
+
+
+class ServingRuntime:
+    """Runs the autoscaler and the image resolver, whose results reconcilers read from the cache."""
+
+    def __init__(
+        self,
+        client: RestClient,
+        cache: ClusterCache,
+        queue: WorkQueue,
+        *,
+        kinds: Iterable[Kind],
+        recorder: EventRecorder,
+        metrics: Metrics,
+        dry_run: bool,
+    ) -> None:
+        self._store = cache.store
+        self._queue = queue
+        self._kinds = tuple(kinds)
+        self._gate = ServingGate(
+            cache, recorder, metrics, now=client.now, on_change=self._requeue_all
+        )
+        self._autoscaler = cache.store.autoscaler = AutoscalerRuntime(
+            cache.store,
+            cache.settings,
+            requeue=lambda ref: queue.add(ref, Priority.EDIT),  # requests may be waiting
+            registry=metrics.registry,
+        )
+        self._resolver = DigestResolver(client, lambda ref: queue.add(ref, Priority.CHANGE))
+        cache.store.digests = None if dry_run else self._resolver
+
+    async def run(self) -> None:
+        """Run until cancelled."""
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(self._gate.run())
+                group.create_task(self._autoscaler.run())
+        finally:
+            await self._resolver.stop()
+
+    def is_suspended(self, ref: Ref) -> bool:
+        """Return whether an object must be left to Knative's own controller."""
+        return not self._gate.is_open and ref[:2] in self._kinds
+
+    def watch(self, obj: Raw, outcome: Outcome, *, is_leader: bool) -> None:
+        """Start or stop the measurements and image lookups that a reconcile asks for."""
+        self._autoscaler.watch(obj, outcome.scaling if is_leader else None)
+        self._resolver.watch(obj, outcome.digests if is_leader else None)
+
+    def forget(self, ref: Ref) -> None:
+        """Stop the work for an object that is no longer reconciled."""
+        self._autoscaler.forget(ref)
+        self._resolver.forget(ref)
+
+    def reset(self) -> None:
+        """Drop all measurements, because this replica is no longer the leader."""
+        self._autoscaler.reset()
+
+    def _requeue_all(self) -> None:
+        for kind in self._kinds:
+            for ref in self._store.index.list_refs(kind, None):
+                self._queue.add(ref, Priority.BULK)

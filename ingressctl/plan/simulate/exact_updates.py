@@ -78,7 +78,7 @@ def _diff_service(stored: Raw, desired: Raw) -> Fields:
     Recreating the Service instead could lose a label that makes a Route's tag private.
     """
     current = stored.get("spec") or {}
-    if is_alias(desired) != is_alias(stored):
+    if is_alias(desired) != is_alias(stored) or (is_alias(desired) and current.get("clusterIP")):
         return {"spec": desired["spec"]}
     if _is_headless(desired) != _is_headless(stored):
         return {"spec": {"type": "ExternalName", "externalName": "pending.invalid"}}

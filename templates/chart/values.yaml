@@ -136,6 +136,27 @@ knativeServing:
   activator:
     # -- Number of activator replicas.
     replicas: 2
+    # -- Maximum held and running requests per revision and replica. Further ones get 503.
+    maxRequests: 10000
+    # -- Resource requests and limits for the activator container.
+    resources:
+      requests: {cpu: 100m, memory: 128Mi}
+      limits: {memory: 512Mi}
+    envoy:
+      # -- Worker threads of the activator's Envoy, which uses gateway.image.
+      workers: 2
+      # -- Resource requests and limits for the Envoy container.
+      resources:
+        requests: {cpu: 100m, memory: 128Mi}
+        limits: {memory: 1Gi}
+    drain:
+      # -- A terminating pod keeps serving until no request has arrived for this many seconds.
+      delaySeconds: 15
+      # -- Maximum seconds to wait for its requests after that. Cover the longest revision timeout.
+      timeoutSeconds: 600
+    # -- NetworkPolicy peers (`from`) that may send requests to the activator, which reaches every
+    # revision. They must include the gateways. Empty allows all pods.
+    allowFrom: []
 
 # -- Namespaces to watch, using Roles instead of ClusterRoles. Empty means all namespaces.
 namespaces: []
@@ -203,13 +224,13 @@ resources:
   requests: {cpu: 100m, memory: 256Mi}
   limits: {memory: 1Gi}
 
-# -- Node selector for controller and gateway pods.
+# -- Node selector for controller, gateway and activator pods.
 nodeSelector: {}
 
-# -- Tolerations for controller and gateway pods.
+# -- Tolerations for controller, gateway and activator pods.
 tolerations: []
 
-# -- PriorityClass for controller pods.
+# -- PriorityClass for controller and activator pods.
 priorityClassName: ""
 
 # -- Additional labels for controller pods.
@@ -234,7 +255,7 @@ podDisruptionBudget:
 networkPolicy:
   # -- Create NetworkPolicies that allow ingress only to the pods' declared ports.
   enabled: true
-  # -- NetworkPolicy peers (`from`) that may scrape controller metrics. Empty allows all sources.
+  # -- NetworkPolicy peers (`from`) that may scrape metrics. Empty allows all sources.
   metricsFrom: []
 
 serviceMonitor:

@@ -26,6 +26,17 @@ knativeServing:
   config: {}
   activator:
     replicas: 2
+    maxRequests: 10000
+    resources:
+      requests: {cpu: 100m, memory: 128Mi}
+      limits: {memory: 512Mi}
+    envoy:
+      workers: 2
+      resources:
+        requests: {cpu: 100m, memory: 128Mi}
+        limits: {memory: 1Gi}
+    drain: {delaySeconds: 15, timeoutSeconds: 600}
+    allowFrom: []
 tls: {enabled: false, secretName: "", namespaces: []}
 gatewayResource: {create: false, namespace: "", className: "", selector: {}}
 gateway:

@@ -87,6 +87,18 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- end }}
 {{- end -}}
 
+{{/* The memory limit of `resources` in bytes, or 0 if there is none. `path` names their parent value. */}}
+{{- define "ingressctl.memoryLimit" -}}
+{{- $quantity := dig "limits" "memory" 0 (.resources | default dict) | default 0 | toString -}}
+{{- $number := regexFind "^[+]?[0-9.]+([eE][-+]?[0-9]+)?" $quantity -}}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- $factor := get $units (trimPrefix $number $quantity) -}}
+{{- if not (and $number $factor) -}}
+{{- fail (printf "%s.resources.limits.memory: cannot parse %q; use a quantity such as 512Mi or 1Gi" .path $quantity) -}}
+{{- end -}}
+{{- mulf $number $factor | int64 -}}
+{{- end -}}
+
 {{/* Security contexts that satisfy the restricted Pod Security Standard. */}}
 {{- define "ingressctl.podSecurity" -}}
 runAsNonRoot: true

@@ -1,19 +1,7 @@
-{{/* The container's memory limit in bytes, or 0 if it has none. */}}
-{{- define "ingressctl.gateway.memoryLimit" -}}
-{{- $quantity := dig "limits" "memory" 0 (.Values.gateway.resources | default dict) | default 0 | toString -}}
-{{- $number := regexFind "^[+]?[0-9.]+([eE][-+]?[0-9]+)?" $quantity -}}
-{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- $factor := get $units (trimPrefix $number $quantity) -}}
-{{- if not (and $number $factor) -}}
-{{- fail (printf "gateway.resources.limits.memory: cannot parse %q; use a quantity such as 512Mi or 1Gi" $quantity) -}}
-{{- end -}}
-{{- mulf $number $factor | int64 -}}
-{{- end -}}
-
 {{/* Overload manager configuration: shed load before the container reaches its memory limit. */}}
 {{- define "ingressctl.gateway.overloadManager" -}}
 {{- include "ingressctl.applyDefaults" . -}}
-{{- $limit := include "ingressctl.gateway.memoryLimit" . | int64 -}}
+{{- $limit := include "ingressctl.memoryLimit" (dict "resources" .Values.gateway.resources "path" "gateway") | int64 -}}
 {{- $heap := mul .Values.gateway.limits.maxHeapMiB 1048576 | default (div (mul $limit 4) 5) -}}
 {{- if and $limit (ge $heap $limit) -}}
 {{- fail "gateway.limits.maxHeapMiB must be below gateway.resources.limits.memory: lower it, or set it to 0 to derive it from the limit" -}}

@@ -9,10 +9,6 @@
 {{- end -}}
 {{- end -}}
 
-{{- define "ingressctl.activator.name" -}}
-{{ include "ingressctl.fullname" . }}-activator
-{{- end -}}
-
 {{/* The Istio Gateway for cluster-local hosts, as an entry of config-istio. */}}
 {{- define "ingressctl.serving.istioLocalGateway" -}}
 {{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}

@@ -1,9 +1,13 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- $mine := dict "root" . "component" "controller" }}
+{{- $components := include "ingressctl.activator.enabled" . | empty | ternary (list "controller") (list "controller" "activator") }}
+{{- range $component := $components }}
+{{- with $ }}
+{{- $mine := dict "root" . "component" $component }}
+---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "ingressctl.fullname" . }}
+  name: {{ include (eq $component "activator" | ternary "ingressctl.activator.name" "ingressctl.fullname") . }}
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
@@ -18,4 +22,6 @@ spec:
   - port: metrics
     path: /metrics
     interval: {{ .Values.serviceMonitor.interval }}
+{{- end }}
+{{- end }}
 {{- end }}

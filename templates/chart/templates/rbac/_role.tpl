@@ -1,6 +1,7 @@
-{{/* A role with its binding; cluster-wide where `namespace` is empty. */}}
+{{/* A role with its binding; cluster-wide where `namespace` is empty. It is the controller's unless `component` and `account` are set. */}}
 {{- define "ingressctl.role" -}}
 {{- $kind := ternary "Role" "ClusterRole" (ne .namespace "") -}}
+{{- $labels := include "ingressctl.labels" (dict "root" .root "component" (.component | default "controller")) -}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}
@@ -10,7 +11,7 @@ metadata:
   namespace: {{ . }}
   {{- end }}
   labels:
-    {{- include "ingressctl.labels" (dict "root" .root "component" "controller") | nindent 4 }}
+    {{- $labels | nindent 4 }}
 rules:
   {{- .rules | nindent 2 }}
 ---
@@ -22,13 +23,13 @@ metadata:
   namespace: {{ . }}
   {{- end }}
   labels:
-    {{- include "ingressctl.labels" (dict "root" .root "component" "controller") | nindent 4 }}
+    {{- $labels | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: {{ $kind }}
   name: {{ .name }}
 subjects:
 - kind: ServiceAccount
-  name: {{ include "ingressctl.serviceAccountName" .root }}
+  name: {{ .account | default (include "ingressctl.serviceAccountName" .root) }}
   namespace: {{ .root.Release.Namespace }}
 {{ end -}}

@@ -1,0 +1,38 @@
+{{- if and .Values.networkPolicy.enabled (include "ingressctl.activator.enabled" .) }}
+{{- $component := dict "root" . "component" "activator" }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "ingressctl.activator.name" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "ingressctl.labels" $component | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "ingressctl.selector" $component | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+  - ports:
+    - port: health
+  # The activator forwards to any revision, cluster-local ones included, so only pods may call it.
+  - ports:
+    - port: http
+    - port: http2
+    from:
+      {{- .Values.knativeServing.activator.allowFrom | default (list (dict "namespaceSelector" dict)) | toYaml | nindent 4 }}
+  - ports:
+    - port: http
+    - port: http2
+    - port: stats
+    from:
+    - podSelector:
+        matchLabels:
+          {{- include "ingressctl.selector" (dict "root" . "component" "controller") | nindent 10 }}
+  - ports:
+    - port: metrics
+    {{- with .Values.networkPolicy.metricsFrom }}
+    from:
+      {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}

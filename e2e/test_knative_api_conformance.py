@@ -21,7 +21,7 @@ def mark_further(name):
 
 @pytest.fixture(scope="module")
 def results(request, bed, pods, layer):
-    serving.install(bed, layer)
+    serving.install(bed, layer, api_conformance.CONFIG)
     yield api_conformance.run(bed, layer, suites.list_selected(request, layer))
     chart.check_controllers(bed)
 

@@ -33,6 +33,7 @@ PARALLEL_TESTS = 8
 """Each test starts pods, and a burst of them starves the control plane on two cores."""
 
 # The missing image is in a registry that does not exist, so that resolving its tag fails.
+CONFIG = {"config-deployment": {"registries-skipping-tag-resolving": knative.REGISTRY}}
 _IMAGES = (
     f'{{{{if eq .Name "invalidhelloworld"}}}}registry.{suites.NAMESPACE}.svc.cluster.local'
     f"{{{{else}}}}{knative.REGISTRY}{{{{end}}}}/serving-{{{{.Name}}}}"

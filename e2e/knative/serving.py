@@ -12,17 +12,22 @@ from e2e.bed.bed import Bed
 from e2e.knative.network_layers import NetworkLayer
 from ingressctl.api.knative import network_config
 
+_CONFIG = {
+    "config-network": {"domain-template": network_config.DOMAIN_TEMPLATE},
+    "config-deployment": {"registries-skipping-tag-resolving": "*"},
+}
+
 
 def install(
     bed: Bed, layer: NetworkLayer, *configs: knative.Config, values: Mapping[str, Any] | None = None
 ) -> str:
     """Install on a cluster without KServe's or Knative's CRDs, and return the public gateway's IP.
 
-    The release uses values/scale-to-zero.yaml with plain HTTP and Knative's default host names.
-    Each config adds keys to Knative's ConfigMaps, by name. `values` are merged in last.
+    The release uses values/scale-to-zero.yaml with plain HTTP and Knative's default host names,
+    and contacts no image registry. Each config adds keys to Knative's ConfigMaps, by name.
+    `values` are merged in last.
     """
     bed.add_crds(list(crds.load_project_crds("**/*.yaml")))
-    hosts = {"config-network": {"domain-template": network_config.DOMAIN_TEMPLATE}}
     overrides = (
         {
             "providers": [layer.provider],
@@ -32,7 +37,7 @@ def install(
             "tls": {"enabled": False},
             "configuration": {"ingress": layer.kserve_ingress},
         },
-        *map(_convert_to_values, (hosts, *configs)),
+        *map(_convert_to_values, (_CONFIG, *configs)),
         values or {},
     )
     release = functools.reduce(_merge, overrides, helm.load_values("scale-to-zero"))

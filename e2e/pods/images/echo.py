@@ -105,6 +105,7 @@ class Echo:
                 "namespace": self.namespace,
                 "version": self.version,
                 "port": self.port,
+                "in_flight": self._busy,
                 "peer": request.remote,
                 "host": request.headers.get("Host", ""),
                 "method": request.method,

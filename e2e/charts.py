@@ -19,10 +19,13 @@ STRICT = {
     "pod-security.kubernetes.io/warn": "restricted",
 }
 
+SERVING = {"knativeServing": {"enabled": True}}
 PROVIDERS = plugins.load_providers()
 SETS: Mapping[str, Mapping[str, Any]] = {
     "shipped": {},
-    **{name: helm.load_values(name) for name in ("standalone", "knative")},
+    **{name: helm.load_values(name) for name in ("standalone", "knative", "scale-to-zero")},
+    "serving beside kserve": {**helm.load_values("beside-kserve"), **SERVING},
+    "namespaced serving": {"namespaces": list(TEAMS), "webhook": {"enabled": True}, **SERVING},
     **{name: {"providers": [name]} for name in PROVIDERS},
     "forced": {"providers": ["istio", "gateway_api"], "provider": "gateway_api"},
     "workloads": {"write": ["routes", "workloads"], "beside": ""},

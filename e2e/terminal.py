@@ -1,4 +1,4 @@
-"""Run the commands of docs/installation.md against a test cluster, as a user would."""
+"""Run the commands of the installation guides against a test cluster, as a user would."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from e2e.bed import go_build, programs
 from e2e.bed.bed import Bed
 
 ROOT = Path(__file__).resolve().parents[1]
-PAGE = ROOT / "docs" / "installation.md"
+INSTALLATION = ROOT / "docs" / "installation.md"
+SCALE_TO_ZERO = ROOT / "docs" / "scale-to-zero.md"
 TIMEOUT_SECONDS = 180
 
 # Pods share the host's files, so a volume at /tmp could hide this checkout.
@@ -26,17 +27,16 @@ esac
 """
 
 
-def read_block(heading: str, language: str = "console") -> str:
+def read_block(heading: str, language: str = "console", page: Path = INSTALLATION) -> str:
     """Return the first code block of a language below a heading."""
-    section = re.split(rf"^#+ {re.escape(heading)}\n", PAGE.read_text("utf-8"), flags=re.MULTILINE)[
-        1
-    ]
+    text = page.read_text("utf-8")
+    section = re.split(rf"^#+ {re.escape(heading)}\n", text, flags=re.MULTILINE)[1]
     return section.split(f"```{language}\n")[1].split("```")[0]
 
 
-def read_commands(heading: str) -> tuple[str, str]:
+def read_commands(heading: str, page: Path = INSTALLATION) -> tuple[str, str]:
     """Return the script and the documented output of a section's first console block."""
-    lines = read_block(heading).replace("\\\n", "").splitlines()
+    lines = read_block(heading, page=page).replace("\\\n", "").splitlines()
     script = "\n".join(line.removeprefix("$ ") for line in lines if line.startswith("$ "))
     return script, "\n".join(line for line in lines if not line.startswith("$ "))
 

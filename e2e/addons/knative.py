@@ -26,7 +26,7 @@ spec: {{template: {{spec: {{containers: [{{image: {REGISTRY}/echo}}]}}}}}}
 
 def install_api(bed: Bed, *configs: Config) -> None:
     """Install only the CRDs and ConfigMaps. Each config adds keys to the ConfigMaps, by name."""
-    objects = list(_load_api())
+    objects = list(load_api())
     for obj in objects:
         if obj["kind"] == "ConfigMap":
             for config in configs:
@@ -54,7 +54,8 @@ def wait_for_webhook(bed: Bed) -> None:
     )
 
 
-def _load_api() -> Iterator[Object]:
+def load_api() -> Iterator[Object]:
+    """Yield the namespace, CRDs and ConfigMaps."""
     yield from _load_serving("100-namespace.yaml", "300-resources/*.yaml", "configmaps/*.yaml")
     for module in (go_modules.KNATIVE_NETWORKING, go_modules.KNATIVE_CACHING):
         yield from go_modules.load_manifests(module, "config/*.yaml")

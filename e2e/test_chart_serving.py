@@ -1,0 +1,95 @@
+"""What the chart renders for the built-in Knative Serving."""
+
+import json
+
+import pytest
+import yaml
+
+from e2e import charts
+from e2e.bed import helm
+from ingressctl.core.settings import Settings
+from ingressctl.providers.gateway_api.knative import config as gateway_config
+from ingressctl.providers.istio.knative import config as istio_config
+
+SCALE_TO_ZERO = f"--values={helm.CHART / 'values' / 'scale-to-zero.yaml'}"
+CLASS_SUFFIX = ".ingress.networking.knative.dev"
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _require_helm():
+    charts.require_helm()
+
+
+def render(values):
+    """Render the values as a second file after scale-to-zero.yaml."""
+    return helm.template(values, SCALE_TO_ZERO, namespace=charts.NAMESPACE)
+
+
+def read_config(objects, name):
+    return charts.find_object(objects, "ConfigMap", name).get("data", {})
+
+
+def list_arguments(objects):
+    pod = charts.find_object(objects, "Deployment", "ingressctl")["spec"]["template"]["spec"]
+    return pod["containers"][0]["args"]
+
+
+def test_config_values_are_merged_over_the_generated_keys_as_strings():
+    config = {
+        "autoscaler": {"max-scale-limit": 1000000, "enable-scale-to-zero": False},
+        "domain": {"example.org": "", "internal.example.org": {"selector": {"team": "a"}}},
+        "network": {"default-external-scheme": "http"},
+    }
+    objects = render({"knativeServing": {"config": config}})
+    assert read_config(objects, "config-autoscaler") == {
+        "max-scale-limit": "1000000",
+        "enable-scale-to-zero": "false",
+    }
+    domains = read_config(objects, "config-domain")
+    assert domains.keys() == config["domain"].keys()
+    assert yaml.safe_load(domains["internal.example.org"]) == {"selector": {"team": "a"}}
+    network = read_config(objects, "config-network")
+    assert network["default-external-scheme"] == "http"
+    assert network["ingress-class"] == f"kourier{CLASS_SUFFIX}"
+
+
+def test_uninstalling_keeps_knatives_namespace_and_configuration():
+    kept = [
+        obj["metadata"].get("annotations", {}).get("helm.sh/resource-policy")
+        for obj in render({})
+        if obj["kind"] == "Namespace" or obj["metadata"]["name"].startswith("config-")
+    ]
+    assert set(kept) == {"keep"}
+
+
+def test_on_istio_cluster_local_hosts_get_their_own_gateway():
+    objects = render(helm.load_values("istio"))
+    assert {"--knative", "--knative-ingress-class=istio"} <= set(list_arguments(objects))
+    config = istio_config.parse(read_config(objects, "config-istio"), Settings())
+    (public,), (local,) = config.external, config.local
+    ingress = json.loads(read_config(objects, "inferenceservice-config")["ingress"])
+    assert (public.name, local.name) == (ingress["ingressGateway"], ingress["localGateway"])
+    assert ingress["localGatewayService"] == local.host
+    assert charts.find_object(objects, "Service", local.service.name)["spec"]["type"] == "ClusterIP"
+
+
+def test_on_gateway_api_the_charts_gateway_is_only_the_public_one():
+    values = {
+        **helm.load_values("gateway-api"),
+        "gatewayResource": {"create": True, "className": "eg"},
+    }
+    objects = render(values)
+    assert read_config(objects, "config-network")["ingress-class"] == f"gateway-api{CLASS_SUFFIX}"
+    config = gateway_config.parse(read_config(objects, "config-gateway"))
+    assert config.public.entry.name == f"{charts.NAMESPACE}/ingressctl"
+    assert config.local == gateway_config.DEFAULT.local
+
+
+def test_beside_kserve_only_knatives_kinds_are_mutated_and_no_config_map_is_written():
+    objects = charts.render(charts.SETS["serving beside kserve"])
+    mutating = charts.find_object(objects, "MutatingWebhookConfiguration", "ingressctl-ingressctl")
+    (webhook,) = mutating["webhooks"]
+    assert webhook["failurePolicy"] == "Fail"
+    assert all(rule["apiGroups"][0].endswith("knative.dev") for rule in webhook["rules"])
+    namespaces = {obj["metadata"]["namespace"] for obj in objects if obj["kind"] == "ConfigMap"}
+    assert "knative-serving" not in namespaces

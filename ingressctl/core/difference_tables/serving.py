@@ -15,6 +15,12 @@ DIFFERENCES = (
         "Otherwise a revision scales to zero with nothing to receive its requests.",
     ),
     Difference(
+        (Switch.HPA_FRACTIONAL_TARGET,),
+        "With the HPA class, a target for memory or a custom metric loses its fraction.",
+        "The fraction is kept.",
+        "A target of 0.5 becomes 0, which Kubernetes rejects.",
+    ),
+    Difference(
         (Switch.ACTIVATOR_LEAST_BUSY,),
         "With a containerConcurrency of up to 3, the activator fills one pod before it uses the "
         "next. Above that it uses round robin, and without a limit the better of two random pods.",

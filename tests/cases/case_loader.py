@@ -56,6 +56,7 @@ SUITES = (
     "knative-domains",
     "knative-traffic",
     "knative-route",
+    "knative-sks",
 )
 """The supported suites. Cases of other suites are reported as not run."""
 

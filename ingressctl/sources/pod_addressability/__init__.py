@@ -1,1 +1,0 @@
-"""Let Knative's activator and autoscaler address a revision's pods through an Istio mesh."""

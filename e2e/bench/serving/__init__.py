@@ -1,0 +1,1 @@
+"""Benchmark ingressctl in place of Knative Serving against Knative itself."""

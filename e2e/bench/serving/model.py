@@ -1,0 +1,33 @@
+"""A model server that starts listening after LOAD_SECONDS, and reports when that was.
+
+It imports only the standard library, so that its start takes no CPU time from what is measured.
+"""
+
+import json
+import os
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Responds with the time of readiness and the address that called the queue-proxy."""
+
+    protocol_version = "HTTP/1.1"
+    wbufsize = -1
+    ready_at = 0.0
+
+    def do_GET(self) -> None:
+        """Answer a request."""
+        caller = self.headers.get("X-Forwarded-For", "").rpartition(",")[2].strip()
+        body = json.dumps({"ready_at": self.ready_at, "caller": caller}).encode()
+        self.send_response_only(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+
+if __name__ == "__main__":
+    time.sleep(float(os.environ["LOAD_SECONDS"]))
+    server = ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
+    Handler.ready_at = time.monotonic()  # all pods share the machine's clock
+    server.serve_forever()

@@ -1,0 +1,85 @@
+"""Install each implementation of Serving with one replica per component, and find its processes.
+
+Both use the chart's Envoy gateway, which is not counted. Knative's networking layer is ingressctl's
+KIngress controller.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+
+from e2e import charts
+from e2e.addons import knative
+from e2e.bed import helm
+from e2e.bed.bed import Bed
+from e2e.knative import client, serving
+from e2e.knative.network_layers import ENVOY
+from e2e.pods import runtime
+from e2e.pods.network import commands
+
+GATEWAY = (charts.NAMESPACE, f"{helm.RELEASE}-gateway")
+
+_CONFIG = {
+    "config-autoscaler": {
+        **client.FAST_SCALE_TO_ZERO["config-autoscaler"],
+        "allow-zero-initial-scale": "true",
+    }
+}
+_GATEWAY_VALUES = {"enabled": True, "replicas": 1, "resources": {"limits": {"memory": "4Gi"}}}
+_VALUES = {"replicas": 1, "gateway": _GATEWAY_VALUES}
+_CONTROLLER = (charts.NAMESPACE, helm.RELEASE)
+
+
+@dataclass(frozen=True, slots=True)
+class Stack:
+    """`install` returns the gateway's IP. `components` are Deployments by namespace and name."""
+
+    name: str
+    install: Callable[[Bed], str]
+    components: Mapping[str, tuple[str, str]]
+
+
+def _install_knative(bed: Bed) -> str:
+    knative.install(bed, ENVOY.knative_config, _CONFIG)
+    return ENVOY.install(bed, _VALUES)
+
+
+def _install_ingressctl(bed: Bed) -> str:
+    values = {**_VALUES, "knativeServing": {"activator": {"replicas": 1}}}
+    return serving.install(bed, ENVOY, _CONFIG, values=values)
+
+
+KNATIVE = Stack(
+    "knative",
+    _install_knative,
+    {
+        **{
+            name: (knative.NAMESPACE, name)
+            for name in ("controller", "webhook", "autoscaler", "activator")
+        },
+        "adapter": _CONTROLLER,
+    },
+)
+INGRESSCTL = Stack(
+    "ingressctl",
+    _install_ingressctl,
+    {"controller": _CONTROLLER, "activator": (charts.NAMESPACE, f"{helm.RELEASE}-activator")},
+)
+
+
+def find_pod(bed: Bed, namespace: str, deployment: str) -> tuple[str, str]:
+    """Return the name and IP of a Deployment's only pod."""
+    pods = json.loads(bed.kubectl("get", "pods", "-n", namespace, "-o=json"))["items"]
+    (pod,) = (pod for pod in pods if pod["metadata"]["name"].rsplit("-", 2)[0] == deployment)
+    return pod["metadata"]["name"], pod["status"]["podIP"]
+
+
+def list_processes(bed: Bed, namespace: str, deployment: str) -> list[int]:
+    """Return the IDs of all processes in a Deployment's only pod."""
+    suffix = f".{namespace}.{find_pod(bed, namespace, deployment)[0]}"
+    (network,) = (name for name in runtime.list_namespaces() if name.endswith(suffix))
+    output = subprocess.check_output([commands.find_tool("ip"), "netns", "pids", network])
+    return list(map(int, output.split()))

@@ -1,24 +1,71 @@
-"""Record the digest of each of a Revision's images in its status."""
+"""Pin each of a Revision's images to a digest, once, and record it in the status."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ingressctl.api.formats import image_references
+from ingressctl.api.knative.deployment_config import DeploymentConfig
 from ingressctl.api.refs import Raw
+from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.revision import deployment, readiness
 from ingressctl.sources.knative.revision.view import Revision
 
 _FIELDS = {"containerStatuses": "containers", "initContainerStatuses": "initContainers"}
 
 
-def get_recorded(status: Raw) -> dict[str, str]:
-    """Return the digests in a status by container name. An unresolved image has ""."""
+def get_digests(status: Raw) -> dict[str, str]:
+    """Return the pinned images by container name. An image that keeps its tag has ""."""
     entries = (entry for field in _FIELDS for entry in status.get(field) or ())
     return {entry.get("name") or "": entry.get("imageDigest") or "" for entry in entries}
 
 
-def record(state: Reconciliation, revision: Revision, images: Mapping[str, str]) -> None:
-    """Write the container statuses, given the image of each container by name."""
+def pin(
+    state: Reconciliation, revision: Revision, config: DeploymentConfig, workload: Raw | None
+) -> DigestRequest | None:
+    """Record the digests as soon as they are known, and return the request that is still needed.
+
+    If the status was lost, as in a restore from a backup, the Deployment's images count.
+    """
+    if get_digests(state.status):
+        return None
+    if workload is not None:
+        _record(state, revision, deployment.list_images(workload))
+        return None
+    request, resolver = _build_request(revision, config), state.reads.world.digests
+    if resolver is None or not request.images:
+        _record(state, revision, revision.images)
+        return None
+    result = resolver.get_result(state.obj, request)
+    if result is None:
+        state.conditions.set(readiness.RESOURCES, "Unknown", "ResolvingDigests")
+    elif result.error:
+        state.conditions.set(readiness.HEALTHY, "False", "ContainerMissing", result.error)
+    else:
+        images = revision.images.items()
+        _record(state, revision, {name: result.pinned.get(image, image) for name, image in images})
+    return request
+
+
+def _build_request(revision: Revision, config: DeploymentConfig) -> DigestRequest:
+    skipped = set(map(image_references.normalize_registry, config.unresolved_registries))
+    images = {
+        image
+        for image in revision.images.values()
+        if not image_references.has_digest(image)
+        and skipped.isdisjoint(("*", image_references.get_registry(image)))
+    }
+    secrets = revision.spec.get("imagePullSecrets") or ()
+    return DigestRequest(
+        images=tuple(sorted(images)),
+        service_account=revision.spec.get("serviceAccountName") or "default",
+        pull_secrets=tuple(secret.get("name") or "" for secret in secrets),
+        timeout=config.digest_timeout,
+    )
+
+
+def _record(state: Reconciliation, revision: Revision, images: Mapping[str, str]) -> None:
     for field, spec_field in _FIELDS.items():
         names = [container.get("name") or "" for container in revision.spec.get(spec_field) or ()]
         if names:
@@ -26,4 +73,5 @@ def record(state: Reconciliation, revision: Revision, images: Mapping[str, str])
 
 
 def _build_entry(name: str, image: str) -> Raw:
-    return {"name": name, "imageDigest": image} if "@" in image else {"name": name}
+    is_pinned = image_references.has_digest(image)
+    return {"name": name, "imageDigest": image} if is_pinned else {"name": name}

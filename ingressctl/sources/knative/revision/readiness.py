@@ -23,13 +23,26 @@ def has_failed(state: Reconciliation) -> bool:
     return any(state.conditions.status(kind) == "False" for kind in DEPENDENTS)
 
 
-def assume_ready(state: Reconciliation) -> None:
-    """Mark the Revision as ready, as a simulation expects it to become."""
+def observe(
+    state: Reconciliation,
+    deployment: Raw | None,
+    autoscaler: Raw | None,
+    *,
+    is_always_schedulable: bool,
+) -> None:
+    """Update the status from the stored children. A simulation assumes that the pods start."""
+    _observe_deployment(state, deployment, is_always_schedulable=is_always_schedulable)
+    _observe_autoscaler(state, autoscaler)
+    if state.reads.assumes_ready(state.owner.ref) and not has_failed(state):
+        _mark_ready(state)
+
+
+def _mark_ready(state: Reconciliation) -> None:
     for kind in DEPENDENTS:
         state.conditions.set(kind, "True")
 
 
-def observe_deployment(
+def _observe_deployment(
     state: Reconciliation, deployment: Raw | None, *, is_always_schedulable: bool
 ) -> None:
     """Update the conditions from the Deployment and, if none is available, from its pods."""
@@ -67,7 +80,7 @@ def _observe_pods(state: Reconciliation, *, is_overdue: bool, is_always_schedula
             return
 
 
-def observe_autoscaler(state: Reconciliation, autoscaler: Raw | None) -> None:
+def _observe_autoscaler(state: Reconciliation, autoscaler: Raw | None) -> None:
     """Update the replica counts and the conditions from the PodAutoscaler."""
     status = (autoscaler or {}).get("status") or {}
     for field, source in _REPLICAS.items():
@@ -83,13 +96,15 @@ def observe_autoscaler(state: Reconciliation, autoscaler: Raw | None) -> None:
 def _observe_initial_scale(state: Reconciliation, autoscaler_status: Raw) -> None:
     has_service = autoscaler_status.get("serviceName")
     if has_service and conditions.get_status(autoscaler_status, "ScaleTargetInitialized") == "True":
-        assume_ready(state)
+        _mark_ready(state)
     elif has_service and conditions.get_status(autoscaler_status, "Ready") == "False":
         # The failed pods have been scaled away, so only the stored condition still has the cause.
         stored = conditions.get_condition(state.obj.get("status") or {}, RESOURCES)
         if stored.get("status") == "False":
             state.conditions.copy(RESOURCES, stored)
         else:
-            state.conditions.set(RESOURCES, "False", _DEADLINE_EXCEEDED, "Initial scale was never achieved")
+            state.conditions.set(
+                RESOURCES, "False", _DEADLINE_EXCEEDED, "Initial scale was never achieved"
+            )
     else:
         state.conditions.set(RESOURCES, "Unknown", _DEPLOYING)

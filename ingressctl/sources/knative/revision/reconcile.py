@@ -9,6 +9,8 @@ from ingressctl.api.refs import Raw, is_terminating
 from ingressctl.core import conditions
 from ingressctl.core.outcome import Event, Fault, Outcome
 from ingressctl.core.serving import resources
+from ingressctl.core.serving.digests import DigestRequest
+from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
@@ -19,7 +21,6 @@ from ingressctl.sources.knative.revision.view import Revision
 
 _CONFIGURED = "ConfigurationValid"
 """An informational condition that exists only while one of Knative's ConfigMaps is invalid."""
-_INVALID = "InvalidConfiguration"
 
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
@@ -28,14 +29,15 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         return Outcome(objects=())
     state = Reconciliation(obj, readiness.DEPENDENTS, reads, now)
     labeler.remove_stale_routes(state)
+    request = None
     try:
-        _reconcile_children(state, Revision(obj), _load_config(state))
+        request = _reconcile_children(state, Revision(obj), _load_config(state))
     except NotOwnedError as error:
         state.conditions.set(readiness.RESOURCES, "False", "NotOwned", str(error))
     was_ready = conditions.get_status(obj.get("status") or {}, "Ready") == "True"
     if state.conditions.is_true("Ready") and not was_ready:
         state.events.append(Event("Normal", "RevisionReady", "The revision is ready", "Ready"))
-    return state.finish()
+    return replace(state.finish(), digests=request)
 
 
 def _load_config(state: Reconciliation) -> RevisionConfig | None:
@@ -43,7 +45,7 @@ def _load_config(state: Reconciliation) -> RevisionConfig | None:
     try:
         config = configs.load(state.reads)
     except ConfigError as error:
-        state.conditions.set(_CONFIGURED, "False", _INVALID, str(error))
+        state.conditions.set(_CONFIGURED, "False", "InvalidConfiguration", str(error))
         state.faults.append(Fault(str(error), "config"))
         return None
     state.conditions.drop(_CONFIGURED)
@@ -55,22 +57,29 @@ def _load_config(state: Reconciliation) -> RevisionConfig | None:
 
 def _reconcile_children(
     state: Reconciliation, revision: Revision, config: RevisionConfig | None
-) -> None:
-    """Without a valid configuration, an existing Deployment is observed but left as it is."""
+) -> DigestRequest | None:
+    """Declare the children once the images are pinned, and return the request for their digests."""
     workload = state.get_child(resources.DEPLOYMENT, revision.deployment_name)
     scaler = state.get_child(resources.POD_AUTOSCALER, revision.name)
-    if config is None and not (workload and scaler):
-        message = state.conditions.get(_CONFIGURED)["message"]
-        state.conditions.set(readiness.RESOURCES, "False", _INVALID, message)
+    if config is None:
+        _reconcile_without_config(state, revision, workload, scaler)
+        return None
+    request = images.pin(state, revision, config.deployment, workload)
+    if digests := images.get_digests(state.status):
+        deployment.declare(state, revision, config, workload, digests)
+        is_schedulable = config.deployment.is_always_schedulable
+        readiness.observe(state, workload, scaler, is_always_schedulable=is_schedulable)
+        default_class = config.autoscaler.pod_autoscaler_class
+        autoscaler.declare(state, revision, scaler, workload, default_class)
+    return request
+
+
+def _reconcile_without_config(
+    state: Reconciliation, revision: Revision, workload: Raw | None, scaler: Raw | None
+) -> None:
+    """A Revision that is already deployed keeps serving, and its Deployment is left as it is."""
+    if workload is None or scaler is None:
+        state.conditions.copy(readiness.RESOURCES, state.conditions.get(_CONFIGURED))
         return
-    if config is not None:
-        if not images.get_recorded(state.status):
-            images.record(state, revision, deployment.list_images(workload) if workload else revision.images)
-        deployment.declare(state, revision, config, workload, images.get_recorded(state.status))
-    is_always_schedulable = config is None or config.deployment.is_always_schedulable
-    readiness.observe_deployment(state, workload, is_always_schedulable=is_always_schedulable)
-    readiness.observe_autoscaler(state, scaler)
-    if state.reads.assumes_ready(state.owner.ref) and not readiness.has_failed(state):
-        readiness.assume_ready(state)
-    default_class = config.autoscaler.pod_autoscaler_class if config else ""
-    autoscaler.declare(state, revision, scaler, workload, default_class)
+    readiness.observe(state, workload, scaler, is_always_schedulable=True)
+    autoscaler.declare(state, revision, scaler, workload, default_class="")

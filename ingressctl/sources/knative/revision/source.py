@@ -10,8 +10,10 @@ from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
-from ingressctl.core.source.permissions import SERVING
+from ingressctl.core.source.permissions import SERVING, PolicyRule
 from ingressctl.sources.knative.revision import reconcile
+
+_PULL_SECRET_RESOURCES = ("secrets", "serviceaccounts")
 
 REVISION = Source(
     resource=resources.REVISION,
@@ -20,6 +22,7 @@ REVISION = Source(
         *permissions.allow_reconcile(resources.REVISION, SERVING),
         # For removing the labels of Routes that no longer refer to it.
         replace(permissions.allow_write(resources.REVISION, SERVING), verbs=("patch",)),
+        *(PolicyRule("", name, ("get",), (SERVING,)) for name in _PULL_SECRET_RESOURCES),
         permissions.allow_read(resources.POD, SERVING),
         permissions.allow_read(resources.POD_AUTOSCALER, SERVING),
         *(

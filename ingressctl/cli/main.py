@@ -35,6 +35,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
         "up": "Serve the routes in files with a local Envoy.",
         "run": "Run the controller against a cluster.",
         "router": "Route requests through an InferenceGraph.",
+        "activator": "Hold requests for Knative revisions that lack capacity.",
         "version": "Print the version, or the differences from KServe.",
         "completion": "Print a shell completion script.",
     }

@@ -160,7 +160,7 @@ async def test_a_failing_command_is_reported_and_retried(tmp_path):
 
 async def test_a_command_that_never_listens_fills_the_queue_and_times_out(tmp_path, monkeypatch):
     monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)
-    monkeypatch.setattr(revision, "QUEUE_DEPTH", 2)
+    monkeypatch.setattr(revision, "MAX_REQUESTS", 2)
     async with serving(tmp_path, "sleep 600", timeout=5) as client:
         assert sorted(await asyncio.gather(*(client.get() for _ in range(3)))) == [
             (503, "m-predictor.ns: pending request queue full (2 requests)"),

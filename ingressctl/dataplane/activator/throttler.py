@@ -6,39 +6,66 @@ import asyncio
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
 
+from ingressctl.dataplane.activator.load_balancer import LoadBalancer, Policy
+
+MAX_REQUESTS = 10_000
+
 
 class UnavailableError(Exception):
     """A request cannot be served. The message is the cause, for the client."""
 
 
 class Throttler:
-    """The queue and the request slots of one revision. A `limit` of 0 means no limit."""
+    """The queue and the request slots of one revision.
 
-    def __init__(self, limit: int, queue_depth: int) -> None:
+    `max_requests` bounds waiting and running requests together. It does not apply while endpoints
+    without a concurrency limit exist, because no request waits then.
+    """
+
+    def __init__(self, max_requests: int, policy: Policy = Policy.LEAST_BUSY) -> None:
         self.endpoints: tuple[str, ...] = ()
-        self._limit = limit
-        self._queue_depth = queue_depth
+        self.limit = 0
+        self._max_requests = max_requests
+        self._balancer = LoadBalancer(policy)
         self._queue: OrderedDict[asyncio.Future[str], None] = OrderedDict()
         self._running: Counter[str] = Counter()
         self._drained = asyncio.Event()
 
-    def set_limit(self, limit: int) -> None:
-        """Change the limit per endpoint. Running requests are never interrupted."""
-        self._limit = limit
+    @property
+    def waiting(self) -> int:
+        """The number of requests in the queue."""
+        return len(self._queue)
+
+    @property
+    def running(self) -> int:
+        """The number of requests that occupy a slot."""
+        return self._running.total()
+
+    def configure(self, endpoints: Sequence[str], limit: int) -> None:
+        """Set the endpoints and the limit of each, or 0 for none. Running requests continue."""
+        self.endpoints, self.limit = tuple(endpoints), limit
         self._dispatch()
 
-    def set_endpoints(self, endpoints: Sequence[str]) -> None:
-        """Replace the endpoints that receive new requests."""
-        self.endpoints = tuple(endpoints)
-        self._dispatch()
+    def try_acquire(self) -> str | None:
+        """Take a slot if one is free, and return its endpoint.
 
-    async def acquire(self) -> str:
-        """Wait for a slot and return its endpoint. Raises UnavailableError."""
-        if len(self._queue) >= self._queue_depth:
-            raise UnavailableError(f"pending request queue full ({self._queue_depth} requests)")
+        This never overtakes the queue, because a slot that becomes free is passed on at once.
+        """
+        endpoint = self._balancer.pick(self.endpoints, self._running, self.limit)
+        if endpoint is not None:
+            self._running[endpoint] += 1
+        return endpoint
+
+    async def acquire(self, *, is_retry: bool = False) -> str:
+        """Wait for a slot and return its endpoint. A retry goes first. Raises UnavailableError."""
+        is_unlimited = self.endpoints and not self.limit
+        if not (is_retry or is_unlimited) and self.waiting + self.running >= self._max_requests:
+            raise UnavailableError(f"pending request queue full ({self._max_requests} requests)")
+        if endpoint := self.try_acquire():
+            return endpoint
         waiter: asyncio.Future[str] = asyncio.get_running_loop().create_future()
         self._queue[waiter] = None
-        self._dispatch()
+        self._queue.move_to_end(waiter, last=not is_retry)
         try:
             return await waiter
         except asyncio.CancelledError:
@@ -69,11 +96,11 @@ class Throttler:
             await self._drained.wait()
 
     def _dispatch(self) -> None:
-        while self._queue and self.endpoints:
-            endpoint = min(self.endpoints, key=self._running.__getitem__)
-            if 0 < self._limit <= self._running[endpoint]:
-                return
-            waiter, _ = self._queue.popitem(last=False)
+        while self._queue:
+            waiter = next(iter(self._queue))
             if not waiter.cancelled():
-                self._running[endpoint] += 1
+                endpoint = self.try_acquire()
+                if endpoint is None:
+                    return
                 waiter.set_result(endpoint)
+            del self._queue[waiter]

@@ -1,19 +1,23 @@
 """Build the Envoy listeners and clusters that pass requests through the activator.
 
-Each revision has its own listener, which routes and graph steps use like any other backend. Its
-ext_proc filter waits until the activator names an endpoint, and an ORIGINAL_DST cluster connects
-to it. Nothing in a request influences the revision or the endpoint.
+The ext_proc filter waits until the activator names an endpoint, and an ORIGINAL_DST cluster
+connects to it. Under ``up --run`` each revision has its own listener, which routes and graph steps
+use like any other backend, so nothing in a request influences the revision or the endpoint.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
+
 from envoy.config.cluster.v3 import cluster_pb2
 from envoy.config.listener.v3 import listener_pb2
+from envoy.config.route.v3 import route_components_pb2
 from envoy.extensions.filters.http.ext_proc.v3 import ext_proc_pb2
 from envoy.extensions.filters.http.router.v3 import router_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as manager,
 )
+from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
 
 from ingressctl.core.autoscaling import interface
 from ingressctl.providers.envoy import clusters, listeners
@@ -27,57 +31,53 @@ _MAX_HOLD_SECONDS = 3600
 
 
 def build_clusters(socket_path: str) -> tuple[cluster_pb2.Cluster, ...]:
-    """Return the clusters that all revisions share: the activator, and the replicas."""
-    processor = clusters.build_base_cluster(_PROCESSOR, clusters.build_http2_options())
-    processor.load_assignment.cluster_name = _PROCESSOR
-    endpoint = processor.load_assignment.endpoints.add().lb_endpoints.add().endpoint
-    endpoint.address.pipe.path = socket_path
-
+    """Return the clusters that the revisions of ``up --run`` share."""
     protocol = clusters.build_downstream_options()
     idle_timeout = protocol.common_http_protocol_options.idle_timeout
     idle_timeout.FromMilliseconds(int(DEFAULTS.upstream_idle_timeout_seconds * 1000))
-    replicas = clusters.build_base_cluster(_REPLICAS, protocol)
-    replicas.type = cluster_pb2.Cluster.ORIGINAL_DST
-    replicas.lb_policy = cluster_pb2.Cluster.CLUSTER_PROVIDED
-    source = replicas.original_dst_lb_config.metadata_key
-    source.key = interface.ENDPOINT_NAMESPACE
-    source.path.add(key=interface.ENDPOINT_KEY)
-    return processor, replicas
+    return build_processor_cluster(socket_path), build_replica_cluster(_REPLICAS, protocol)
 
 
 def build_listener(revision: str, address: Address) -> listener_pb2.Listener:
-    """Return the listener that accepts a revision's requests."""
-    http = manager.HttpConnectionManager(
-        stat_prefix=_PROCESSOR,
-        generate_request_id={"value": False},
-        server_header_transformation=manager.HttpConnectionManager.PASS_THROUGH,
-        upgrade_configs=[{"upgrade_type": "websocket"}],
-    )
-    listeners.lift_limits(http)
-    http.route_config.validate_clusters.value = False
-    host = http.route_config.virtual_hosts.add(name=revision, domains=["*"])
-    # The activator enforces the timeout, because the time in its queue also counts.
-    host.routes.add(match={"prefix": "/"}, route={"cluster": _REPLICAS, "timeout": {}})
-    for name, config in (
-        ("envoy.filters.http.ext_proc", _build_processor(revision)),
-        ("router", router_pb2.Router(suppress_envoy_headers=True)),
-    ):
-        http.http_filters.add(name=name).typed_config.Pack(config, deterministic=True)
-    listener = listener_pb2.Listener(
-        name=f"{_PROCESSOR}/{revision}",
-        address={"socket_address": {"address": address.host, "port_value": address.port}},
-        enable_reuse_port={"value": False},
-    )
-    chain = listener.filter_chains.add()
-    chain.filters.add(name="http").typed_config.Pack(http, deterministic=True)
+    """Return the listener that accepts a revision's requests under ``up --run``."""
+    # No header is needed, but an empty list would pass all of them.
+    processor = build_processor({interface.REVISION_METADATA: revision}, [":method"])
+    http = build_connection_manager(processor, [build_route(_REPLICAS)])
+    listener = wrap_in_listener(f"{_PROCESSOR}/{revision}", http)
+    listener.address.socket_address.address = address.host
+    listener.address.socket_address.port_value = address.port
+    listener.enable_reuse_port.value = False
     return listener
 
 
-def _build_processor(revision: str) -> ext_proc_pb2.ExternalProcessor:
+def build_processor_cluster(socket_path: str) -> cluster_pb2.Cluster:
+    """Return the cluster that reaches the activator."""
+    cluster = clusters.build_base_cluster(_PROCESSOR, clusters.build_http2_options())
+    cluster.load_assignment.cluster_name = _PROCESSOR
+    endpoint = cluster.load_assignment.endpoints.add().lb_endpoints.add().endpoint
+    endpoint.address.pipe.path = socket_path
+    return cluster
+
+
+def build_replica_cluster(name: str, protocol: HttpProtocolOptions) -> cluster_pb2.Cluster:
+    """Return a cluster that connects to the endpoint that the activator named."""
+    cluster = clusters.build_base_cluster(name, protocol)
+    cluster.type = cluster_pb2.Cluster.ORIGINAL_DST
+    cluster.lb_policy = cluster_pb2.Cluster.CLUSTER_PROVIDED
+    source = cluster.original_dst_lb_config.metadata_key
+    source.key = interface.ENDPOINT_NAMESPACE
+    source.path.add(key=interface.ENDPOINT_KEY)
+    return cluster
+
+
+def build_processor(
+    metadata: Mapping[str, str], headers: Iterable[str]
+) -> ext_proc_pb2.ExternalProcessor:
+    """Return the filter that shows the activator the metadata and these request headers."""
     return ext_proc_pb2.ExternalProcessor(
         grpc_service={
             "envoy_grpc": {"cluster_name": _PROCESSOR},
-            "initial_metadata": [{"key": interface.REVISION_METADATA, "value": revision}],
+            "initial_metadata": [{"key": key, "value": value} for key, value in metadata.items()],
         },
         # Asking for trailers keeps the stream open until the response ends, even if it has none.
         processing_mode={
@@ -86,7 +86,43 @@ def _build_processor(revision: str) -> ext_proc_pb2.ExternalProcessor:
             "response_trailer_mode": "SEND",
         },
         message_timeout={"seconds": _MAX_HOLD_SECONDS},
-        # The activator needs no headers, and an empty list would forward all of them.
-        forward_rules={"allowed_headers": {"patterns": [{"exact": ":method"}]}},
+        forward_rules={"allowed_headers": {"patterns": [{"exact": name} for name in headers]}},
         metadata_options={"receiving_namespaces": {"untyped": [interface.ENDPOINT_NAMESPACE]}},
     )
+
+
+def build_route(cluster: str) -> route_components_pb2.Route:
+    """Return a route without a timeout. The activator enforces it, including the queueing."""
+    return route_components_pb2.Route(
+        match={"prefix": "/"}, route={"cluster": cluster, "timeout": {}}
+    )
+
+
+def build_connection_manager(
+    processor: ext_proc_pb2.ExternalProcessor, routes: Iterable[route_components_pb2.Route]
+) -> manager.HttpConnectionManager:
+    """Return a connection manager that adds no limits to those of the gateway in front of it."""
+    http = manager.HttpConnectionManager(
+        stat_prefix=_PROCESSOR,
+        generate_request_id={"value": False},
+        server_header_transformation=manager.HttpConnectionManager.PASS_THROUGH,
+        upgrade_configs=[{"upgrade_type": "websocket"}],
+        http2_protocol_options={"allow_connect": True},
+    )
+    listeners.lift_limits(http)
+    http.route_config.validate_clusters.value = False
+    http.route_config.virtual_hosts.add(name=_PROCESSOR, domains=["*"], routes=routes)
+    for name, config in (
+        ("envoy.filters.http.ext_proc", processor),
+        ("router", router_pb2.Router(suppress_envoy_headers=True)),
+    ):
+        http.http_filters.add(name=name).typed_config.Pack(config, deterministic=True)
+    return http
+
+
+def wrap_in_listener(name: str, http: manager.HttpConnectionManager) -> listener_pb2.Listener:
+    """Return a listener that has no address yet."""
+    listener = listener_pb2.Listener(name=name)
+    chain = listener.filter_chains.add()
+    chain.filters.add(name="http").typed_config.Pack(http, deterministic=True)
+    return listener

@@ -40,7 +40,7 @@ def build_cluster(
     protocol = (
         build_http2_options()
         if upstream.h2
-        else _build_http1_options(options.upstream_idle_timeout_seconds)
+        else build_http1_options(options.upstream_idle_timeout_seconds)
     )
     result = build_base_cluster(upstream.name, protocol)
     load_balancing.configure_cluster(result)
@@ -117,7 +117,8 @@ def _build_common_options() -> protocol_pb2.HttpProtocolOptions:
     )
 
 
-def _build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
+def build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Always use HTTP/1.1, and close connections that are idle for `idle_seconds`."""
     options = http_protocol_options_pb2.HttpProtocolOptions(
         common_http_protocol_options=_build_common_options()
     )

@@ -15,15 +15,13 @@ class Breaker:
     """A throttler and the requests that are running or waiting in it."""
 
     def __init__(self, queue_depth, capacity):
-        self.throttler = Throttler(0, queue_depth)
+        self.throttler = Throttler(queue_depth)
         self.requests = {}
         self.set_capacity(capacity)
 
     def set_capacity(self, capacity):
         self.capacity = capacity
-        self.throttler.set_endpoints([])
-        self.throttler.set_limit(capacity)
-        self.throttler.set_endpoints([ENDPOINT] if capacity else [])
+        self.throttler.configure([ENDPOINT] if capacity else [], capacity)
 
     def find(self, outcome):
         return [name for name, task in self.requests.items() if describe(task) == outcome]
@@ -65,7 +63,9 @@ def run_breaker(case):
         pytest.skip("left out: the queue limit counts waiting requests, not Knative's total slots")
 
     async def run():
-        breaker = Breaker(config["queue_depth"], config["initial_capacity"])
+        breaker = Breaker(
+            config["queue_depth"] + config["max_concurrency"], config["initial_capacity"]
+        )
         return [await breaker.apply(step) for step in steps]
 
     return asyncio.run(run())

@@ -14,9 +14,9 @@ async def enqueue(throttler, count):
 
 
 async def test_requests_are_released_in_order_to_the_least_busy_endpoint():
-    throttler = Throttler(2, 10)
+    throttler = Throttler(10)
     tasks = await enqueue(throttler, 6)
-    throttler.set_endpoints(["a", "b"])
+    throttler.configure(["a", "b"], 2)
     assert await asyncio.gather(*tasks[:4]) == ["a", "b", "a", "b"]
     throttler.release("b")
     (newcomer,) = await enqueue(throttler, 1)
@@ -28,19 +28,19 @@ async def test_requests_are_released_in_order_to_the_least_busy_endpoint():
 
 
 async def test_a_cancelled_request_never_keeps_a_slot():
-    throttler = Throttler(1, 10)
+    throttler = Throttler(10)
     early, late, last = await enqueue(throttler, 3)
     early.cancel()
-    throttler.set_endpoints(["a"])
+    throttler.configure(["a"], 1)
     late.cancel()  # it has the slot, but has not run yet
     assert await asyncio.wait_for(last, 60) == "a"
 
 
 async def test_a_removed_endpoint_drains_and_gets_no_new_requests():
-    throttler = Throttler(0, 10)
-    throttler.set_endpoints(["a"])
+    throttler = Throttler(10)
+    throttler.configure(["a"], 0)
     await throttler.acquire()
-    throttler.set_endpoints(["b"])
+    throttler.configure(["b"], 0)
     drained = asyncio.create_task(throttler.wait_until_drained("a"))
     throttler.release(await throttler.acquire())
     await asyncio.sleep(0)

@@ -1,0 +1,1 @@
+"""The watches of the in-cluster activator."""

@@ -1,0 +1,109 @@
+"""What an in-cluster activator knows about a revision, and the interface that supplies it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Literal, NamedTuple, Protocol
+
+ENVOY_CONFIG = "envoy.json"
+ADMIN_SOCKET = "admin.sock"
+PROCESSOR_SOCKET = "processor.sock"
+"""The files in the directory that the activator shares with its Envoy."""
+
+H2C_KEY = "h2c"
+"""The dynamic metadata that makes Envoy use HTTP/2 for the chosen endpoint."""
+
+RETRY_METADATA = "x-ingressctl-retry"
+"""The gRPC metadata with which Envoy marks a request that could not connect to its endpoint."""
+
+
+class RevisionKey(NamedTuple):
+    """Identifies a revision."""
+
+    namespace: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"{self.name}.{self.namespace}"
+
+
+class Timeouts(NamedTuple):
+    """A request's limits in seconds. Both start at its arrival, and 0 disables the second."""
+
+    total: float
+    response_start: float = 0
+
+
+@dataclass(frozen=True, slots=True)
+class RevisionSpec:
+    """The parts of a Revision's spec that affect its requests."""
+
+    timeouts: Timeouts
+    container_concurrency: int = 0
+    is_h2c: bool = False
+    needs_kubelet: bool = False
+    """Whether a pod has probes that only the kubelet runs, so that it must be Ready first."""
+
+
+@dataclass(frozen=True, slots=True)
+class Pods:
+    """The ``IP:PORT`` addresses of a revision's pods. Terminating pods are left out."""
+
+    ready: frozenset[str] = frozenset()
+    not_ready: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class PrivateService:
+    """The Service that selects a revision's pods."""
+
+    host: str = ""
+    address: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Position:
+    """An activator's place among those that serve a revision. The default is to be alone."""
+
+    number: int = 0
+    total: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class MeshConfig:
+    """The service mesh settings of config-network."""
+
+    mode: Literal["auto", "enabled", "disabled"] = "auto"
+    is_passthrough: bool = False
+    """Whether a header makes the mesh deliver a request to the pod that it is addressed to."""
+
+    @property
+    def allows_service(self) -> bool:
+        """Whether requests may go to the private Service instead of a pod."""
+        return self.mode != "disabled" and not self.is_passthrough
+
+
+@dataclass(frozen=True, slots=True)
+class RevisionState:
+    """Everything that the activator needs to serve a revision."""
+
+    spec: RevisionSpec
+    pods: Pods = Pods()
+    service: PrivateService = PrivateService()
+    position: Position = Position()
+    mesh: MeshConfig = MeshConfig()
+
+
+class RevisionSource(Protocol):
+    """A cache of the cluster's revisions."""
+
+    @property
+    def is_synced(self) -> bool:
+        """Whether the cache has been filled."""
+
+    def get(self, key: RevisionKey) -> RevisionState | None:
+        """Return a revision's state, or None if it does not exist."""
+
+    def subscribe(self, on_change: Callable[[RevisionKey], None]) -> None:
+        """Call `on_change` whenever the state of a revision may have changed."""

@@ -1,0 +1,92 @@
+"""Knative's header protocol at the activator: probes, revision lookup and forwarded headers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from http import HTTPStatus
+from types import MappingProxyType
+from typing import NamedTuple
+
+from ingressctl.core.serving.activator import RevisionKey, RevisionState
+
+Headers = Mapping[str, str]
+
+HOST = ":authority"
+UPGRADE = "upgrade"
+PROBE = "k-network-probe"
+PASSTHROUGH = "k-passthrough-lb"
+REQUEST_ID = "x-ingressctl-activator-request"
+"""Identifies a request when Envoy returns it for a retry. A client's value is overwritten."""
+
+_HASH = "k-network-hash"
+_KUBELET_PROBE = "k-kubelet-probe"
+_USER_AGENT = "user-agent"
+_NAMESPACE = "knative-serving-namespace"
+_REVISION = "knative-serving-revision"
+_ORIGINAL_HOST = "k-original-host"
+_PROXIED = "k-proxy-request"
+
+INSPECTED = (
+    *(HOST, UPGRADE, _USER_AGENT, _ORIGINAL_HOST, REQUEST_ID),
+    *(PROBE, _HASH, _KUBELET_PROBE, _NAMESPACE, _REVISION),
+)
+"""The only request headers that Envoy shows to the activator."""
+
+_NAME = "activator"
+_SERVICE_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc(?:\.[^:]*)?(?::\d+)?")
+
+
+class Reply(NamedTuple):
+    """A response from the activator itself."""
+
+    status: HTTPStatus
+    body: str = ""
+    headers: Headers = MappingProxyType({})
+
+
+def answer_probe(headers: Headers, unready: str) -> Reply | None:
+    """Return the response to a probe, or None for any other request.
+
+    `unready` is the reason why the kubelet's probe must fail, if there is one.
+    """
+    if headers.get(_KUBELET_PROBE) or headers.get(_USER_AGENT, "").startswith("kube-probe/"):
+        return Reply(HTTPStatus.INTERNAL_SERVER_ERROR, unready) if unready else Reply(HTTPStatus.OK)
+    probe = headers.get(PROBE)
+    if not probe:
+        return None
+    if probe == _NAME:
+        return Reply(HTTPStatus.OK, _NAME)
+    if probe != "probe":
+        return Reply(HTTPStatus.BAD_REQUEST, f'unexpected probe header value: "{probe}"')
+    if not headers.get(_HASH):
+        return Reply(HTTPStatus.BAD_REQUEST, "a probe needs the header K-Network-Hash")
+    return Reply(HTTPStatus.OK, headers={_HASH: headers[_HASH]})
+
+
+def read_revision_headers(headers: Headers) -> RevisionKey | None:
+    """Return the revision that a gateway named."""
+    key = RevisionKey(headers.get(_NAMESPACE, ""), headers.get(_REVISION, ""))
+    return key if all(key) else None
+
+
+def read_revision_host(headers: Headers) -> RevisionKey | None:
+    """Return the revision that the Host would name if it were the revision's own Service."""
+    match = _SERVICE_HOST.fullmatch(headers.get(HOST, "").lower())
+    return RevisionKey(match[2], match[1]) if match else None
+
+
+def build_forwarded_headers(headers: Headers, endpoint: str, state: RevisionState) -> Headers:
+    """Return the header changes for a request to a queue-proxy. An empty value removes a header.
+
+    The Host is replaced because a mesh sidecar routes by it. The queue-proxy restores it.
+    """
+    is_passthrough = state.mesh.is_passthrough and state.service.host
+    return {
+        HOST: state.service.host if is_passthrough else endpoint,
+        PASSTHROUGH: "true" if is_passthrough else "",
+        _ORIGINAL_HOST: headers.get(_ORIGINAL_HOST) or headers.get(HOST, ""),
+        _PROXIED: _NAME,
+        _NAMESPACE: "",
+        _REVISION: "",
+    }

@@ -1,0 +1,95 @@
+"""Extract what the activator needs from Revisions, Services, endpoints and config-network."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.autoscaling.spec import DEFAULT_TIMEOUT_SECONDS
+from ingressctl.core.serving.activator import (
+    MeshConfig,
+    Pods,
+    Position,
+    PrivateService,
+    RevisionSpec,
+    Timeouts,
+)
+
+_SERVING_PORT_NAMES = ("http", "http2")
+_TRUE = ("1", "t", "true")
+
+
+def parse_revision(revision: Raw) -> RevisionSpec:
+    """Return the settings of a Revision.
+
+    Until a response starts, the idle timeout is a second response start timeout. From then on only
+    the queue-proxy enforces it, because the activator does not see bodies.
+    """
+    spec = revision.get("spec") or {}
+    containers = spec.get("containers") or ()
+    total = spec.get("timeoutSeconds") or DEFAULT_TIMEOUT_SECONDS
+    limits = (spec.get(key) or 0 for key in ("responseStartTimeoutSeconds", "idleTimeoutSeconds"))
+    return RevisionSpec(
+        Timeouts(total, min((limit for limit in limits if 0 < limit < total), default=0)),
+        container_concurrency=spec.get("containerConcurrency") or 0,
+        is_h2c=any(
+            port.get("name") == "h2c" for one in containers for port in one.get("ports") or ()
+        ),
+        needs_kubelet=any(
+            one.get("startupProbe") or (one.get("readinessProbe") or {}).get("exec")
+            for one in containers
+        ),
+    )
+
+
+def parse_endpoint_slice(endpoint_slice: Raw) -> Pods:
+    """Return the pods in an EndpointSlice of a revision's private Service."""
+    port = _find_serving_port(endpoint_slice.get("ports") or ())
+    ready: set[str] = set()
+    not_ready: set[str] = set()
+    for endpoint in endpoint_slice.get("endpoints") or ():
+        conditions = endpoint.get("conditions") or {}
+        if port and endpoint.get("addresses") and not conditions.get("terminating"):
+            group = not_ready if conditions.get("ready") is False else ready
+            group.add(_join_address(endpoint["addresses"][0], port))
+    return Pods(frozenset(ready), frozenset(not_ready))
+
+
+def merge_pods(parts: Iterable[Pods]) -> Pods:
+    """Combine a Service's slices. While an endpoint moves, it can be in two of them."""
+    ready: frozenset[str] = frozenset()
+    not_ready: frozenset[str] = frozenset()
+    for part in parts:
+        ready, not_ready = ready | part.ready, not_ready | part.not_ready
+    return Pods(ready, not_ready - ready)
+
+
+def parse_private_service(service: Raw) -> PrivateService:
+    """Return the host and, unless the Service is headless, its cluster IP and port."""
+    ref, spec = ref_of(service), service.get("spec") or {}
+    ip, port = spec.get("clusterIP"), _find_serving_port(spec.get("ports") or ())
+    address = _join_address(ip, port) if ip and ip != "None" and port else ""
+    return PrivateService(f"{ref.name}.{ref.namespace}", address)
+
+
+def find_position(endpoints: Raw, own_ip: str) -> Position | None:
+    """Return this activator's place in a revision's public Endpoints, if it is listed."""
+    subsets = endpoints.get("subsets") or ()
+    ips = sorted({one.get("ip", "") for subset in subsets for one in subset.get("addresses") or ()})
+    return Position(ips.index(own_ip), len(ips)) if own_ip in ips else None
+
+
+def parse_mesh_config(config_map: Raw) -> MeshConfig:
+    """Return the mesh settings of config-network. An invalid value means the default."""
+    data = config_map.get("data") or {}
+    is_passthrough = data.get("enable-mesh-pod-addressability", "").lower() in _TRUE
+    mode = data.get("mesh-compatibility-mode", "").lower()
+    return MeshConfig(mode if mode in ("enabled", "disabled") else "auto", is_passthrough)
+
+
+def _find_serving_port(ports: Iterable[Raw]) -> int:
+    return next((one.get("port", 0) for one in ports if one.get("name") in _SERVING_PORT_NAMES), 0)
+
+
+def _join_address(ip: str, port: int) -> str:
+    return f"[{ip}]:{port}" if ":" in ip else f"{ip}:{port}"

@@ -1,0 +1,77 @@
+"""Take one request through a revision's queue and timeouts."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import Literal
+
+from ingressctl.core.serving.activator import Timeouts
+from ingressctl.dataplane.activator.ext_proc import Request, Target
+from ingressctl.dataplane.activator.throttler import Throttler, UnavailableError
+
+Result = Literal["canceled", "forwarded", "unavailable", "timeout"]
+
+_HOLD_MARGIN = 0.1
+_MAX_HOLD_MARGIN_SECONDS = 1
+"""A held request expires slightly early, or a gateway's equal timeout would hide the cause."""
+
+
+class Admission:
+    """A request's claim on a slot, from its arrival until its response ends."""
+
+    __slots__ = ("_has_ended", "_throttler", "_timeouts", "endpoint", "result")
+
+    def __init__(self, throttler: Throttler, timeouts: Timeouts) -> None:
+        self._throttler, self._timeouts = throttler, timeouts
+        self._has_ended = False
+        self.endpoint = ""
+        self.result: Result = "canceled"
+
+    async def serve(
+        self, request: Request, revision: str, build_target: Callable[[str], Target]
+    ) -> None:
+        """Hold the request, forward it and wait for its end, or answer it with the cause."""
+        total, response_start = self._timeouts
+        now, limit = asyncio.get_running_loop().time(), response_start or total
+        margin = 0 if response_start else min(total * _HOLD_MARGIN, _MAX_HOLD_MARGIN_SECONDS)
+        stage = "start" if response_start else "finish"
+        try:
+            async with asyncio.timeout_at(now + limit - margin) as deadline:
+                self.endpoint = await self._throttler.acquire()
+                self.result = "forwarded"
+                deadline.reschedule(now + limit)
+                await request.forward(build_target(self.endpoint), reports_start=stage == "start")
+                while await request.wait_for_event():
+                    limit, stage = total, "finish"
+                    deadline.reschedule(now + limit)
+        except UnavailableError as error:
+            self.result = "unavailable"
+            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{revision}: {error}")
+        except TimeoutError:
+            self.result = "timeout"
+            cause = f"the response did not {stage}" if self.endpoint else self._explain_wait()
+            body = f"{revision}: request timeout ({limit:g}s): {cause}"
+            await request.respond(HTTPStatus.GATEWAY_TIMEOUT, body)
+        finally:
+            self._has_ended = True
+            self._release()
+
+    async def reassign(self) -> None:
+        """Exchange the slot for one at another endpoint. Raises UnavailableError."""
+        self._release()
+        self.endpoint = await self._throttler.acquire(is_retry=True)
+        if self._has_ended:
+            self._release()
+            raise UnavailableError("the request has ended")
+
+    def _release(self) -> None:
+        endpoint, self.endpoint = self.endpoint, ""
+        if endpoint:
+            self._throttler.release(endpoint)
+
+    def _explain_wait(self) -> str:
+        if not self._throttler.endpoints:
+            return "no replica became ready"
+        return f"every replica was at its containerConcurrency of {self._throttler.limit}"

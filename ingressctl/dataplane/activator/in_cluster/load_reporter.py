@@ -1,0 +1,66 @@
+"""Stream the activator's load to the autoscalers that are connected."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+
+from aiohttp import web
+
+from ingressctl.core.serving import activator_stats
+from ingressctl.core.serving.activator import RevisionKey
+from ingressctl.core.serving.activator_load import LoadTracker
+
+_MAX_UNSENT_REPORTS = 2000
+
+
+class LoadReporter:
+    """Counts requests and publishes the reports. A client that stops reading is disconnected."""
+
+    def __init__(self) -> None:
+        self._tracker = LoadTracker(time.monotonic())
+        self.clients: dict[asyncio.Queue[bytes], asyncio.Transport] = {}
+
+    def start_request(self, key: RevisionKey) -> None:
+        """Count a request, and report it at once if the revision was idle."""
+        if report := self._tracker.start_request(key, time.monotonic()):
+            self._publish(report)
+
+    def end_request(self, key: RevisionKey) -> None:
+        """Stop counting a request."""
+        self._tracker.end_request(key, time.monotonic())
+
+    async def run(self) -> None:
+        """Publish a report each period, until cancelled."""
+        period = activator_stats.PERIOD_SECONDS
+        while True:
+            # Mid-second, so that jitter cannot move a report to the autoscaler's next bucket.
+            await asyncio.sleep(period / 2)
+            await asyncio.sleep((period / 2 - time.time()) % period)
+            self._publish(self._tracker.end_period(time.monotonic()))
+
+    async def handle_stats(self, request: web.Request) -> web.StreamResponse:
+        """Serve the stream until the client disconnects."""
+        response = web.StreamResponse(headers={"Content-Type": "application/x-ndjson"})
+        if request.transport is None:
+            return response
+        lines: asyncio.Queue[bytes] = asyncio.Queue(_MAX_UNSENT_REPORTS)
+        lines.put_nowait(activator_stats.encode(self._tracker.take_snapshot()))
+        self.clients[lines] = request.transport
+        try:
+            with contextlib.suppress(ConnectionError):
+                await response.prepare(request)
+                while True:
+                    await response.write(await lines.get())
+        finally:
+            del self.clients[lines]
+        return response
+
+    def _publish(self, report: activator_stats.Report) -> None:
+        line = activator_stats.encode(report)
+        for lines, transport in self.clients.items():
+            if lines.full():
+                transport.abort()
+            else:
+                lines.put_nowait(line)

@@ -1,0 +1,68 @@
+"""The activator's Prometheus metrics. A revision appears with its first request."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from prometheus_client import (
+    CollectorRegistry,
+    Counter,
+    Gauge,
+    Histogram,
+    ProcessCollector,
+    generate_latest,
+)
+
+from ingressctl.core.serving.activator import RevisionKey
+from ingressctl.dataplane.activator.throttler import Throttler
+
+_PREFIX = "ingressctl_activator"
+_REVISION = ("namespace", "revision")
+_HOLD_BUCKETS = (0.001, 0.01, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600)
+
+
+class ActivatorMetrics:
+    """The metrics of one activator."""
+
+    def __init__(self, count_stats_clients: Callable[[], int]) -> None:
+        self._registry = CollectorRegistry()
+        ProcessCollector(registry=self._registry)
+        self.requests = self._add_counter("requests", "Finished requests.", (*_REVISION, "result"))
+        self.retries = self._add_counter(
+            "retries", "Requests that could not connect to their pod.", _REVISION
+        )
+        self.unrouted = self._add_counter(
+            "unrouted_requests", "Requests for an unknown or ambiguous revision.", ()
+        )
+        self.hold_seconds = Histogram(
+            f"{_PREFIX}_hold_seconds",
+            "Time from a request's arrival until it was forwarded.",
+            buckets=_HOLD_BUCKETS,
+            registry=self._registry,
+        )
+        self._held = self._add_gauge("held_requests", "Requests that wait for a pod.", _REVISION)
+        self._running = self._add_gauge("running_requests", "Requests at a pod.", _REVISION)
+        self._pods = self._add_gauge("pods", "Healthy pods assigned to this activator.", _REVISION)
+        clients = self._add_gauge("stats_clients", "Autoscalers that read the load.", ())
+        clients.set_function(count_stats_clients)
+
+    def add_revision(self, key: RevisionKey, throttler: Throttler) -> None:
+        """Export the gauges of a revision."""
+        self._held.labels(*key).set_function(lambda: throttler.waiting)
+        self._running.labels(*key).set_function(lambda: throttler.running)
+        self._pods.labels(*key).set_function(lambda: len(throttler.endpoints))
+
+    def remove_revision(self, key: RevisionKey) -> None:
+        """Drop all series of a revision."""
+        for metric in (self.requests, self.retries, self._held, self._running, self._pods):
+            metric.remove_by_labels(dict(zip(_REVISION, key, strict=True)))
+
+    def render(self) -> bytes:
+        """Return the metrics in Prometheus's text format."""
+        return generate_latest(self._registry)
+
+    def _add_counter(self, name: str, text: str, labels: tuple[str, ...]) -> Counter:
+        return Counter(f"{_PREFIX}_{name}", text, labels, registry=self._registry)
+
+    def _add_gauge(self, name: str, text: str, labels: tuple[str, ...]) -> Gauge:
+        return Gauge(f"{_PREFIX}_{name}", text, labels, registry=self._registry)

@@ -1,0 +1,161 @@
+"""Handle the requests that the activator's Envoy receives."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from dataclasses import dataclass
+from http import HTTPStatus
+
+from ingressctl.core.serving import activator, activator_headers
+from ingressctl.core.serving.activator import RevisionKey, RevisionSource, RevisionState
+from ingressctl.core.serving.activator_headers import REQUEST_ID, Headers, Reply
+from ingressctl.dataplane.activator import load_balancer
+from ingressctl.dataplane.activator.admission import Admission
+from ingressctl.dataplane.activator.ext_proc import Request, Target
+from ingressctl.dataplane.activator.in_cluster.load_reporter import LoadReporter
+from ingressctl.dataplane.activator.in_cluster.metrics import ActivatorMetrics
+from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, RevisionPods
+from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler, UnavailableError
+
+_NOT_SYNCED = "the activator has not listed the cluster's revisions yet"
+_MAX_RETRIES = 5
+
+
+@dataclass(frozen=True, slots=True)
+class QueueSettings:
+    """How each revision's requests are queued and distributed."""
+
+    max_requests: int = MAX_REQUESTS
+    prefers_least_busy: bool = True
+
+
+@dataclass(slots=True)
+class _OpenRequest:
+    key: RevisionKey
+    pods: RevisionPods
+    admission: Admission
+    retries: int = 0
+
+
+class RequestHandler:
+    """Answers probes, and passes other requests through their revision's queue."""
+
+    def __init__(self, source: RevisionSource, probe: Probe, settings: QueueSettings) -> None:
+        self._source, self._probe, self._settings = source, probe, settings
+        self._revisions: dict[RevisionKey, RevisionPods] = {}
+        self._open: dict[str, _OpenRequest] = {}
+        self._last_arrival = time.monotonic()
+        self.reporter = LoadReporter()
+        self.metrics = ActivatorMetrics(lambda: len(self.reporter.clients))
+        self.is_draining = False
+        source.subscribe(self._update_revision)
+
+    def is_idle_for(self, seconds: float) -> bool:
+        """Return whether no request is open, and none has arrived for this long."""
+        return not self._open and time.monotonic() - self._last_arrival >= seconds
+
+    async def handle(self, request: Request) -> None:
+        """Serve a request until its response ends."""
+        if activator.RETRY_METADATA in request.metadata:
+            await self._retry(request)
+            return
+        found = activator_headers.answer_probe(request.headers, self._explain_unready())
+        route = found or self._find_revision(request.headers)
+        if isinstance(route, Reply):
+            await request.respond(*route)
+        else:
+            await self._serve(request, *route)
+
+    def _explain_unready(self) -> str:
+        if self.is_draining:
+            return "the activator is shutting down"
+        return "" if self._source.is_synced else _NOT_SYNCED
+
+    def _find_revision(self, headers: Headers) -> tuple[RevisionKey, RevisionPods] | Reply:
+        """A gateway that routes to a revision's Service may pass on a client's revision headers."""
+        by_host = activator_headers.read_revision_host(headers)
+        key = activator_headers.read_revision_headers(headers) or by_host
+        if by_host and by_host != key and self._source.get(by_host):
+            reply = Reply(HTTPStatus.BAD_REQUEST, "the Host and headers name different revisions")
+        elif key and (pods := self._revisions.get(key) or self._add_revision(key)):
+            return key, pods
+        elif not self._source.is_synced:
+            reply = Reply(HTTPStatus.SERVICE_UNAVAILABLE, _NOT_SYNCED)
+        else:
+            cause = f'revision "{key}" not found' if key else "the request names no revision"
+            reply = Reply(HTTPStatus.NOT_FOUND, f"Error getting active endpoint: {cause}")
+        self.metrics.unrouted.inc()
+        return reply
+
+    async def _serve(self, request: Request, key: RevisionKey, pods: RevisionPods) -> None:
+        arrived = self._last_arrival = time.monotonic()
+        request_id = secrets.token_hex(8)
+
+        def build_target(endpoint: str) -> Target:
+            self.metrics.hold_seconds.observe(time.monotonic() - arrived)
+            return _build_target(request.headers, request_id, endpoint, pods.state)
+
+        admission = Admission(pods.throttler, pods.state.spec.timeouts)
+        self._open[request_id] = _OpenRequest(key, pods, admission)
+        self.reporter.start_request(key)
+        pods.start_probing()
+        try:
+            await admission.serve(request, str(key), build_target)
+        finally:
+            del self._open[request_id]
+            self.reporter.end_request(key)
+            if key in self._revisions:
+                self.metrics.requests.labels(*key, admission.result).inc()
+
+    async def _retry(self, request: Request) -> None:
+        """Find another pod. The request's first stream still holds its slot and its deadline."""
+        request_id = request.headers.get(REQUEST_ID, "")
+        original = self._open.get(request_id)
+        if original is None or not original.admission.endpoint:
+            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, "the request has ended")
+            return
+        key, pods, admission = original.key, original.pods, original.admission
+        pods.report_connect_failure(admission.endpoint)
+        self.metrics.retries.labels(*key).inc()
+        original.retries += 1
+        if original.retries > _MAX_RETRIES:
+            cause = f"could not connect to a replica in {original.retries} attempts"
+            await request.respond(HTTPStatus.BAD_GATEWAY, f"{key}: {cause}")
+            return
+        try:
+            await admission.reassign()
+        except UnavailableError as error:
+            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
+            return
+        await request.forward(
+            _build_target(request.headers, request_id, admission.endpoint, pods.state)
+        )
+
+    def _add_revision(self, key: RevisionKey) -> RevisionPods | None:
+        state = self._source.get(key)
+        if state is None:
+            return None
+        policy = load_balancer.Policy.LEAST_BUSY
+        if not self._settings.prefers_least_busy:
+            policy = load_balancer.choose_knative_policy(state.spec.container_concurrency)
+        throttler = Throttler(self._settings.max_requests, policy)
+        pods = self._revisions[key] = RevisionPods(state, throttler, self._probe)
+        self.metrics.add_revision(key, throttler)
+        return pods
+
+    def _update_revision(self, key: RevisionKey) -> None:
+        if key not in self._revisions:
+            return
+        if state := self._source.get(key):
+            self._revisions[key].update(state)
+        else:
+            self._revisions.pop(key).close("the revision was deleted")
+            self.metrics.remove_revision(key)
+
+
+def _build_target(headers: Headers, request_id: str, endpoint: str, state: RevisionState) -> Target:
+    """An upgrade always uses HTTP/1, because the queue-proxy has no WebSocket over HTTP/2."""
+    changes = activator_headers.build_forwarded_headers(headers, endpoint, state)
+    is_h2c = state.spec.is_h2c and activator_headers.UPGRADE not in headers
+    return Target(endpoint, is_h2c, {**changes, REQUEST_ID: request_id})

@@ -1,0 +1,84 @@
+"""Keep a revision's throttler supplied with the pods that pass their probes."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable
+
+from ingressctl.core.serving.activator import RevisionState
+from ingressctl.core.serving.activator_backends import Backends, ProbeOutcome
+from ingressctl.dataplane.activator.throttler import Throttler
+
+Probe = Callable[[str, RevisionState], Awaitable[ProbeOutcome]]
+
+_MIN_INTERVAL_SECONDS = 0.02
+_MAX_INTERVAL_SECONDS = 0.1
+_INTERVAL_GROWTH = 1.01
+
+
+class RevisionPods:
+    """Probes each address on its own, and only while the revision has requests."""
+
+    def __init__(self, state: RevisionState, throttler: Throttler, probe: Probe) -> None:
+        self.throttler = throttler
+        self._backends = Backends(state)
+        self._probe = probe
+        self._targets: set[str] = set()
+        self._tasks: dict[str, asyncio.Task[None]] = {}
+        self._refresh()
+
+    @property
+    def state(self) -> RevisionState:
+        """The latest state."""
+        return self._backends.state
+
+    def update(self, state: RevisionState) -> None:
+        """Use a new state. A pod whose readiness changed is probed again at once."""
+        for address in state.pods.ready ^ self.state.pods.ready:
+            self._stop_probing(address)
+        self._backends.update(state)
+        self._refresh()
+
+    def report_connect_failure(self, address: str) -> None:
+        """Stop using an address until it passes a probe."""
+        self._backends.record_connect_failure(address)
+        self._refresh()
+
+    def start_probing(self) -> None:
+        """Probe the addresses that are not usable yet. Call this for each new request."""
+        for address in self._targets - self._tasks.keys():
+            self._tasks[address] = asyncio.create_task(self._keep_probing(address))
+
+    def close(self, cause: str) -> None:
+        """Stop probing and reject the held requests."""
+        self.update(RevisionState(self.state.spec))
+        self.throttler.reject_waiting(cause)
+
+    def _refresh(self) -> None:
+        self.throttler.configure(*self._backends.assign())
+        self._targets = self._backends.list_probe_targets()
+        for address in self._tasks.keys() - self._targets:
+            self._stop_probing(address)
+        if self._has_requests():
+            self.start_probing()
+
+    def _has_requests(self) -> bool:
+        return bool(self.throttler.waiting or self.throttler.running)
+
+    def _stop_probing(self, address: str) -> None:
+        if task := self._tasks.pop(address, None):
+            task.cancel()
+
+    async def _keep_probing(self, address: str) -> None:
+        """Probe until `_refresh` cancels the task or the revision is idle."""
+        interval, previous = _MIN_INTERVAL_SECONDS, None
+        while previous is None or self._has_requests():
+            started = time.monotonic()
+            outcome = await self._probe(address, self.state)
+            if outcome is not previous:
+                self._backends.record_probe(address, previous := outcome)
+                self._refresh()
+            await asyncio.sleep(started + interval - time.monotonic())
+            interval = min(interval * _INTERVAL_GROWTH, _MAX_INTERVAL_SECONDS)
+        del self._tasks[address]

@@ -1,0 +1,95 @@
+"""Run the in-cluster activator: its ext_proc server, its HTTP endpoints and its drain."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+from collections.abc import AsyncIterator, Awaitable, Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from aiohttp import web
+
+from ingressctl.core.serving import activator, activator_stats
+from ingressctl.dataplane.activator.ext_proc import ProcessorServer
+from ingressctl.dataplane.activator.in_cluster import drain
+from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
+from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings, RequestHandler
+
+Listen = Callable[[web.AppRunner, int], Awaitable[None]]
+
+_SHUTDOWN_SECONDS = 0.2
+
+_log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceSettings:
+    """The settings of an activator. A port of 0 is not opened."""
+
+    directory: Path
+    queue: QueueSettings
+    drain_seconds: float
+    health_port: int
+    metrics_port: int
+    stats_port: int
+
+
+class ActivatorService:
+    """Serves the revisions of a source."""
+
+    def __init__(self, source: activator.RevisionSource, settings: ServiceSettings) -> None:
+        self._settings = settings
+        self._probes = ProbeClient()
+        self._handler = RequestHandler(source, self._probes.probe, settings.queue)
+        self._drained = asyncio.Event()
+
+    @contextlib.asynccontextmanager
+    async def serve(self, listen: Listen) -> AsyncIterator[None]:
+        """Serve while the block runs. `listen` binds an application to a port."""
+        async with contextlib.AsyncExitStack() as stack:
+            stack.push_async_callback(self._probes.close)
+            for port, routes in self._list_routes():
+                app = web.Application()
+                app.add_routes(routes)
+                runner = web.AppRunner(app, access_log=None, shutdown_timeout=_SHUTDOWN_SECONDS)
+                if port:
+                    stack.push_async_callback(runner.cleanup)
+                    await listen(runner, port)
+            stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
+            processor = ProcessorServer(self._handler.handle)
+            await processor.start(f"unix:{self._settings.directory / activator.PROCESSOR_SOCKET}")
+            stack.push_async_callback(processor.stop)
+            yield
+
+    async def drain(self) -> None:
+        """Fail the readiness probe, and serve until gateways have stopped sending requests."""
+        _log.info("draining")
+        self._handler.is_draining = True
+        socket = self._settings.directory / activator.ADMIN_SOCKET
+        await drain.drain(socket, self._handler.is_idle_for, self._settings.drain_seconds)
+        self._drained.set()
+        _log.info("drained")
+
+    def _list_routes(self) -> list[tuple[int, list[web.RouteDef]]]:
+        settings, stats = self._settings, self._handler.reporter.handle_stats
+        health = [web.get("/healthz", _report_alive), web.get("/wait-for-drain", self._wait)]
+        return [
+            (settings.health_port, health),
+            (settings.metrics_port, [web.get("/metrics", self._render_metrics)]),
+            (settings.stats_port, [web.get(activator_stats.PATH, stats, allow_head=False)]),
+        ]
+
+    async def _wait(self, request: web.Request) -> web.Response:
+        """Serve Envoy's preStop hook. It cannot start a drain, so anyone may call it."""
+        await self._drained.wait()
+        return web.Response(text="drained\n")
+
+    async def _render_metrics(self, request: web.Request) -> web.Response:
+        body = self._handler.metrics.render()
+        return web.Response(body=body, headers={"Content-Type": "text/plain; version=0.0.4"})
+
+
+async def _report_alive(request: web.Request) -> web.Response:
+    return web.Response(text="ok\n")

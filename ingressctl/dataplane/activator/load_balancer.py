@@ -1,0 +1,50 @@
+"""Choose the endpoint for a request."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Mapping, Sequence
+from enum import StrEnum
+
+_MAX_PACKED_CONCURRENCY = 3
+
+
+class Policy(StrEnum):
+    """How to choose among the endpoints that have a free slot. All but the first are Knative's."""
+
+    LEAST_BUSY = "least-busy"
+    TWO_CHOICES = "random-choice-2"
+    FIRST_AVAILABLE = "first-available"
+    ROUND_ROBIN = "round-robin"
+
+
+def choose_knative_policy(container_concurrency: int) -> Policy:
+    """Return the policy that Knative's activator uses."""
+    if not container_concurrency:
+        return Policy.TWO_CHOICES
+    is_packed = container_concurrency <= _MAX_PACKED_CONCURRENCY
+    return Policy.FIRST_AVAILABLE if is_packed else Policy.ROUND_ROBIN
+
+
+class LoadBalancer:
+    """Applies a policy. Endpoints that are equally good take turns."""
+
+    def __init__(self, policy: Policy) -> None:
+        self._policy = policy
+        self._turn = 0
+
+    def pick(self, endpoints: Sequence[str], running: Mapping[str, int], limit: int) -> str | None:
+        """Return an endpoint with fewer than `limit` running requests. 0 means no limit."""
+        if self._turn >= len(endpoints) or self._policy is Policy.FIRST_AVAILABLE:
+            self._turn = 0
+        rotated = (*endpoints[self._turn :], *endpoints[: self._turn])
+        free = [one for one in rotated if not 0 < limit <= running[one]]
+        if not free:
+            return None
+        if self._policy is Policy.TWO_CHOICES:
+            free = random.sample(free, min(2, len(free)))
+        elif self._policy is not Policy.LEAST_BUSY:
+            free = free[:1]
+        chosen = min(free, key=running.__getitem__)
+        self._turn = endpoints.index(chosen) + 1
+        return chosen

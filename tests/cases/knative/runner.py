@@ -11,7 +11,7 @@ import re
 import pytest
 
 from tests.cases.case_loader import CaseRun
-from tests.cases.knative import domains, route, traffic, validation
+from tests.cases.knative import domains, route, serverless_service, traffic, validation
 from tests.cases.knative.case import Case
 
 SUITES = {
@@ -19,6 +19,7 @@ SUITES = {
     "knative-domains": domains,
     "knative-traffic": traffic,
     "knative-route": route,
+    "knative-sks": serverless_service,
 }
 
 

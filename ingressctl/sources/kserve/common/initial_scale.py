@@ -1,7 +1,7 @@
 """Validate Knative's initial-scale annotation.
 
 KServe fails if config-autoscaler is missing. A compatibility switch falls back to Knative's default
-instead, which does not allow zero.
+instead, which does not allow zero. So does ingressctl's own Serving, which needs no ConfigMaps.
 """
 
 from __future__ import annotations
@@ -32,7 +32,9 @@ def _is_zero_allowed(served: RoutableObject, reads: Reads) -> bool:
     namespace = reads.settings.knative_namespace
     obj = reads.get(Ref("", "ConfigMap", namespace, NAME))
     needed = not (
-        reads.differs(Switch.GRAPH_AUTOSCALER_DEFAULTS) or reads.assumes_ready(served.ref)
+        reads.differs(Switch.GRAPH_AUTOSCALER_DEFAULTS)
+        or reads.assumes_ready(served.ref)
+        or "serving" in reads.settings.write
     )
     if obj is None and needed:
         raise configmaps.ConfigError(f'configmaps "{NAME}" not found in namespace {namespace}')

@@ -7,9 +7,10 @@ import struct
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling.collector import Usage
 
-PORT = 9090
+PORT = ports.METRICS["http-autometric"]
 PATH = "/metrics"
 CONTENT_TYPE = "application/protobuf"
 

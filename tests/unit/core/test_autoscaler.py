@@ -45,14 +45,15 @@ class Simulation:
 def test_a_burst_scales_up_in_panic_mode_and_down_to_zero_afterwards():
     revision = Simulation()
     assert revision.run(60).replicas == 0
-    assert revision.hold(1) == (1, "a request arrived")
-    assert revision.run(20) == (1, "concurrency 1 over 10s, target 10 per replica")
+    assert revision.hold(1)[:2] == (1, "a request arrived")
+    assert revision.run(20)[:2] == (1, "concurrency 1 over 10s, target 10 per replica")
     revision.hold(80)
-    assert revision.run(2) == (8, "panic mode: concurrency 80 over 1s, target 10 per replica")
+    assert revision.run(2)[:2] == (8, "panic mode: concurrency 80 over 1s, target 10 per replica")
     revision.hold(0)
     assert revision.run(10) == (
         8,
         "no load for 10s; limited by max-scale-down-rate; no scale-down in panic mode",
+        "panic",
     )
     assert [revision.run(2).replicas for _ in range(4)] == [4, 2, 1, 0]
 
@@ -61,7 +62,7 @@ def test_missing_metrics_keep_the_size():
     revision = Simulation()
     revision.hold(50)
     assert revision.run(20).replicas == 5
-    assert revision.run(600, has_metrics=False) == (5, "no metrics")
+    assert revision.run(600, has_metrics=False)[:2] == (5, "no metrics")
     assert revision.run(2).replicas == 5
 
 
@@ -74,7 +75,7 @@ def test_a_restart_keeps_the_replicas_for_a_stable_window():
 def test_a_long_request_keeps_the_last_replica_when_scaling_on_rps():
     revision = Simulation({"metric": "rps"})
     revision.hold(1)
-    assert revision.run(60) == (1, "no load for 10s; requests are in progress")
+    assert revision.run(60) == (1, "no load for 10s; requests are in progress", "last-replica")
     revision.hold(0)
     assert revision.run(2).replicas == 0
 

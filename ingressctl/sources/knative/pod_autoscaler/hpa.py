@@ -7,6 +7,7 @@ from typing import Any
 
 from ingressctl.api.formats import quantities
 from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.serving import resources
 from ingressctl.sources.knative.pod_autoscaler.state import (
     ACTIVE,
@@ -27,7 +28,7 @@ def reconcile(state: AutoscalerReconciliation) -> None:
     state.add_serverless_service("Serve")
     state.copy_services(sks, "SKS Services are not ready yet")
     desired, actual = observed.get("desiredReplicas") or 0, observed.get("currentReplicas") or 0
-    if state.is_assumed_ready:
+    if state.is_assumed_ready and actual < max(1, state.ready_threshold):
         desired = actual = max(1, state.ready_threshold)
     if state.conditions.is_true(SKS_READY) and actual >= state.ready_threshold:
         state.conditions.set(INITIALIZED, "True")
@@ -43,22 +44,21 @@ def _build_spec(state: AutoscalerReconciliation) -> Raw:
     if state.scaling.lower_bound > 0:
         spec["minReplicas"] = state.scaling.lower_bound
     if target := state.annotations.get_float("target", 0):
-        spec["metrics"] = [_build_metric(state.annotations.get("metric") or "cpu", target)]
+        spec["metrics"] = [_build_metric(state, target)]
     if window := int(state.annotations.get_seconds("window", 0)):
         rules = {"stabilizationWindowSeconds": window}
         spec["behavior"] = {"scaleUp": rules, "scaleDown": rules}
     return spec
 
 
-def _build_metric(name: str, target: float) -> Raw:
+def _build_metric(state: AutoscalerReconciliation, target: float) -> Raw:
+    name = state.annotations.get("metric") or "cpu"
     if name == "cpu":
         utilization = {"type": "Utilization", "averageUtilization": math.ceil(target)}
         return {"type": "Resource", "resource": {"name": name, "target": utilization}}
-    unit = "Mi" if name == "memory" else ""
-    value = {
-        "type": "AverageValue",
-        "averageValue": quantities.canonicalize(f"{int(target)}{unit}"),
-    }
+    amount = target if state.reads.differs(Switch.HPA_FRACTIONAL_TARGET) else int(target)
+    text = f"{math.ceil(amount * 1024)}Ki" if name == "memory" else f"{round(amount * 1000)}m"
+    value = {"type": "AverageValue", "averageValue": quantities.canonicalize(text)}
     if name == "memory":
         return {"type": "Resource", "resource": {"name": name, "target": value}}
     return {"type": "Pods", "pods": {"metric": {"name": name}, "target": value}}

@@ -40,8 +40,9 @@ def reconcile(state: AutoscalerReconciliation) -> None:
     _add_metric(state, scraped)
     result, ready_pods = _get_result(state), pods.list_ready(state)
     desired = scale(state, sks, result.decision)
-    is_assumed = state.is_assumed_ready and desired is not None
-    ready = desired.replicas if desired and is_assumed else len(ready_pods)
+    ready = len(ready_pods)
+    if state.is_assumed_ready:
+        ready = max(ready, state.get_replicas() if desired is None else desired.replicas)
     mode = _select_mode(state, sks, desired, result.needs_activator)
     state.add_serverless_service(mode, count_activators(state.scaling, state.config, ready))
     state.copy_services(sks)

@@ -10,7 +10,8 @@ from __future__ import annotations
 import contextlib
 
 from ingressctl.api.formats import go_values
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import deployment_config, keys, ports
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import conditions
 from ingressctl.core.autoscaling.decision import LAST_REPLICA, Decision
@@ -18,8 +19,8 @@ from ingressctl.core.probes import ProbeRequest
 from ingressctl.core.serving import resources
 from ingressctl.sources.knative.pod_autoscaler import pods
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation
+from ingressctl.sources.knative.reconciliation import read_config_map
 
-_PROGRESS_DEADLINE_SECONDS = 600
 _ACTIVATION_MARGIN_SECONDS = 30
 """Lets the Deployment report its failure before the pods that explain it are removed."""
 
@@ -36,7 +37,8 @@ def advance(state: AutoscalerReconciliation, sks: Raw, idle: Decision) -> Decisi
             return idle
         return _keep_one(state, idle, f"started less than {window}s ago")
     if status == "Unknown":
-        if _wait(state, _get_progress_deadline(state) + _ACTIVATION_MARGIN_SECONDS - age):
+        deadline = _get_progress_deadline(state)
+        if deadline is None or _wait(state, deadline + _ACTIVATION_MARGIN_SECONDS - age):
             return None
     elif (cause := _explain_delay(state, sks, age)) and state.get_replicas():
         return Decision(0, f"{idle.reason}; {cause}", LAST_REPLICA)
@@ -86,7 +88,7 @@ def _is_activator_in_path(state: AutoscalerReconciliation, sks: Raw) -> bool:
 
 
 def _build_probes(state: AutoscalerReconciliation, service: str) -> tuple[ProbeRequest, ...]:
-    port = 8013 if state.spec.get("protocolType") == "h2c" else 8012
+    port = ports.get_serving_port(state.spec.get("protocolType") or "")
     host = f"{service}.{state.namespace}.svc.{state.reads.settings.cluster_domain}"
     return tuple(
         ProbeRequest(
@@ -104,10 +106,12 @@ def _build_probes(state: AutoscalerReconciliation, service: str) -> tuple[ProbeR
     )
 
 
-def _get_progress_deadline(state: AutoscalerReconciliation) -> float:
-    namespace = state.reads.settings.knative_namespace
-    default = state.reads.config(namespace, "config-deployment", "progress-deadline")
-    for text in (annotations_of(state.obj).get(keys.PROGRESS_DEADLINE), default):
-        with contextlib.suppress(ValueError):
-            return go_values.parse_duration(text or "")
-    return _PROGRESS_DEADLINE_SECONDS
+def _get_progress_deadline(state: AutoscalerReconciliation) -> float | None:
+    """Return the seconds that pods have to start, or None if config-deployment is invalid."""
+    with contextlib.suppress(ValueError):
+        return go_values.parse_duration(annotations_of(state.obj).get(keys.PROGRESS_DEADLINE, ""))
+    try:
+        config = deployment_config.parse(read_config_map(deployment_config.NAME, state.reads))
+    except ConfigError:
+        return None
+    return config.progress_deadline

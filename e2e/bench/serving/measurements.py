@@ -37,8 +37,8 @@ class Measurements:
     async def time_cold_starts(self, count: int) -> Figures:
         """Send one request to each of `count` Services at zero, one after the other.
 
-        A pod is ready when its model server listens. The Ready condition would be too late a start,
-        because both activators probe pods themselves.
+        A pod is ready when its readiness probe first passes. Both activators probe pods themselves,
+        so a response often arrives before the pod's Ready condition.
         """
         generator = random.Random(1)
         loads = {f"cold-{number}": generator.uniform(*LOAD_SECONDS) for number in range(count)}

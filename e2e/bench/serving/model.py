@@ -1,4 +1,4 @@
-"""A model server that starts listening after LOAD_SECONDS, and reports when that was.
+"""A model server that starts listening after LOAD_SECONDS, and reports when it became ready.
 
 It imports only the standard library, so that its start takes no CPU time from what is measured.
 """
@@ -16,6 +16,11 @@ class Handler(BaseHTTPRequestHandler):
     wbufsize = -1
     ready_at = 0.0
 
+    def setup(self) -> None:
+        """The first connection is the readiness probe. All pods share the machine's clock."""
+        Handler.ready_at = Handler.ready_at or time.monotonic()
+        super().setup()
+
     def do_GET(self) -> None:
         """Answer a request."""
         caller = self.headers.get("X-Forwarded-For", "").rpartition(",")[2].strip()
@@ -28,6 +33,4 @@ class Handler(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     time.sleep(float(os.environ["LOAD_SECONDS"]))
-    server = ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
-    Handler.ready_at = time.monotonic()  # all pods share the machine's clock
-    server.serve_forever()
+    ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()

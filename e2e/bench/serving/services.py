@@ -43,4 +43,4 @@ async def deploy(api: RestClient, services: Iterable[Raw]) -> None:
             log_progress(f"{sum(states)} of {len(states)} Services are Ready")
             if all(states):
                 return
-            await asyncio.sleep(1 + len(states) / 250)
+            await asyncio.sleep(2 + len(states) / 500)

@@ -33,7 +33,8 @@ class Callbacks(NamedTuple):
     """How a revision's scaler reaches the rest of the autoscaler."""
 
     has_all_activators: Callable[[], bool]
-    on_decision: Callable[[], None]
+    on_decision: Callable[[bool], None]
+    """Called with whether requests are waiting for the change."""
     on_scrape_status: Callable[[], None]
 
 
@@ -66,7 +67,8 @@ class RevisionScaler:
         """Count an activator's report. At zero, scale up without waiting for a tick."""
         self.collector.report(activator, usage, is_busy=is_busy)
         if self.decider.is_at_zero and (is_busy or any(usage)):
-            self.collector.clear()
+            if self._task is None:
+                self.collector.clear()
             is_complete = self._callbacks.has_all_activators()
             self.collector.sample(self._now(), Usage(), is_complete=is_complete)
             self.decide(is_complete=is_complete)
@@ -84,7 +86,7 @@ class RevisionScaler:
             has_open_requests=self.collector.has_open_requests,
         )
         if self.decider.state != before:
-            self._callbacks.on_decision()
+            self._callbacks.on_decision(self._is_short_of_capacity)
 
     def stop(self) -> None:
         """Cancel the ticks and any scrape."""
@@ -95,6 +97,12 @@ class RevisionScaler:
     def _now(self) -> float:
         """Each revision's clock has its own phase, which spreads the scrapes over the second."""
         return time.monotonic() + self._phase
+
+    @property
+    def _is_short_of_capacity(self) -> bool:
+        state, request = self.decider.state, self.request
+        is_growing = state.decision is not None and state.decision.replicas > request.replicas
+        return is_growing or bool(state.needs_activator and not request.is_proxied)
 
     @property
     def _is_asleep(self) -> bool:

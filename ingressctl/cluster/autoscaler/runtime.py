@@ -30,7 +30,10 @@ DISCOVERY_SECONDS = 0.25
 
 
 class AutoscalerRuntime:
-    """Implements `AutoscalerView`. Revisions are measured between `watch` and `forget`."""
+    """Implements `AutoscalerView`. Revisions are measured between `watch` and `forget`.
+
+    `expedite` requeues an object ahead of other work, and is used for adding capacity.
+    """
 
     def __init__(
         self,
@@ -39,9 +42,10 @@ class AutoscalerRuntime:
         *,
         requeue: Callable[[Ref], None],
         registry: CollectorRegistry,
+        expedite: Callable[[Ref], None] | None = None,
     ) -> None:
         self._list_activators = partial(list_activators, world, settings.activator_service)
-        self._requeue = requeue
+        self._requeue, self._expedite = requeue, expedite or requeue
         self.scalers: dict[Ref, RevisionScaler] = {}
         self._has_revisions = asyncio.Event()
         connector = aiohttp.TCPConnector(limit=0)
@@ -103,7 +107,7 @@ class AutoscalerRuntime:
     def _create_scaler(self, ref: Ref, uid: str, request: ScalingRequest) -> RevisionScaler:
         callbacks = Callbacks(
             has_all_activators=self._has_all_activators,
-            on_decision=partial(self._requeue, ref),
+            on_decision=lambda is_urgent: (self._expedite if is_urgent else self._requeue)(ref),
             on_scrape_status=partial(self._requeue, ref._replace(kind=resources.METRIC.kind)),
         )
         pods = scraper.Scraper(partial(scraper.fetch, self._session))

@@ -74,7 +74,7 @@ class Decider:
 
     def _prevent_early_scale_down(self, result: Decision, now: float) -> Decision:
         current = self._initial_replicas if self.decision is None else self.decision.replicas
-        if result.replicas >= current:
+        if max(result.replicas, self.spec.lower_bound) >= current:
             return result
         if not self._is_complete:
             return Decision(current, "no scale-down while metrics are missing", "missing-metrics")

@@ -84,7 +84,11 @@ class Lifecycle:
         self.settings = {"target_burst_capacity": 0, **decider}
         self.obj, self.requeued, self.now = Cluster().autoscaler, [], 0
         self.runtime = AutoscalerRuntime(
-            World({}), Settings(), requeue=self.requeued.append, registry=CollectorRegistry()
+            World({}),
+            Settings(),
+            requeue=self.requeued.append,
+            expedite=self.requeued.append,
+            registry=CollectorRegistry(),
         )
 
     def apply(self, step):

@@ -42,10 +42,14 @@ def build_slice(family, *endpoints):
 
 class Harness:
     def __init__(self):
-        self.registry, self.requeued = CollectorRegistry(), []
+        self.registry, self.requeued, self.expedited = CollectorRegistry(), [], []
         world = World.of([build_slice("IPv4", ("activator", "127.0.0.1", {}))])
         self.runtime = AutoscalerRuntime(
-            world, Settings(), requeue=self.requeued.append, registry=self.registry
+            world,
+            Settings(),
+            requeue=self.requeued.append,
+            expedite=self.expedited.append,
+            registry=self.registry,
         )
 
     @property
@@ -81,9 +85,9 @@ async def test_a_revision_at_zero_sleeps_until_an_activator_has_a_request(harnes
     assert asyncio.all_tasks() == before
 
     peers.reports.put_nowait(Report(kind, (Stat("team", "model", 30, 0, 30),)))
-    await wait_until(lambda: harness.requeued)
+    await wait_until(lambda: harness.expedited)
 
-    assert (harness.requeued[0], harness.decision.replicas) == (ref_of(OBJ), 5)
+    assert (harness.expedited[0], harness.decision.replicas) == (ref_of(OBJ), 5)
 
 
 async def test_scraped_load_scales_up_and_is_exported_until_the_revision_is_gone(harness, peers):
@@ -96,6 +100,17 @@ async def test_scraped_load_scales_up_and_is_exported_until_the_revision_is_gone
     assert (harness.read("stable_load", metric="concurrency"), harness.read("panic")) == (20, 1)
     harness.runtime.forget(ref_of(OBJ))
     assert harness.read("panic") is None
+
+
+async def test_one_request_after_an_idle_time_adds_no_pod_to_a_running_revision(harness, peers):
+    single = spec.resolve(Annotations({}), AutoscalerConfig(min_scale=1), container_concurrency=1)
+    harness.runtime.watch(OBJ, ScalingRequest(single, 1, RUNNING.pods, is_proxied=True))
+    await wait_until(lambda: harness.decision and harness.decision.replicas == 0)
+
+    peers.reports.put_nowait(Report("arrival", (Stat("team", "model", 1, 1, 1),)))
+    await wait_until(lambda: harness.decision and harness.decision.replicas)
+
+    assert harness.decision.replicas == 1
 
 
 async def test_a_lost_stream_holds_the_size_and_is_reopened(harness, peers):

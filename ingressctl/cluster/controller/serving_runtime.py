@@ -40,7 +40,8 @@ class ServingRuntime:
         self._autoscaler = cache.store.autoscaler = AutoscalerRuntime(
             cache.store,
             cache.settings,
-            requeue=lambda ref: queue.add(ref, Priority.EDIT),  # requests may be waiting
+            requeue=lambda ref: queue.add(ref, Priority.CHANGE),
+            expedite=lambda ref: queue.add(ref, Priority.EDIT),  # requests may be waiting
             registry=metrics.registry,
         )
         self._resolver = DigestResolver(client, lambda ref: queue.add(ref, Priority.CHANGE))

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from ingressctl.api.knative import autoscaler_config, gc_config, network_config, serving_config
+from ingressctl.api.knative import (
+    autoscaler_config,
+    deployment_config,
+    gc_config,
+    network_config,
+    observability_config,
+    serving_config,
+)
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -16,6 +23,8 @@ from ingressctl.core.world import World
 VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     serving_config.DEFAULTS: serving_config.parse_defaults,
     autoscaler_config.NAME: autoscaler_config.parse,
+    deployment_config.NAME: deployment_config.parse,
+    observability_config.NAME: observability_config.parse,
     gc_config.NAME: gc_config.parse,
     "config-network": network_config.validate_network,
     "config-domain": lambda data: network_config.parse_domains(network_config.to_pairs(data)),

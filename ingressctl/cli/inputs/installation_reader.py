@@ -13,9 +13,10 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.installation import Access, Installation, InstalledController
+from ingressctl.core.source.permissions import SERVING
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kinds
-from ingressctl.plan.installation import access, controllers
+from ingressctl.plan.installation import access, controllers, knative_leases
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -74,7 +75,13 @@ def read(
         webhooks = _list_webhook_configurations(base)
         if webhooks is None:
             unchecked["the admission webhooks"] = "no permission to list webhook configurations"
-    return Installation(found, denied, webhooks, CONFIG_MAP not in forbidden, unchecked)
+    leases: tuple[Raw, ...] = ()
+    if SERVING in settings.write or any(SERVING in item.features for item in found):
+        result = _list((knative_leases.LEASES,), base, settings.knative_namespace)
+        leases = result.objects
+        if result.refused:
+            unchecked["Knative's own controller"] = "no permission to list its leases"
+    return Installation(found, denied, webhooks, CONFIG_MAP not in forbidden, unchecked, leases)
 
 
 def _find_denied(

@@ -3612,12 +3612,17 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "sources.knative.traffic": (
         "sources.knative.traffic",
         {
+            "KNATIVE_SERVICE": "core.kinds:KNATIVE_SERVICE",
+            "REVISION": "sources.knative.resolution:REVISION",
+            "ROUTE_LABEL": "api.knative.keys:ROUTE",
+            "TAG_HEADER": "sources.knative.route.kingress:TAG_HEADER",
             "Target": "TrafficTarget",
             "route": "build_route",
             "object_name": "get_route_name",
             "targets": "resolve_targets",
             "latest_ready": "get_latest_ready_revision",
-            "by_target_name": "group_by_tag",
+            "by_target_name": "sources.knative.resolution:group_by_tag",
+            "is_private": "sources.knative.route.hosts:is_private",
         },
     ),
     "sources.kserve.canary": (

@@ -12,6 +12,7 @@ from e2e.bed import gateways
 from e2e.worlds import isolation
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.cli import plugins
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
 from ingressctl.core.world import Reads, World
@@ -139,7 +140,7 @@ class DeployedWorld:
 
 def _build_knative_routes(world: World) -> Iterator[Raw]:
     reads = Reads(world, Settings(), providers=PROVIDERS)
-    for service in world.list(traffic.KNATIVE_SERVICE):
+    for service in world.list(KNATIVE_SERVICE):
         route = traffic.build_route(service, reads=reads)
         if route is not None:
             yield from PROVIDERS["istio"].emit((route,), reads=reads).objects

@@ -17,6 +17,7 @@ from hypothesis import strategies as st
 
 from ingressctl.api.refs import Ref, controller_of, group_of
 from ingressctl.cli import plugins
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service, Split
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -24,7 +25,6 @@ from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
-from ingressctl.sources.knative import traffic
 from tests import worlds
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -129,7 +129,7 @@ def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -
     reference, other = output(generated, "istio"), output(generated, provider)
     for request in generated.requests(REQUESTS):
         wanted, got = reference.ask(request), other.ask(request)
-        if isinstance(got, Hop) and got.rule.source[:2] == traffic.KNATIVE_SERVICE:
+        if isinstance(got, Hop) and got.rule.source[:2] == KNATIVE_SERVICE:
             continue  # the second hop, which only an Envoy of ours serves by itself
         if told(wanted) == told(got):
             continue

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import HTTP_PROXY
@@ -22,7 +22,7 @@ from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
 from ingressctl.providers.istio.knative import config as istio_config
-from ingressctl.sources.knative import gateways, traffic
+from ingressctl.sources.knative import gateways
 from ingressctl.sources.kserve.common import configuration as config
 
 MESH = "mesh"
@@ -60,7 +60,7 @@ class GatewayTopology:
         if ref is None or not host.endswith(domain) or not self.knative_local:
             return ""
         obj = self.reads.get(ref)
-        if obj is not None and traffic.ROUTE_LABEL not in labels_of(obj):
+        if obj is not None and keys.ROUTE not in labels_of(obj):
             return ""
         exists = knative_services.is_placeholder(ref.namespace, ref.name, self.reads.world)
         return self.knative_local[0][0] if exists else ""

@@ -1,59 +1,60 @@
-"""Translate a DomainMapping into the route that Knative creates for it."""
+"""Predict the route of a DomainMapping whose KIngress is not in the snapshot."""
 
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core import naming
-from ingressctl.core.model import (
-    Entry,
-    Group,
-    Host,
-    Retries,
-    RewriteHost,
-    Route,
-    Rule,
-    Service,
-    Split,
-)
+from ingressctl.core import knative_hosts, model, naming
 from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Kind, Reads
+from ingressctl.core.serving.resources import DOMAIN_MAPPING
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.world import Reads
 from ingressctl.sources.knative import gateways, traffic
+from ingressctl.sources.knative.domain_mapping import claims, kingress
+from ingressctl.sources.knative.domain_mapping.reference import Backend
 
-KIND: Kind = ("serving.knative.dev", "DomainMapping")
-CLAIM: Kind = ("networking.internal.knative.dev", "ClusterDomainClaim")
+KIND = DOMAIN_MAPPING.identity
 
 
-def build_route(obj: Raw, *, reads: Reads) -> Route | None:
+def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
     """Return the route, or None if there is no target or another namespace has the domain."""
-    ref, name = ref_of(obj), _get_text(obj, "spec", "ref", "name")
-    if not name or _find_claimant(ref, reads) not in ("", ref.namespace):
+    ref, target = ref_of(obj), get_spec(obj).get("ref")
+    name = target.get("name") if isinstance(target, dict) else None
+    holder = claims.find_holder(ref.name, reads) or ref.namespace
+    if not (name and isinstance(name, str)) or holder != ref.namespace:
         return None
-    host = naming.internal_host(name, ref.namespace, reads.settings.cluster_domain)
-    split = Split(
-        Service(ref.namespace, name), traffic.HTTP1_PORT, 100, (("K-Original-Host", ref.name),)
+    if traffic.is_known_to_be_unserved(obj, reads):
+        return None
+    backend = Backend(
+        name, naming.internal_host(name, ref.namespace, reads.settings.cluster_domain)
     )
-    rule = Rule("mapping", (split,), filters=(RewriteHost(host),), retries=Retries(0))
-    public = tuple(Entry("gateway", gateway) for gateway, _ in gateways.find(reads).public)
-    group = Group((Host(ref.name),), public, (rule,))
-    return Route(Ref(*KIND, ref.namespace, traffic.get_route_name(ref)), owner_of(obj), (group,))
+    (rule,) = kingress.build_spec(traffic.drop_annotations(obj), backend, reads)["rules"]
+    group = model.Group(
+        tuple(map(model.Host, rule["hosts"])),
+        tuple(model.Entry("gateway", gateway) for gateway, _ in gateways.find(reads).public),
+        tuple(map(_convert_path, rule["http"]["paths"])),
+    )
+    return model.Route(ref._replace(name=traffic.get_route_name(ref)), owner_of(obj), (group,))
+
+
+def _convert_path(path: Raw) -> model.Rule:
+    splits = tuple(
+        model.Split(
+            model.Service(split["serviceNamespace"], split["serviceName"]),
+            split["servicePort"],
+            split["percent"],
+            tuple(split["appendHeaders"].items()),
+        )
+        for split in path["splits"]
+    )
+    filters = (model.RewriteHost(path["rewriteHost"]),)
+    return model.Rule("mapping", splits, filters=filters, retries=model.Retries(0))
 
 
 def check_claim(ref: Ref, reads: Reads) -> Finding | None:
     """Report a DomainMapping whose namespace is not known to hold its domain."""
-    claimant = _find_claimant(ref, reads)
-    namespace = reads.settings.knative_namespace
-    automatic = reads.config(namespace, "config-network", "autocreate-cluster-domain-claims")
-    if claimant == ref.namespace or (not claimant and str(automatic).lower() == "true"):
+    holder = claims.find_holder(ref.name, reads)
+    is_automatic = knative_hosts.load_network_config(reads).creates_claims
+    if holder == ref.namespace or (not holder and is_automatic):
         return None
-    why = f"it belongs to namespace {claimant}" if claimant else "none is in the input"
+    why = f"it belongs to namespace {holder}" if holder else "none is in the input"
     return Finding.of("IC3322", ref, host=ref.name, namespace=ref.namespace, why=why)
-
-
-def _find_claimant(ref: Ref, reads: Reads) -> str:
-    return _get_text(reads.get(Ref(*CLAIM, "", ref.name)), "spec", "namespace")
-
-
-def _get_text(value: object, *path: str) -> str:
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value if isinstance(value, str) else ""

@@ -1,70 +1,58 @@
-"""Translate a Knative Service's traffic block into a route to its revisions.
+"""Predict the routes of a Knative Service whose Route and KIngress are not in the snapshot.
 
-This reproduces what Knative's Route controller and networking layer would serve, so that `explain`
-and the local proxy can reach a revision without Knative. An up-to-date status.traffic takes
-precedence over spec.traffic, and is the only place where gradual rollouts appear.
+The Route reconciler's builders run on stand-ins for the Service's children, so that `explain` and
+the envoy provider can reach a revision when ingressctl does not run Serving. An up-to-date
+status.traffic takes precedence over spec.traffic, and is the only place where rollouts appear.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 
-from ingressctl.api.refs import (
-    Raw,
-    Ref,
-    annotations_of,
-    controller_of,
-    group_of,
-    labels_of,
-    owner_of,
-    ref_of,
-)
-from ingressctl.core import knative_hosts
-from ingressctl.core.model import (
-    ANY,
-    MESH,
-    Entry,
-    Group,
-    HeaderMatch,
-    Host,
-    Match,
-    Retries,
-    Role,
-    Route,
-    Rule,
-    Service,
-    SetHeaders,
-    Split,
-)
+from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
+from ingressctl.core import model
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.knative import gateways, resolution
 from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.route import kingress
 
-KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
-REVISION = resolution.REVISION
-ROUTE_LABEL = "serving.knative.dev/route"
-TAG_HEADER = "Knative-Serving-Tag"
 HTTP1_PORT, H2C_PORT = 80, 81
 
 
-def build_route(obj: Raw, *, reads: Reads) -> Route | None:
+def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
     """Return the route of a Knative Service, or None if it has no revision yet.
 
     Raises NameFault or ConfigError.
     """
-    by_name = group_by_tag(resolve_targets(obj, reads=reads))
-    if not by_name:
+    # Pinning the targets keeps the shares of a rollout, which status.traffic lists separately.
+    targets = [replace(target, is_latest=False) for target in resolve_targets(obj, reads=reads)]
+    if not targets or is_known_to_be_unserved(obj, reads):
         return None
-    ref = ref_of(obj)
-    groups = tuple(
-        group
-        for tag in sorted(by_name)
-        for group in _build_groups(obj, tag, _build_rules(obj, tag, by_name, reads), reads)
-    )
-    name = get_route_name(ref)
-    return Route(Ref(ref.group, ref.kind, ref.namespace, name), owner_of(obj), groups)
+    ref, traffic = ref_of(obj), kingress.plan_traffic(obj, targets, reads)
+    tags = {
+        host: tag for tag, names in traffic.hosts.items() for host in (*names.local, names.public)
+    }
+    converter = _RuleConverter(ref, targets, gateways.find(reads))
+    rules = kingress.build_spec(drop_annotations(obj), traffic, reads)["rules"]
+    groups = tuple(converter.build_group(rule, tags[rule["hosts"][0]]) for rule in rules)
+    return model.Route(ref._replace(name=get_route_name(ref)), owner_of(obj), groups)
+
+
+def is_known_to_be_unserved(obj: Raw, reads: Reads) -> bool:
+    """Return whether Serving's own reconcilers have run on an object and created no KIngress."""
+    if "serving" not in reads.settings.write or not obj.get("status"):
+        return False
+    return not reads.exists(Ref(*ingresses.KIND, *ref_of(obj)[2:]))
+
+
+def drop_annotations(obj: Raw) -> Raw:
+    """Predictions ignore HTTPS redirects, so an invalid annotation for them must not matter."""
+    return {**obj, "metadata": {**obj["metadata"], "annotations": {}}}
 
 
 def get_route_name(service: Ref) -> str:
@@ -77,7 +65,7 @@ def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
     is_current = status.get("observedGeneration") == meta.get("generation", object())
-    desired = (obj.get("spec") or {}).get("traffic") or [{"latestRevision": True, "percent": 100}]
+    desired = defaulting.default_service_traffic(get_spec(obj))
     entries = (
         {**entry, "configurationName": ref_of(obj).name}
         for entry in (served if is_current and served else desired)
@@ -92,7 +80,7 @@ def _predict_child(service: Raw, reads: Reads, kind: Kind, name: str) -> Raw:
             "status": {"latestReadyRevisionName": get_latest_ready_revision(service, reads=reads)}
         }
     stored = reads.get(Ref(*kind, ref_of(service).namespace, name)) or {}
-    template = (service.get("spec") or {}).get("template") or {}
+    template = get_spec(service).get("template") or {}
     return {
         "spec": stored.get("spec") or template.get("spec"),
         "status": {"conditions": [{"type": "Ready", "status": "True"}]},
@@ -102,156 +90,71 @@ def _predict_child(service: Raw, reads: Reads, kind: Kind, name: str) -> Raw:
 def get_latest_ready_revision(obj: Raw, *, reads: Reads) -> str:
     """Return the latest ready revision from status, or a predicted one if assumed ready."""
     name = str((obj.get("status") or {}).get("latestReadyRevisionName") or "")
-    if name or not any(reads.assumes_ready(ref) for ref in _iter_self_and_owner(obj)):
+    assumed = filter(None, (ref_of(obj), controller_ref(obj)))
+    if name or not any(map(reads.assumes_ready, assumed)):
         return name
     return _predict_latest_revision(obj)
 
 
-def _iter_self_and_owner(obj: Raw) -> Iterator[Ref]:
-    yield ref_of(obj)
-    owner = controller_of(obj)
-    if owner is not None:
-        group = group_of(str(owner.get("apiVersion") or ""))
-        namespace = ref_of(obj).namespace
-        yield Ref(group, str(owner.get("kind") or ""), namespace, str(owner.get("name") or ""))
-
-
 def _predict_latest_revision(obj: Raw) -> str:
-    """Return ``NAME-00001``, or the revision after the highest pinned one.
+    """Return the template's name, else ``NAME-00001`` or the revision after the pinned ones.
 
     A canary splits traffic between the latest and a pinned revision, so the two must differ.
     """
-    name = ref_of(obj).name
-    pinned = (
-        str(entry.get("revisionName") or "")
-        for entry in (obj.get("spec") or {}).get("traffic") or ()
-    )
-    numbers = (text.removeprefix(f"{name}-") for text in pinned if text.startswith(f"{name}-"))
+    spec, prefix = get_spec(obj), f"{ref_of(obj).name}-"
+    if name := ((spec.get("template") or {}).get("metadata") or {}).get("name"):
+        return str(name)
+    pinned = (str(entry.get("revisionName") or "") for entry in spec.get("traffic") or ())
+    numbers = (text.removeprefix(prefix) for text in pinned if text.startswith(prefix))
     before = max((int(number) for number in numbers if number.isdecimal()), default=0)
-    return f"{name}-{before + 1:05d}"
+    return f"{prefix}{before + 1:05d}"
 
 
-def group_by_tag(table: Iterable[TrafficTarget]) -> Mapping[str, tuple[TrafficTarget, ...]]:
-    """Group targets by tag, with all of them also listed under "".
+class _RuleConverter:
+    """Converts the rules of a Service's KIngress to the route model, keeping their tags."""
 
-    Targets for the same revision are merged. A group with one revision sends it 100%.
-    """
-    lists: dict[str, list[TrafficTarget]] = {}
-    for target in table:
-        lists.setdefault("", []).append(target)
-        if target.tag:
-            lists.setdefault(target.tag, []).append(target)
-    return {name: _merge_by_revision(found) for name, found in lists.items()}
+    def __init__(
+        self, service: Ref, targets: Iterable[TrafficTarget], known: gateways.KnativeGateways
+    ) -> None:
+        self._reason = f"traffic of {service}"
+        # The envoy provider speaks plain HTTP to revisions, even with system-internal-tls.
+        self._ports = {one.revision: H2C_PORT if one.is_h2c else HTTP1_PORT for one in targets}
+        self._public = tuple(model.Entry("gateway", name) for name, _ in known.public)
+        local = (model.Entry("gateway", name, reach="local") for name, _ in known.local)
+        self._local = (*local, model.MESH)
 
+    def build_group(self, rule: Raw, tag: str) -> model.Group:
+        rules = tuple(self._build_rule(path, tag) for path in rule["http"]["paths"])
+        full, *short = sorted(rule["hosts"], key=len, reverse=True)
+        if rule["visibility"] != ingresses.CLUSTER_LOCAL:
+            host = model.Host(full, origin="tag" if tag else "template")
+            return model.Group((host,), self._public, rules)
+        hosts = (
+            model.Host(full, "exact", "local", "internal"),
+            *(model.Host(name, "short", "local", "internal") for name in short),
+        )
+        return model.Group(hosts, self._local, rules)
 
-def _merge_by_revision(found: Iterable[TrafficTarget]) -> tuple[TrafficTarget, ...]:
-    kept = resolution.merge(found, key=lambda target: target.revision)
-    return (replace(kept[0], percent=100),) if len(kept) == 1 else kept
+    def _build_rule(self, path: Raw, host_tag: str) -> model.Rule:
+        header_tag = (path.get("headers") or {}).get(kingress.TAG_HEADER, {}).get("exact", "")
+        match = model.HeaderMatch(kingress.TAG_HEADER, "exact", header_tag)
+        added: Mapping[str, str] = path.get("appendHeaders") or {}
+        tag = header_tag or host_tag
+        return model.Rule(
+            name=f"tag-{header_tag}" if header_tag else "traffic",
+            matches=(model.Match(headers=(match,)),) if header_tag else model.ANY,
+            splits=tuple(self._build_split(split, tag) for split in path["splits"]),
+            filters=(model.SetHeaders(tuple(added.items())),) if added else (),
+            retries=model.Retries(0),
+            reason=self._reason,
+            tag=tag,
+        )
 
-
-def _build_rules(
-    obj: Raw, tag: str, by_name: Mapping[str, tuple[TrafficTarget, ...]], reads: Reads
-) -> tuple[Rule, ...]:
-    """Return the rules for one tag's hosts, including tag header rules if enabled."""
-    if not _is_tag_header_routing_enabled(reads):
-        return (_build_rule(obj, "traffic", by_name[tag], "tag" if tag else "revision"),)
-    if tag:
-        header_filter = SetHeaders(((TAG_HEADER, tag),))
-        return (_build_rule(obj, "traffic", by_name[tag], "tag", header_filter=header_filter),)
-    header_filter = SetHeaders((("Knative-Serving-Default-Route", "true"),))
-    return (
-        *(
-            _build_rule(
-                obj,
-                f"tag-{name}",
-                by_name[name],
-                "tag",
-                matches=(Match(headers=(HeaderMatch(TAG_HEADER, "exact", name),)),),
-            )
-            for name in sorted(by_name)
-            if name
-        ),
-        _build_rule(obj, "traffic", by_name[""], "revision", header_filter=header_filter),
-    )
-
-
-def _build_rule(
-    obj: Raw,
-    name: str,
-    found: tuple[TrafficTarget, ...],
-    role: Role,
-    *,
-    matches: tuple[Match, ...] = ANY,
-    header_filter: SetHeaders | None = None,
-) -> Rule:
-    ref = ref_of(obj)
-    return Rule(
-        name=name,
-        matches=matches,
-        splits=tuple(
-            _build_split(ref.namespace, target, role) for target in found if target.percent
-        ),
-        filters=(header_filter,) if header_filter else (),
-        retries=Retries(0),
-        reason=f"traffic of {ref}",
-        tag=found[0].tag if role == "tag" else "",
-    )
-
-
-def _build_split(namespace: str, target: TrafficTarget, role: Role) -> Split:
-    return Split(
-        Service(namespace, target.revision),
-        H2C_PORT if target.is_h2c else HTTP1_PORT,
-        target.percent,
-        (
-            ("Knative-Serving-Revision", target.revision),
-            ("Knative-Serving-Namespace", namespace),
-        ),
-        role,
-    )
-
-
-def _is_tag_header_routing_enabled(reads: Reads) -> bool:
-    namespace = reads.settings.knative_namespace
-    text = reads.config(namespace, "config-features", "tag-header-based-routing") or ""
-    return text.lower() == "enabled"
-
-
-def _build_groups(obj: Raw, tag: str, rules: tuple[Rule, ...], reads: Reads) -> tuple[Group, ...]:
-    """Return the cluster-local group and, unless the tag is private, the public group."""
-    ref, known = ref_of(obj), gateways.find(reads)
-    full, *short = knative_hosts.list_local_hosts(ref.name, ref.namespace, reads=reads, tag=tag)
-    local_hosts = (
-        Host(full, "exact", "local", "internal"),
-        *(Host(name, "short", "local", "internal") for name in short),
-    )
-    local = tuple(Entry("gateway", name, reach="local") for name, _ in known.local)
-    group = Group(local_hosts, (*local, MESH), rules)
-    if is_private(obj, tag, reads=reads):
-        return (group,)
-    host = knative_hosts.render_host(
-        ref.name,
-        ref.namespace,
-        labels=labels_of(obj),
-        annotations=annotations_of(obj),
-        reads=reads,
-        tag=tag,
-    )
-    public = tuple(Entry("gateway", name) for name, _ in known.public)
-    public_group = Group((Host(host, origin="tag" if tag else "template"),), public, rules)
-    return (group, public_group)
-
-
-def is_private(obj: Raw, tag: str, *, reads: Reads) -> bool:
-    """Return whether the Knative Service or its placeholder Service is cluster-local.
-
-    Raises NameFault or ConfigError.
-    """
-    if knative_hosts.is_local(labels_of(obj), reads=reads):
-        return True
-    ref = ref_of(obj)
-    name = knative_hosts.render_tagged_name(ref.name, tag, reads=reads)
-    placeholder = labels_of(reads.get(Ref("", "Service", ref.namespace, name)) or {})
-    return placeholder.get(ROUTE_LABEL) == ref.name and bool(
-        placeholder.get(knative_hosts.VISIBILITY)
-    )
+    def _build_split(self, split: Raw, tag: str) -> model.Split:
+        return model.Split(
+            model.Service(split["serviceNamespace"], split["serviceName"]),
+            self._ports[split["serviceName"]],
+            split["percent"],
+            tuple(sorted(split["appendHeaders"].items(), reverse=True)),
+            "tag" if tag else "revision",
+        )

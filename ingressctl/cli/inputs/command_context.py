@@ -36,6 +36,7 @@ from ingressctl.plan import kinds
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 
 CONFIG_MAPS: Kind = ("", "ConfigMap")
@@ -216,6 +217,7 @@ class _Loader:
     def _complete_base(self, overlaid: Overlay, base_settings: Settings, *, whole: bool) -> Overlay:
         """Add the objects that files would generate, or mark what a cluster was not asked for."""
         now, providers = self.now, self.providers
+        overlaid = knative_ingresses.default_to_provider(overlaid, self.settings, providers)
         if self.on_commit:
             return directory_base.deploy_base(
                 overlaid, base_settings, now=now, providers=providers, whole=True, is_complete=True

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api.refs import Raw, controller_of, ref_of
+from ingressctl.api.schemas import shapes
 from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
@@ -41,30 +42,46 @@ def enable(settings: Settings) -> Settings:
 
 def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer) -> Settings:
     """Simulate Serving if the manifests are a complete Knative application and nothing else."""
-    known = [obj for obj in objects if kinds.is_known(ref_of(obj)[:2])]
-    if not (all(map(_is_plain_manifest, known)) and _is_complete(known)):
+    known = []
+    for obj in objects:
+        if kinds.is_known(ref_of(obj)[:2]):
+            if not _is_plain_manifest(obj):
+                return settings
+            known.append(obj)
+    if not _is_complete(known):
         return settings
     printer.info("notice: simulating Knative Serving; use --no-knative-serving to disable")
     return enable(settings)
 
 
 def _is_plain_manifest(obj: Raw) -> bool:
-    return ref_of(obj)[:2] in _COMPANIONS and not (overlay.is_live(obj) or controller_of(obj))
+    if ref_of(obj)[:2] not in _COMPANIONS or shapes.find_type_error(obj):
+        return False
+    return not (overlay.is_live(obj) or controller_of(obj))
 
 
 def _is_complete(objects: list[Raw]) -> bool:
-    """Return whether there are workloads, and they create every revision that traffic names."""
+    """Return whether there are workloads, and nothing depends on an object that is elsewhere."""
     templates = [get_spec(obj).get("template") for obj in objects if ref_of(obj)[:2] in _TEMPLATES]
     if not templates or not all(templates):
         return False
-    created = {(template.get("metadata") or {}).get("name") for template in templates}
-    pinned = {
-        target.get("revisionName")
-        for obj in objects
-        if ref_of(obj)[:2] in (resources.KSERVICE.identity, resources.ROUTE.identity)
-        for target in get_spec(obj).get("traffic") or ()
-    }
-    return pinned <= {None, "", *created}
+    present = {(obj["kind"], ref_of(obj).name) for obj in objects}
+    present |= {("Revision", ref_of(template).name) for template in templates}
+    return all(item in present for obj in objects for item in _iter_references(obj))
+
+
+def _iter_references(obj: Raw) -> Iterator[tuple[str, str]]:
+    """Yield the kind and name of each object that a manifest needs."""
+    spec, kind = get_spec(obj), ref_of(obj)[:2]
+    if kind == resources.DOMAIN_MAPPING.identity:
+        target = spec["ref"] if isinstance(spec.get("ref"), dict) else {}
+        yield str(target.get("kind")), str(target.get("name"))
+        yield resources.DOMAIN_CLAIM.kind, ref_of(obj).name
+    elif kind in (resources.KSERVICE.identity, resources.ROUTE.identity):
+        for target in spec.get("traffic") or ():
+            for needed in ("Revision", "Configuration"):
+                if name := target.get(f"{needed.lower()}Name"):
+                    yield needed, str(name)
 
 
 def detect_in_cluster(

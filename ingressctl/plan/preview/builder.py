@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 
-from ingressctl.api.refs import Raw, Ref, controller_of, owner_of, ref_of, uid_of
+from ingressctl.api.refs import Raw, Ref, controller_of, ref_of, uid_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Fault, Finding, Origin
 from ingressctl.core.ports import Provider
@@ -22,7 +22,7 @@ from ingressctl.plan import registry
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
-from ingressctl.plan.preview import attribution, diff, sample_requests
+from ingressctl.plan.preview import attribution, diff, families, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
 from ingressctl.plan.simulate import admission_review, dry_run, engine
@@ -148,6 +148,7 @@ class _PreviewRun:
         self.touched = engine.ChangeSet((*changed, *self.pruned))
         self.after = self._simulate(self.overlay.world, settings, self._select_sources())
         self.steps = {result.ref: result for result in self.after.steps}
+        self.families = families.group(self.after, self.raw, settings)
 
     def _diff_input(self, item: InputObject) -> Change | None:
         """Diff an input object, first defaulting a base object that came from a file."""
@@ -166,16 +167,16 @@ class _PreviewRun:
         Return None, meaning all sources, if a non-source object changed, since any source may read
         it. The same applies after a deletion, which may release a host.
         """
-        if self.pruned or any(
-            (ref.group, ref.kind) not in engine.SOURCES for ref in self.touched.refs
-        ):
+        sources = engine.select_sources(self.settings)
+        if self.pruned or any(ref[:2] not in sources for ref in self.touched.refs):
             return None
         dependents = (
             ref_of(obj)
             for namespace in {ref.namespace for ref in self.touched.refs}
             for kind, source in source_registry.BY_KIND.items()
-            if source.refers_to_sources
+            if source.refers_to_sources or (kind in sources and kind in families.REFERRING_KINDS)
             for obj in self.overlay.world.list(kind, namespace)
+            if source.refers_to_sources or not controller_of(obj)
         )
         return frozenset((*(item.ref for item in self.overlay.inputs), *dependents))
 
@@ -210,28 +211,33 @@ class _PreviewRun:
         """Return the reconciled objects that are inputs or that read a changed input."""
         input_refs = {item.ref for item in self.overlay.inputs}
         return tuple(
-            result.ref
-            for result in self.after.steps
-            if result.ref in input_refs or result.has_read_any(self.touched)
+            owner
+            for owner, steps in self.families.items()
+            if owner in input_refs or any(step.has_read_any(self.touched) for step in steps)
         )
 
     def list_causes(self, owner: Ref) -> tuple[Ref, ...]:
         """Return the changed input objects that an owner read."""
-        result = self.steps[owner]
-        return tuple(ref for ref in sorted(self.touched.refs) if _has_read(result, ref))
+        steps = self.families.get(owner) or (self.steps[owner],)
+        return tuple(
+            ref for ref in sorted(self.touched.refs) if any(_has_read(one, ref) for one in steps)
+        )
+
+    def _list_steps(self, owners: Iterable[Ref]) -> list[engine.ReconcileResult]:
+        return [step for owner in owners for step in self.families.get(owner, ())]
 
     def diff_generated(self, owner: Ref) -> tuple[Change, ...]:
         """Return the changes to the owner's managed objects."""
         obj = self.after.world.get(owner) or self.overlay.base.get(owner)
         if obj is None:
             return ()
-        controller = owner_of(obj)
-        stored = {ref_of(item): item for item in self.overlay.base.owned(controller)}
-        desired = {ref_of(item): item for item in self.after.world.owned(controller)}
-        managed = {ref for ref, item in (stored | desired).items() if self._is_managed(item, owner)}
-        versions = {ref: (stored.get(ref), desired.get(ref)) for ref in managed}
-        for ref in self.steps[owner].written_shared if owner in self.steps else ():
-            versions[ref] = (self.overlay.base.get(ref), self.after.world.get(ref))
+        stored, desired = (
+            self._list_managed(obj, world) for world in (self.overlay.base, self.after.world)
+        )
+        versions = {ref: (stored.get(ref), desired.get(ref)) for ref in stored | desired}
+        for step in self._list_steps((owner,)):
+            for ref in step.written_shared:
+                versions[ref] = (self.overlay.base.get(ref), self.after.world.get(ref))
         found = (
             diff.compare(ref, *versions[ref], everything=self.everything)
             for ref in sorted(versions, key=_get_sort_key)
@@ -241,24 +247,27 @@ class _PreviewRun:
     def collect_desired(self, owners: Iterable[Ref]) -> tuple[Raw, ...]:
         """Return the inputs and the owners' managed objects, sorted by kind and name."""
         found = {item.ref: item.obj for item in self.overlay.inputs}
-        for owner in owners:
-            obj = self.after.world.get(owner)
-            generated = self.after.world.owned(owner_of(obj)) if obj else ()
-            found.update(
-                (ref_of(item), item) for item in generated if self._is_managed(item, owner)
-            )
+        for obj in filter(None, map(self.after.world.get, owners)):
+            found.update(self._list_managed(obj, self.after.world))
         return tuple(found[ref] for ref in sorted(found, key=_get_sort_key))
 
+    def _list_managed(self, owner: Raw, world: World) -> dict[Ref, Raw]:
+        """Return the owner's managed children, and with Serving all its managed descendants."""
+        generated = families.iter_generated(owner, world, self.raw, self.settings)
+        return {ref_of(obj): obj for parent, obj in generated if self._is_managed(obj, parent)}
+
     def _is_managed(self, obj: Raw, owner: Ref) -> bool:
+        if source_registry.is_serving(owner[:2], self.settings):
+            return True
         own_kinds = self.steps[owner].outcome.route_kinds if owner in self.steps else ()
         part = "routes" if is_routing(obj, (*self.kinds, *own_kinds)) else "workloads"
         return part in self.settings.write
 
     def collect_findings(self, owners: Iterable[Ref]) -> tuple[Finding, ...]:
         """Return the owners' reconcile and check findings, without duplicates."""
-        owners = tuple(owners)
-        reported = (item for owner in owners for item in self.steps[owner].findings)
-        concerned = frozenset((*owners, *(item.ref for item in self.overlay.inputs)))
+        steps = self._list_steps(owners)
+        reported = (item for step in steps for item in step.findings)
+        concerned = frozenset(item.ref for item in (*steps, *self.overlay.inputs))
         checked = runner.check_objects(
             concerned, self.after, base=self.as_written, settings=self.settings
         )
@@ -280,7 +289,9 @@ class _PreviewRun:
 
     def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, Fault], ...]:
         """Return the owners' reconcile errors."""
-        return tuple((owner, error) for owner in owners for error in self.steps[owner].errors)
+        return tuple(
+            (step.ref, error) for step in self._list_steps(owners) for error in step.errors
+        )
 
 
 def _has_read(result: engine.ReconcileResult, ref: Ref) -> bool:

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.model import (
     External,
     Filter,
@@ -29,10 +29,11 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.routing import knative_ingresses, proxy_routes
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy import config_dump, snapshot
 from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.sources import registry as source_registry
 
 XDS = "envoy"
 XDS_PORT = 8080
@@ -61,13 +62,14 @@ def render(
     """Render the inputs. An empty `settings.provider` selects the configured provider."""
     if settings.provider == XDS:
         return _render_xds(overlaid, settings, now, providers)
+    overlaid = knative_ingresses.default_to_provider(overlaid, settings, providers)
     overlaid, rejections = dry_run.apply(overlaid, settings)
     only = frozenset(item.ref for item in overlaid.inputs)
     simulation = engine.run(overlaid.world, settings, now=now, providers=providers, only=only)
     objects = {
         ref_of(obj): obj
         for result in simulation.steps
-        for obj in _list_managed_objects(result, settings)
+        for obj in _list_managed_objects(result, simulation.world, settings)
     }
     return RenderResult(
         settings.provider,
@@ -80,12 +82,25 @@ def render(
     )
 
 
-def _list_managed_objects(result: engine.ReconcileResult, settings: Settings) -> Iterator[Raw]:
+def _list_managed_objects(
+    result: engine.ReconcileResult, world: World, settings: Settings
+) -> Iterator[Raw]:
     if "routes" in settings.write:
         yield from result.emission.objects
         yield from (item.body for item in result.outcome.shared.objects)
-    if "workloads" in settings.write:
+    if source_registry.is_serving(result.ref[:2], settings):
+        # A reconciler stops declaring a child, such as a Revision, that never changes.
+        children = world.owned(owner_of(world.get(result.ref) or {}))
+        yield from map(_drop_state, children)
+    elif "workloads" in settings.write:
         yield from (child.body for child in result.outcome.children)
+
+
+def _drop_state(obj: Raw) -> Raw:
+    """Remove what the API server and other reconcilers have added to a simulated object."""
+    kept = ("name", "namespace", "labels", "annotations", "ownerReferences")
+    metadata = {key: value for key, value in obj["metadata"].items() if key in kept}
+    return {**{key: value for key, value in obj.items() if key != "status"}, "metadata": metadata}
 
 
 def _get_sort_key(ref: Ref) -> tuple[str, str, str]:

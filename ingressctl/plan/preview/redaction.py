@@ -9,6 +9,7 @@ import base64
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import equality, last_applied
 
@@ -19,7 +20,9 @@ HIDDEN_METADATA = frozenset(
     ).split()
 )
 LAST_APPLIED = last_applied.ANNOTATION
-HIDDEN_ANNOTATIONS = frozenset((LAST_APPLIED, "deployment.kubernetes.io/revision"))
+HIDDEN_ANNOTATIONS = frozenset(
+    (LAST_APPLIED, "deployment.kubernetes.io/revision", keys.ROUTING_STATE_MODIFIED)
+)
 MASK = "***"
 
 _SERVICE_DEFAULTS: Mapping[str, Any] = {

@@ -7,6 +7,7 @@ KIngress yet, and for predicting how Knative would rewrite one.
 from __future__ import annotations
 
 from collections.abc import Collection, Container, Iterator, Mapping
+from dataclasses import replace
 from datetime import UTC, datetime
 
 from ingressctl.api.knative import ingresses, names
@@ -15,9 +16,11 @@ from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress import routes
 from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.settings import Settings
 from ingressctl.core.table import host_matches
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import engine
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
@@ -80,6 +83,25 @@ def move_to_provider(world: World, name: str, providers: Mapping[str, Provider])
         if name in classes and ingresses.get_class(obj) in classes.values()
     ]
     return world.overlay(moved) if moved else world
+
+
+def default_to_provider(
+    overlaid: Overlay, settings: Settings, providers: Mapping[str, Provider]
+) -> Overlay:
+    """Give simulated Routes the ingress class of --provider, unless they are a cluster's."""
+    adapter = adapters.list_adapters(providers).get(settings.provider)
+    if adapter is None or "serving" not in settings.write or settings.listed:
+        return overlaid
+    metadata = {"namespace": settings.knative_namespace, "name": "config-network"}
+    empty = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
+    config = overlaid.world.get(ref_of(empty)) or empty
+    data = {**(config.get("data") or {}), "ingress-class": adapter.ingress_class}
+    changed = {**config, "data": data}
+    inputs = (
+        replace(item, obj=changed) if item.ref == ref_of(empty) else item
+        for item in overlaid.inputs
+    )
+    return replace(overlaid, base=overlaid.base.overlay((changed,))).with_inputs(inputs)
 
 
 def repoint_aliases(world: World, gateway_host: str) -> World:

@@ -61,16 +61,18 @@ def compute_routes(
     unadmitted = overlaid.world
     overlaid, rejections = dry_run.apply(overlaid, settings)
     settings = replace(settings, fresh=settings.fresh | overlaid.fresh)
-    world = knative_ingresses.move_to_provider(overlaid.world, provider, providers)
+    world, serving_steps = _simulate_serving(overlaid.world, settings, now, providers)
+    world = knative_ingresses.move_to_provider(world, provider, providers)
     world = knative_ingresses.repoint_aliases(world, gateways.get_local(settings).host)
-    simulation = engine.run(world, settings, now=now, providers=providers)
-    errors = [(result.ref, error) for result in simulation.steps for error in result.errors]
+    simulation = engine.run(world, settings, now=now, sources=engine.SOURCES, providers=providers)
+    steps = (*serving_steps, *simulation.steps)
+    errors = [(result.ref, error) for result in steps for error in result.errors]
     reads = Reads(simulation.world, settings, providers=providers)
     emissions = {result.ref: result.emission for result in simulation.steps}
     emissions.update(_emit_knative_routes(reads, providers[provider], errors))
     findings = (
         *inputs.check_objects(unadmitted),
-        *(finding for result in simulation.steps for finding in result.findings),
+        *(finding for result in steps for finding in result.findings),
     )
     routes = {ref: emission.routes for ref, emission in emissions.items() if emission.routes}
     return ServedRoutes(
@@ -80,6 +82,17 @@ def compute_routes(
         tuple(errors),
         rejections,
     )
+
+
+def _simulate_serving(
+    world: World, settings: Settings, now: datetime, providers: Mapping[str, Provider]
+) -> tuple[World, tuple[engine.ReconcileResult, ...]]:
+    """Create the KIngresses and aliases first, so that they can be moved to the provider."""
+    if "serving" not in settings.write:
+        return world, ()
+    simulation = engine.run(world, settings, now=now, providers=providers)
+    steps = tuple(step for step in simulation.steps if step.ref[:2] not in engine.SOURCES)
+    return simulation.world, steps
 
 
 def find_unsupported_features(

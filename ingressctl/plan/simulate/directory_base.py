@@ -7,7 +7,7 @@ would generate them. Objects exported from a cluster (with a UID or status) are 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import datetime
 
@@ -20,6 +20,7 @@ from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import admission_review, engine, revision_history
 from ingressctl.plan.simulate.sync_and_prune import is_routing
+from ingressctl.sources import registry as source_registry
 
 NOT_OWNED_CODE = "IC5101"
 
@@ -77,9 +78,11 @@ def deploy_base(
         for obj in generated
         if "workloads" not in settings.write
         and not is_routing(obj, kinds)
-        and controller_ref(obj) not in canaries
+        and _is_regenerated(controller_ref(obj), canaries, settings)
     )
-    base = base.overlay((*_adopt_routes(simulation, base), *generated))
+    base = base.overlay(
+        (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, settings))
+    )
     if simulation.steps:
         borrowed = (ref for ref in inputs if simulation.start.get(ref) and not base.get(ref))
         overlaid = replace(overlaid, borrowed=frozenset(borrowed))
@@ -89,6 +92,20 @@ def deploy_base(
         else item
         for item in overlaid.inputs
     )
+
+
+def _list_deployed(simulation: engine.Simulation, settings: Settings) -> Iterator[Raw]:
+    """Yield the base's own Serving objects with the status that other objects depend on."""
+    for ref in (step.ref for step in simulation.steps):
+        if source_registry.is_serving(ref[:2], settings) and (obj := simulation.world.get(ref)):
+            yield {**obj, "metadata": {"generation": 1, **obj["metadata"]}}
+
+
+def _is_regenerated(owner: Ref | None, canaries: frozenset[Ref], settings: Settings) -> bool:
+    """Return whether an owner's workloads can be dropped without losing its revision history."""
+    if "serving" not in settings.write:
+        return owner not in canaries
+    return owner is not None and not source_registry.is_serving(owner[:2], settings)
 
 
 def _simulate(
@@ -101,9 +118,12 @@ def _simulate(
     whole: bool,
     is_complete: bool,
 ) -> engine.Simulation:
-    owners = _select_services(base, inputs, whole=whole or is_complete)
+    sources = engine.select_sources(settings)
+    owners = _select_services(base, inputs, sources, whole=whole or is_complete)
     others = [
-        obj for ref, obj in inputs.items() if not (is_complete or _is_source(ref) or base.get(ref))
+        obj
+        for ref, obj in inputs.items()
+        if not (is_complete or ref[:2] in sources or base.get(ref))
     ]
     world, stored = base.overlay(others), []
     for obj in filter(None, map(base.get, owners)):
@@ -136,19 +156,17 @@ def _list_generated(
     ]
 
 
-def _select_services(base: World, written: Mapping[Ref, Raw], *, whole: bool) -> frozenset[Ref]:
+def _select_services(
+    base: World, written: Mapping[Ref, Raw], sources: Collection[Kind], *, whole: bool
+) -> frozenset[Ref]:
     """Return the services to reconcile, excluding those exported from a cluster."""
-    include_all = whole or any(not _is_source(ref) for ref in written)
+    include_all = whole or any(ref[:2] not in sources for ref in written)
     return frozenset(
         ref_of(obj)
-        for kind in engine.SOURCES
+        for kind in sources
         for obj in base.list(kind)
         if not overlay.is_live(obj) and (include_all or ref_of(obj) in written)
     )
-
-
-def _is_source(ref: Ref) -> bool:
-    return (ref.group, ref.kind) in engine.SOURCES
 
 
 def _adopt_routes(simulation: engine.Simulation, base: World) -> Iterable[Raw]:

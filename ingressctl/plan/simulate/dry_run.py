@@ -14,13 +14,16 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
-from ingressctl.plan.simulate import admission_review
+from ingressctl.plan.simulate import admission_review, serving_storage
+from ingressctl.sources import registry
 
 
 def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding, ...]]:
     """Return the overlay as it would be stored, and the findings for rejected objects."""
     rejections: list[Finding] = []
     stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections))
+    if "serving" in settings.write:  # a Configuration names its Revision after its generation
+        stored = tuple(_count_generation(item, overlaid.base, settings) for item in stored)
     return overlaid.with_inputs(stored), tuple(rejections)
 
 
@@ -38,6 +41,14 @@ def _admit_all(
             rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
         else:
             yield item if _is_applied(item) else replace(item, obj=result.stored)
+
+
+def _count_generation(item: InputObject, base: World, settings: Settings) -> InputObject:
+    if not registry.is_serving(item.ref[:2], settings):
+        return item
+    generation = (base.get(item.ref) or item.obj)["metadata"].get("generation") or 1
+    obj = {**item.obj, "metadata": {**item.obj["metadata"], "generation": generation}}
+    return replace(item, obj=serving_storage.store(obj, base, settings))
 
 
 def _is_applied(item: InputObject) -> bool:

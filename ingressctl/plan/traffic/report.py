@@ -53,17 +53,17 @@ def build_report(
     base = preview.overlay.base
     fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
     settings = replace(settings, fresh=fresh)
-    # Knative would rewrite the other KIngresses, which only the model of their Services shows.
-    edited = frozenset(section.ref for section in preview.sections if section.own)
+    reads, is_serving = Reads(base, settings, providers=providers), "serving" in settings.write
+    before = snapshots.simulate_base(preview, reads, now)
+    after = snapshots.restore_unreconciled(preview)
+    after = snapshots.apply_knative_changes(before, after, is_serving=is_serving)
+    followed = snapshots.list_followed(preview, after, is_serving=is_serving)
 
     def read(simulation: Simulation) -> RoutingState:
-        tables = proxy_routes.build_tables(simulation, settings, providers, edited)
+        tables = proxy_routes.build_tables(simulation, settings, providers, followed)
         current = Reads(simulation.world, settings, providers=providers)
-        return snapshots.read_state(current, tables, edited)
+        return snapshots.read_state(current, tables, followed)
 
-    reads = Reads(base, settings, providers=providers)
-    before = snapshots.simulate_base(preview, reads, now)
-    after = snapshots.apply_knative_changes(before, snapshots.restore_unreconciled(preview))
     try:
         previous, state = read(before), read(after)
     except ProviderTemplateError as error:  # the preview of a repair must still work

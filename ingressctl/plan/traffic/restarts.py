@@ -45,7 +45,11 @@ def _iter_desired(
         return {child.ref: child.body for child in outcome.children if child.ref[:2] in _DETAILS}
 
     previous = {step.ref: step for step in before.steps}
-    steps = [step for step in after.steps if previous.get(step.ref, step) is not step]
+    steps = [
+        step
+        for step in after.steps
+        if step.ref[:2] in engine.SOURCES and previous.get(step.ref, step) is not step
+    ]
     if not steps:
         return
     refs = (

@@ -14,7 +14,7 @@ from datetime import datetime
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.describe import route_rows
@@ -57,7 +57,10 @@ def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
     """
     base, after = preview.overlay.base, preview.simulation
     removed = {ref for ref in map(ref_of, base) if after.world.get(ref) is None}
-    changes = engine.ChangeSet((*removed, *(item.ref for item in preview.sections if item.own)))
+    edited = [item.ref for item in preview.sections if item.own]
+    if "serving" in reads.settings.write:  # Serving changes objects that are sources themselves
+        edited += (change.ref for change in preview.iter_changes())
+    changes = engine.ChangeSet((*removed, *edited))
     # Host claims decide routes, which are taken from the base unless only a proxy has them.
     changes.sources &= any(step.emission.routes for step in after.steps)
     shared = {
@@ -125,23 +128,47 @@ def _collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:
     return {child.ref: child.body for step in simulation.steps for child in step.outcome.children}
 
 
-def apply_knative_changes(before: Simulation, after: Simulation) -> Simulation:
-    """Update Knative Services as KServe and Knative would. The simulation leaves that to them."""
+def apply_knative_changes(
+    before: Simulation, after: Simulation, *, is_serving: bool = False
+) -> Simulation:
+    """Update Knative Services as KServe and Knative would. The simulation leaves that to them.
+
+    With `is_serving`, a Service that the simulation has changed is already up to date.
+    """
     if not before.world.holds(KNATIVE_SERVICE):
         return after
     old, new = _collect_workloads(before), _collect_workloads(after)
     updated = []
     for stored in after.world.list(KNATIVE_SERVICE):
         ref, obj = ref_of(stored), stored
+        previous = before.world.get(ref) or obj
+        if is_serving and previous.get("spec") != stored.get("spec"):
+            continue
         if ref in old and ref in new and old[ref] != new[ref]:
             metadata = {**obj["metadata"], "labels": new[ref]["metadata"].get("labels") or {}}
             obj = {**obj, "metadata": metadata, "spec": new[ref]["spec"]}
-        previous = before.world.get(ref) or obj
         if _get_traffic(previous) != _get_traffic(obj):
             obj = {**obj, "status": {**(obj.get("status") or {}), "traffic": []}}
         if obj is not stored:
             updated.append(obj)
     return replace(after, world=after.world.overlay(updated))
+
+
+def list_followed(preview: Preview, after: Simulation, *, is_serving: bool) -> frozenset[Ref]:
+    """Return the KIngresses that show their traffic after the change.
+
+    The others would be rewritten, which only the prediction from their Services shows.
+    """
+    if not is_serving:
+        return frozenset(section.ref for section in preview.sections if section.own)
+    simulated = preview.simulation.world
+    pending = {
+        ref_of(obj)[2:]
+        for obj in after.world.list(KNATIVE_SERVICE)
+        if obj is not simulated.get(ref_of(obj))
+    }
+    ingresses = (*preview.overlay.base.list(KNATIVE_INGRESS), *simulated.list(KNATIVE_INGRESS))
+    return frozenset(ref for ref in map(ref_of, ingresses) if ref[2:] not in pending)
 
 
 def _get_traffic(service: Raw) -> object:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, labels_of, ref_of
-from ingressctl.core.kinds import KNATIVE_INGRESS
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 
@@ -52,7 +52,7 @@ def _format_hosts(hosts: Sequence[str]) -> str:
 
 def explain_no_hosts(served: ServedRoutes) -> Iterator[str]:
     """Yield lines that explain why no host is served."""
-    kinds = (inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_INGRESS)
+    kinds = (inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE, KNATIVE_INGRESS)
     owners = [obj for kind in kinds for obj in served.world.list(kind)]
     if not owners:
         reason = "the files contain no InferenceService or InferenceGraph"

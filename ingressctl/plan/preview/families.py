@@ -1,0 +1,52 @@
+"""Attribute the work of Knative Serving's reconcilers to the object that a user wrote.
+
+A Knative Service generates objects that are reconciled in turn. A preview shows all of them below
+the Service, or below the InferenceService that owns it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator
+
+from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
+from ingressctl.core.serving.resources import DOMAIN_MAPPING, ROUTE
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.sources import registry
+
+REFERRING_KINDS = (ROUTE.identity, DOMAIN_MAPPING.identity)
+"""Serving's kinds that depend on objects which they do not own."""
+
+
+def group(
+    simulation: Simulation, inputs: Container[Ref], settings: Settings
+) -> dict[Ref, list[ReconcileResult]]:
+    """Group the steps by their nearest ancestor that is an input or has no reconciled owner."""
+    if "serving" not in settings.write:
+        return {step.ref: [step] for step in simulation.steps}
+    reconciled = {step.ref for step in simulation.steps}
+    families: dict[Ref, list[ReconcileResult]] = {}
+    for step in simulation.steps:
+        chain = [step.ref]
+        while chain[-1] not in inputs:
+            owner = controller_ref(simulation.world.get(chain[-1]) or {})
+            if owner is None or owner not in reconciled or owner in chain:
+                break
+            chain.append(owner)
+        families.setdefault(chain[-1], []).append(step)
+    return families
+
+
+def iter_generated(
+    root: Raw, world: World, inputs: Container[Ref], settings: Settings
+) -> Iterator[tuple[Ref, Raw]]:
+    """Yield the objects that the root's family generates, each with its direct owner."""
+    pending, seen = [root], {ref_of(root)}
+    while pending:
+        owner = pending.pop()
+        for child in world.owned(owner_of(owner), but=seen):
+            seen.add(ref := ref_of(child))
+            yield ref_of(owner), child
+            if "serving" in settings.write and ref[:2] in registry.BY_KIND and ref not in inputs:
+                pending.append(child)

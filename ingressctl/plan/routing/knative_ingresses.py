@@ -88,20 +88,18 @@ def move_to_provider(world: World, name: str, providers: Mapping[str, Provider])
 def default_to_provider(
     overlaid: Overlay, settings: Settings, providers: Mapping[str, Provider]
 ) -> Overlay:
-    """Give simulated Routes the ingress class of --provider, unless they are a cluster's."""
+    """Give simulated Routes the class of --provider, unless a cluster or the input sets one."""
     adapter = adapters.list_adapters(providers).get(settings.provider)
     if adapter is None or "serving" not in settings.write or settings.listed:
         return overlaid
     metadata = {"namespace": settings.knative_namespace, "name": "config-network"}
     empty = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
-    config = overlaid.world.get(ref_of(empty)) or empty
+    config = overlaid.base.get(ref_of(empty)) or empty
+    if overlay.is_live(config) or any(item.ref == ref_of(config) for item in overlaid.inputs):
+        return overlaid
     data = {**(config.get("data") or {}), "ingress-class": adapter.ingress_class}
-    changed = {**config, "data": data}
-    inputs = (
-        replace(item, obj=changed) if item.ref == ref_of(empty) else item
-        for item in overlaid.inputs
-    )
-    return replace(overlaid, base=overlaid.base.overlay((changed,))).with_inputs(inputs)
+    base = overlaid.base.overlay(({**config, "data": data},))
+    return replace(overlaid, base=base).with_inputs(overlaid.inputs)
 
 
 def repoint_aliases(world: World, gateway_host: str) -> World:

@@ -13,7 +13,6 @@ from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.model import Service
 from ingressctl.core.world import World
-from ingressctl.plan.explain.graph_resolver import strip_revision
 from ingressctl.providers.envoy import activator as activator_config
 from ingressctl.providers.envoy import names, snapshot
 from ingressctl.providers.envoy.service_discovery import Address
@@ -47,9 +46,9 @@ class Command:
         """The part before the equals sign."""
         return f"{self.name}.{self.namespace}" if self.namespace else self.name
 
-    def matches(self, service: Service) -> bool:
-        """Return whether the command serves the Service. A Knative Service covers its revisions."""
-        is_named = self.name in (service.name, strip_revision(service).name)
+    def matches(self, service: Service, parent: str) -> bool:
+        """Return whether the command serves the Service, or its Knative Service `parent`."""
+        is_named = self.name in (service.name, parent)
         return is_named and self.namespace in ("", service.namespace)
 
 
@@ -70,6 +69,7 @@ class CommandBackends:
         self._commands = sorted(commands, key=lambda one: (-len(one.name), not one.namespace))
         self._activator, self._reporter = activator, reporter
         self._backends: dict[Service, _Backend] = {}
+        self._parents: dict[Service, str] = {}
         self._directory: Path | None = None
         self.resources: snapshot.Resources = {}
         """The xDS resources that the backends need. They are only ever added to."""
@@ -81,7 +81,8 @@ class CommandBackends:
 
     def list_unused(self) -> list[str]:
         """Return the targets of the commands that match no Service."""
-        return [one.target for one in self._commands if not any(map(one.matches, self._backends))]
+        used = {one for service in self._backends for one in self._list_commands(service)}
+        return [one.target for one in self._commands if one not in used]
 
     async def serve(self, services: Iterable[Service], world: World, namespace: str) -> None:
         """Serve those of the Services that have a command. Any others scale to zero once idle.
@@ -89,9 +90,11 @@ class CommandBackends:
         `namespace` is Knative's. Raises ConfigError before it changes anything.
         """
         config = scaling_specs.load_config(world, namespace)
+        parents = {service: scaling_specs.find_parent_name(service, world) for service in services}
+        self._parents |= parents
         specs = {
             service: scaling_specs.find_spec(service, world, config)
-            for service in services
+            for service in parents
             if self._find_command(service)
         }
         if specs and self._directory is None:
@@ -111,7 +114,10 @@ class CommandBackends:
             shutil.rmtree(self._directory, ignore_errors=True)
 
     def _find_command(self, service: Service) -> str:
-        return next((one.text for one in self._commands if one.matches(service)), "")
+        return next((one.text for one in self._list_commands(service)), "")
+
+    def _list_commands(self, service: Service) -> list[Command]:
+        return [one for one in self._commands if one.matches(service, self._parents[service])]
 
     async def _start_activator(self) -> None:
         self._directory = envoy.create_socket_directory()

@@ -6,15 +6,17 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
-from ingressctl.api.knative import autoscaler_config, autoscaling
+from ingressctl.api.knative import autoscaler_config, autoscaling, keys
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Ref, annotations_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
+from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.world import World
 from ingressctl.plan.explain.graph_resolver import strip_revision
 
@@ -55,20 +57,36 @@ def find_spec(service: Service, world: World, config: AutoscalerConfig) -> Scali
     return replace(result, max_scale=result.max_scale or max(DEFAULT_MAX_REPLICAS, *requested))
 
 
+def find_parent_name(service: Service, world: World) -> str:
+    """Return the name of the Knative Service or Configuration that a revision belongs to."""
+    revision = world.get(Ref(*REVISION.identity, service.namespace, service.name)) or {}
+    if name := labels_of(revision).get(keys.CONFIGURATION):
+        return name
+    for obj in world.list(KNATIVE_SERVICE, service.namespace):
+        spec = get_spec(obj)
+        pinned = (target.get("revisionName") for target in spec.get("traffic") or ())
+        if service.name in (ref_of(spec.get("template") or {}).name, *pinned):
+            return ref_of(obj).name
+    return strip_revision(service).name
+
+
 def _find_workloads(service: Service, world: World) -> Iterator[_Workload]:
-    """Yield the Service's Knative Service, then its InferenceService component."""
-    for name in (service.name, strip_revision(service).name):
+    """Yield the Service's Revision or Knative Service, then its InferenceService component."""
+    if revision := world.get(Ref(*REVISION.identity, service.namespace, service.name)):
+        yield _read_template(revision)
+    for name in (service.name, find_parent_name(service, world)):
         if obj := world.get(Ref(*KNATIVE_SERVICE, service.namespace, name)):
-            template = (obj.get("spec") or {}).get("template") or {}
-            limits = template.get("spec") or {}
-            yield _Workload(
-                annotations_of(template),
-                limits.get("containerConcurrency"),
-                limits.get("timeoutSeconds"),
-            )
+            yield _read_template(get_spec(obj).get("template") or {})
     for obj in world.list(inferenceservices.KIND, service.namespace):
         if service.name.startswith(f"{obj['metadata']['name']}-"):
             yield from _find_component(service.name, inferenceservices.InferenceService(obj))
+
+
+def _read_template(template: Raw) -> _Workload:
+    limits = get_spec(template)
+    return _Workload(
+        annotations_of(template), limits.get("containerConcurrency"), limits.get("timeoutSeconds")
+    )
 
 
 def _find_component(name: str, owner: inferenceservices.InferenceService) -> Iterator[_Workload]:

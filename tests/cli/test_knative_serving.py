@@ -1,0 +1,257 @@
+"""The read-only commands on Knative Serving's resources, from files and from a cluster."""
+
+from __future__ import annotations
+
+import copy
+import json
+from datetime import UTC, datetime
+from functools import cache
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import World
+from ingressctl.plan.simulate import admission_review, engine
+from tests.cli.cli_runner import run
+
+EXAMPLE = Path(__file__).parents[2] / "examples/knative-service.yaml"
+HELLO = EXAMPLE.read_text()
+UPDATED = HELLO.replace("helloworld-go:latest", "helloworld-go:v2")
+SPLIT = (
+    UPDATED.replace("percent: 100", "percent: 10")
+    + "  - {revisionName: hello-00001, percent: 90}\n"
+)
+URL = "http://hello.demo.example.com/"
+MODEL = """\
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  namespace: demo
+  annotations: {serving.kserve.io/deploymentMode: Knative}
+spec:
+  predictor:
+    containers: [{name: kserve-container, image: "iris:1"}]
+"""
+MAPPING = """\
+---
+apiVersion: serving.knative.dev/v1beta1
+kind: DomainMapping
+metadata: {name: hello.org, namespace: demo}
+spec:
+  ref: {apiVersion: serving.knative.dev/v1, kind: Service, name: hello}
+"""
+CLAIM = """\
+---
+apiVersion: networking.internal.knative.dev/v1alpha1
+kind: ClusterDomainClaim
+metadata: {name: hello.org}
+spec: {namespace: demo}
+"""
+STANDALONE = """\
+apiVersion: serving.knative.dev/v1
+kind: Configuration
+metadata: {name: web, namespace: demo}
+spec: {template: {spec: {containers: [{image: "web:1"}]}}}
+---
+apiVersion: serving.knative.dev/v1
+kind: Route
+metadata: {name: hello, namespace: demo}
+spec: {traffic: [{configurationName: web, percent: 100}]}
+"""
+CONTROLLER = yaml.safe_load("""\
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ingressctl
+  namespace: kserve
+  labels: {app.kubernetes.io/name: ingressctl, app.kubernetes.io/component: controller}
+spec: {template: {spec: {containers: [{name: controller, args: [run, --knative-serving]}]}}}
+""")
+
+
+@pytest.fixture
+def files(tmp_path):
+    def write(text, base=None):
+        (tmp_path / "input.yaml").write_text(text)
+        if base is None:
+            return ("-f", tmp_path / "input.yaml")
+        (tmp_path / "base").mkdir(exist_ok=True)
+        (tmp_path / "base/old.yaml").write_text(base)
+        return ("-f", tmp_path / "input.yaml", "--against", tmp_path / "base")
+
+    return write
+
+
+@cache
+def deploy():
+    """Return the objects of a cluster that runs the example."""
+    settings = Settings(assume="ready", write=frozenset(("routes", "serving")))
+    service = admission_review.review(
+        yaml.safe_load(HELLO), old=None, world=World({}), settings=settings
+    ).stored
+    world = World.of([{**service, "metadata": {**service["metadata"], "generation": 1}}])
+    for _ in range(2):  # the second run copies the UIDs into labels
+        simulated = engine.run(world, settings, now=datetime.now(UTC)).world
+        world = World.of(map(with_uids, json.loads(json.dumps(list(simulated)))))
+    return list(world)
+
+
+def with_uids(obj):
+    obj["metadata"]["uid"] = f"{obj['kind']}-{obj['metadata']['name']}"
+    for owner in obj["metadata"].get("ownerReferences", ()):
+        owner["uid"] = f"{owner['kind']}-{owner['name']}"
+    return obj
+
+
+@pytest.fixture
+def cluster(api, tmp_path):
+    api.objects = copy.deepcopy(deploy())
+    api.groups = tuple({obj["apiVersion"].rpartition("/")[0] for obj in api.objects} - {""})
+    return ("--kubeconfig", api.kubeconfig(tmp_path / "kubeconfig", namespace="demo"))
+
+
+def find(api, kind):
+    return next(obj for obj in api.objects if obj["kind"] == kind)
+
+
+def set_ready(obj, status, reason="", message=""):
+    condition = {"type": "Ready", "status": status, "reason": reason, "message": message}
+    obj["status"]["conditions"] = [condition]
+
+
+def list_changes(*args):
+    result = run("preview", *args, "-o", "summary")
+    assert result.code in (0, 1), result.err
+    return {" ".join(line.split()[1:4]) for line in result.out.splitlines()[:-1]}
+
+
+def test_plain_service_needs_no_flags():
+    assert {
+        "created Revision demo/hello-00001",
+        "created Deployment demo/hello-00001-deployment",
+        "created VirtualService demo/hello-ingress",
+    } < list_changes("-f", EXAMPLE)
+    assert "hello-00001.demo.svc.cluster.local:80  (through the activator)" in (
+        run("explain", URL, "-f", EXAMPLE).out
+    )
+    assert run("describe", "ksvc/hello", "-f", EXAMPLE).out.startswith(
+        "KService demo/hello is ready"
+    )
+    assert run("wait", "rev/hello-00001", "-f", EXAMPLE).code == 0
+    assert run("wait", "ksvc/hello", "--for", "rollout", "-f", EXAMPLE).code == 0
+    assert run("check", "-f", EXAMPLE, "--fail-on", "warning").code == 0
+    assert list_changes("-f", EXAMPLE, "--no-knative-serving") == {"created KService demo/hello"}
+
+
+@pytest.mark.parametrize(
+    ("provider", "kind"), [("istio", "VirtualService"), ("contour", "HTTPProxy")]
+)
+def test_render_follows_the_provider_and_omits_the_status(provider, kind):
+    items = json.loads(run("render", "-f", EXAMPLE, "--provider", provider, "-o", "json").out)[
+        "items"
+    ]
+    assert {"Revision", "Deployment", kind} < {obj["kind"] for obj in items}
+    assert not any("status" in obj for obj in items)
+
+
+def test_revisions_that_are_not_in_the_files_are_predicted(files):
+    result = run("explain", URL, *files(SPLIT + MAPPING))
+    assert "90 %  hello-00001.demo" in result.out
+    assert "10 %  hello-00002.demo" in result.out
+    assert "simulating" not in result.err
+
+
+@pytest.mark.parametrize("provider", ["istio", "envoy"])
+def test_traffic_report_of_a_new_revision(files, provider):
+    result = run("preview", *files(SPLIT, HELLO), "--knative-serving", "--provider", provider)
+    assert "+ created Deployment demo/hello-00002-deployment" in result.out
+    assert "changed Deployment" not in result.out
+    assert "hello-00002" in result.out.partition("traffic (")[2]
+
+
+@pytest.mark.parametrize("text", [HELLO + MAPPING + CLAIM, STANDALONE, MODEL])
+def test_unchanged_files_change_nothing(files, text):
+    assert list_changes(*files(text, text), "--knative-serving") == set()
+
+
+def test_configuration_moves_the_traffic_of_a_route_that_is_not_an_input(files):
+    changes = list_changes(*files(STANDALONE.partition("---")[0].replace(":1", ":2"), STANDALONE))
+    assert {"created Revision demo/web-00002", "changed KIngress demo/hello"} < changes
+
+
+@pytest.mark.parametrize("provider", ["istio", "envoy"])
+def test_domain_mapping_leads_to_the_revision(files, provider):
+    flags = (*files(HELLO + MAPPING + CLAIM), "--provider", provider)
+    assert "100 %  hello-00001.demo" in run("explain", "http://hello.org/", *flags).out
+
+
+def test_inference_service_shows_revisions_only_with_the_flag(files):
+    flags = files(MODEL.replace("iris:1", "iris:2"), MODEL)
+    assert list_changes(*flags) == {"changed InferenceService demo/iris"}
+    assert "created Revision demo/iris-predictor-00002" in list_changes(*flags, "--knative-serving")
+    described = run("describe", "isvc/iris", *files(MODEL), "--knative-serving").out
+    assert described.startswith("InferenceService demo/iris is ready")
+    assert "iris-predictor-00001 (through the activator): the initial scale" in described
+
+
+def test_configuration_change_restarts_pods(files):
+    flags = ("--against", files(HELLO, HELLO)[-1], "--knative-serving")
+    result = run("preview", *flags, "--set", "config-deployment.data.queue-sidecar-image=queue:2")
+    assert "pods restart: Revision demo/hello-00001: pod template changes" in result.out
+
+
+def test_installed_controller_turns_the_simulation_on(api, cluster, files):
+    assert list_changes(*files(UPDATED), *cluster) == {"changed KService demo/hello"}
+    assert not any("/revisions" in path or "/pods" in path for _, path, _ in api.seen)
+    api.objects.append(CONTROLLER)
+    assert list_changes(*files(HELLO), *cluster) == set()
+    result = run("preview", *files(UPDATED), *cluster)
+    assert "+ created Revision demo/hello-00002" in result.out
+    assert "hello-00001.demo:80 -> hello-00002.demo:80" in result.out
+    dry_run = run("canary", "hello", "set", "hello-00001=100", "--dry-run", *cluster)
+    assert "~ changed Route demo/hello" in dry_run.out
+
+
+def test_missing_permissions_are_no_error(api, cluster, files):
+    api.objects.append(CONTROLLER)
+    api.status = dict.fromkeys(("podautoscalers", "metrics", "endpoints"), 403)
+    described = run("describe", "ksvc/hello", *cluster)
+    assert (described.code, "permission" in described.err) == (0, False)
+    previewed = run("preview", *files(HELLO), *cluster)
+    assert (previewed.code, "warning:" in previewed.err) == (0, False)
+    assert "not simulating Knative Serving" in previewed.err
+    assert "no permission to list podautoscalers" in run("get", "kpa", *cluster).err
+
+
+def test_get_lists_revisions_of_all_namespaces(api, cluster):
+    find(api, "Revision")["metadata"]["namespace"] = "other"
+    assert run("get", "rev", "-A", "-o", "name", *cluster).out.endswith("/hello-00001\n")
+
+
+def test_describe_says_why_a_revision_has_its_size(api, cluster):
+    autoscaler = find(api, "PodAutoscaler")
+    set_ready(autoscaler, "False", "NoTraffic")
+    reason = {"ingressctl.dev/scale-reason": "no load for 60s"}
+    autoscaler["status"].update(desiredScale=0, actualScale=0, annotations=reason)
+    described = run("describe", "ksvc/hello", *cluster).out
+    assert "0     0   hello-00001 (through the activator): no load for 60s" in described
+    assert "!!" not in described
+    find(api, "ServerlessService")["spec"]["mode"] = "Serve"
+    assert "(directly to the pods)" in run("explain", URL, *cluster).out
+
+
+def test_an_earlier_failed_revision_is_not_the_cause(api, cluster):
+    starting = find(api, "Revision")
+    failed = copy.deepcopy(starting)
+    failed["metadata"].update(name="hello-00000", uid="earlier")
+    set_ready(failed, "False", "ProgressDeadlineExceeded")
+    for obj in (find(api, "Service"), find(api, "Configuration"), starting):
+        set_ready(obj, "Unknown", "Deploying")
+    api.objects.append(failed)
+    result = run("wait", "ksvc/hello", "--timeout", "0", *cluster)
+    assert result.code == 3
+    assert "is not ready after" in result.err
+    assert "hello-00001" in result.err

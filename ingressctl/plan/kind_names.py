@@ -32,6 +32,8 @@ DESCENDANT_RESOURCES: tuple[Resource, ...] = (
 )
 DETAIL_KINDS = frozenset((serving.POD_AUTOSCALER.identity, serving.METRIC.identity))
 """Descendants that only add detail to a description, so users need no permission for them."""
+REFERRING_KINDS = (serving.ROUTE.identity, serving.DOMAIN_MAPPING.identity)
+"""Serving's kinds that depend on objects which they do not own."""
 SERVING_RESOURCES: tuple[Resource, ...] = (
     *_SERVING_CHILDREN,
     serving.CERTIFICATE,

@@ -50,6 +50,12 @@ kind: ClusterDomainClaim
 metadata: {name: hello.org}
 spec: {namespace: demo}
 """
+SIDECAR = """\
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: config-deployment, namespace: knative-serving}
+data: {queue-sidecar-image: "queue:1"}
+"""
 STANDALONE = """\
 apiVersion: serving.knative.dev/v1
 kind: Configuration
@@ -198,8 +204,7 @@ def test_inference_service_shows_revisions_only_with_the_flag(files):
 
 
 def test_configuration_change_restarts_pods(files):
-    flags = ("--against", files(HELLO, HELLO)[-1], "--knative-serving")
-    result = run("preview", *flags, "--set", "config-deployment.data.queue-sidecar-image=queue:2")
+    result = run("preview", *files(SIDECAR.replace(":1", ":2"), f"{HELLO}---\n{SIDECAR}"))
     assert "pods restart: Revision demo/hello-00001: pod template changes" in result.out
 
 
@@ -207,12 +212,16 @@ def test_installed_controller_turns_the_simulation_on(api, cluster, files):
     assert list_changes(*files(UPDATED), *cluster) == {"changed KService demo/hello"}
     assert not any("/revisions" in path or "/pods" in path for _, path, _ in api.seen)
     api.objects.append(CONTROLLER)
-    assert list_changes(*files(HELLO), *cluster) == set()
+    assert run("preview", *files(HELLO), *cluster).out.startswith("0 to create, 0 to change")
     result = run("preview", *files(UPDATED), *cluster)
     assert "+ created Revision demo/hello-00002" in result.out
     assert "hello-00001.demo:80 -> hello-00002.demo:80" in result.out
     dry_run = run("canary", "hello", "set", "hello-00001=100", "--dry-run", *cluster)
     assert "~ changed Route demo/hello" in dry_run.out
+    assert (
+        "created Revision"
+        not in run("preview", *files(HELLO.replace("current", "new")), *cluster).out
+    )
 
 
 def test_missing_permissions_are_no_error(api, cluster, files):

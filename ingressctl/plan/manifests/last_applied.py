@@ -6,10 +6,11 @@ from typing import Any
 
 import orjson
 
-from ingressctl.api.refs import Raw, annotations_of, uid_of
+from ingressctl.api.refs import Raw, annotations_of, ref_of, uid_of
 
 ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 _METADATA = ("labels", "annotations")
+_REVISION_SPEC = ("spec", "template", "spec")
 
 
 def keep_unmanaged_fields(live: Raw, manifest: Raw) -> Raw:
@@ -18,7 +19,11 @@ def keep_unmanaged_fields(live: Raw, manifest: Raw) -> Raw:
     A manifest that was exported from the cluster is complete, and is returned as it is.
     """
     is_exported = uid_of(manifest) or ANNOTATION in annotations_of(manifest)
-    applied = None if is_exported or not uid_of(live) else _read_applied(live)
+    if is_exported or not uid_of(live):
+        return manifest
+    applied = _read_applied(live)
+    manifest_spec = manifest.get("spec")
+    manifest = _keep_revision_defaults(live, manifest, applied)
     if applied is None:
         return manifest
     metadata = dict(manifest["metadata"])
@@ -28,10 +33,23 @@ def keep_unmanaged_fields(live: Raw, manifest: Raw) -> Raw:
         if kept := {key: value for key, value in current.items() if key not in managed}:
             metadata[field] = {**kept, **(metadata.get(field) or {})}
     result = {**manifest, "metadata": metadata}
-    spec = manifest.get("spec")
-    if "spec" in live and spec == applied.get("spec") and _is_subset(spec, live["spec"]):
+    is_reapplied = manifest_spec == applied.get("spec")
+    if "spec" in live and is_reapplied and _is_subset(manifest_spec, live["spec"]):
         result["spec"] = live["spec"]
     return result
+
+
+def _keep_revision_defaults(live: Raw, manifest: Raw, applied: Raw | None) -> Raw:
+    """Keep what Knative's webhook added to a template. Losing it would predict a new revision."""
+    written, stored = (_get_mapping(obj, *_REVISION_SPEC) for obj in (manifest, live))
+    if ref_of(live).group != "serving.knative.dev" or not written:
+        return manifest
+    managed = _get_mapping(applied, *_REVISION_SPEC)
+    # Without a record of the last apply, only the default that is set on creation is certain.
+    keys = stored.keys() - managed.keys() if managed else stored.keys() & {"enableServiceLinks"}
+    kept = {key: value for key, value in stored.items() if key in keys}
+    template = {**manifest["spec"]["template"], "spec": {**kept, **written}}
+    return {**manifest, "spec": {**manifest["spec"], "template": template}}
 
 
 def _read_applied(live: Raw) -> Raw | None:

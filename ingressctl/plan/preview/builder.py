@@ -21,6 +21,7 @@ from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import tag_routes
+from ingressctl.plan.kind_names import REFERRING_KINDS
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.preview import attribution, diff, families, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
@@ -174,7 +175,7 @@ class _PreviewRun:
             ref_of(obj)
             for namespace in {ref.namespace for ref in self.touched.refs}
             for kind, source in source_registry.BY_KIND.items()
-            if source.refers_to_sources or (kind in sources and kind in families.REFERRING_KINDS)
+            if source.refers_to_sources or (kind in sources and kind in REFERRING_KINDS)
             for obj in self.overlay.world.list(kind, namespace)
             if source.refers_to_sources or not controller_of(obj)
         )

@@ -9,14 +9,10 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
-from ingressctl.core.serving.resources import DOMAIN_MAPPING, ROUTE
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
 from ingressctl.sources import registry
-
-REFERRING_KINDS = (ROUTE.identity, DOMAIN_MAPPING.identity)
-"""Serving's kinds that depend on objects which they do not own."""
 
 
 def group(

@@ -16,6 +16,7 @@ from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import registry
+from ingressctl.plan.kind_names import REFERRING_KINDS
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import admission_review, engine, revision_history
@@ -97,7 +98,8 @@ def deploy_base(
 def _list_deployed(simulation: engine.Simulation, settings: Settings) -> Iterator[Raw]:
     """Yield the base's own Serving objects with the status that other objects depend on."""
     for ref in (step.ref for step in simulation.steps):
-        if source_registry.is_serving(ref[:2], settings) and (obj := simulation.world.get(ref)):
+        obj = simulation.world.get(ref) if simulation.start.get(ref) else None
+        if obj and source_registry.is_serving(ref[:2], settings):
             yield {**obj, "metadata": {"generation": 1, **obj["metadata"]}}
 
 
@@ -160,7 +162,8 @@ def _select_services(
     base: World, written: Mapping[Ref, Raw], sources: Collection[Kind], *, whole: bool
 ) -> frozenset[Ref]:
     """Return the services to reconcile, excluding those exported from a cluster."""
-    include_all = whole or any(ref[:2] not in sources for ref in written)
+    has_references = any(kind in sources and base.holds(kind) for kind in REFERRING_KINDS)
+    include_all = whole or has_references or any(ref[:2] not in sources for ref in written)
     return frozenset(
         ref_of(obj)
         for kind in sources

@@ -16,6 +16,7 @@ from ingressctl.api.refs import (
     Ref,
     annotations_of,
     controller_ref,
+    is_terminating,
     labels_of,
     ref_of,
     version_of,
@@ -109,7 +110,7 @@ def _may_use(state: Reconciliation, name: str) -> bool:
     if _get_owner_name(state.obj, KSERVICE.kind) == name:
         return True  # the Service keeps its own name on its Configuration
     route = state.get(ROUTE, name)
-    if route is None or route["metadata"].get("deletionTimestamp"):
+    if route is None or is_terminating(route):
         return _is_requested_by_service(state, name)
     return (
         get_readiness(route) == "Unknown"

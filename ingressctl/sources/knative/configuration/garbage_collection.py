@@ -9,7 +9,7 @@ from datetime import datetime
 from ingressctl.api.knative import gc_config, keys
 from ingressctl.api.knative.gc_config import GcConfig
 from ingressctl.api.knative.serving_config import ConfigKeyError
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.core.outcome import Event
 from ingressctl.core.serving.resources import KSERVICE, ROUTE
 from ingressctl.sources.knative import labeler
@@ -54,7 +54,7 @@ def _is_collectable(state: Reconciliation, revision: Raw) -> bool:
         labeler.get_routing_state(revision) == labeler.RESERVE
         and ref_of(revision).name not in latest
         and annotations_of(revision).get(keys.NO_GC, "").lower() != "true"
-        and not revision["metadata"].get("deletionTimestamp")
+        and not is_terminating(revision)
     )
 
 

@@ -7,16 +7,16 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, ref_of
 from ingressctl.core import conditions
-from ingressctl.core.outcome import Event, Fault, Outcome
+from ingressctl.core.outcome import Event, Outcome
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.condition_set import READY
 from ingressctl.sources.knative.configuration import garbage_collection, revisions
+from ingressctl.sources.knative.configuration.templates import TemplateError
 from ingressctl.sources.knative.reconciliation import Reconciliation, get_readiness
 
 LATEST_CREATED, LATEST_READY = "latestCreatedRevisionName", "latestReadyRevisionName"
@@ -26,15 +26,15 @@ _FAILED = "RevisionFailed"
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return the Revision to create, the Revisions to delete and the status."""
-    if obj["metadata"].get("deletionTimestamp"):
+    if is_terminating(obj):
         return Outcome(objects=())
     state = Reconciliation(obj, (), reads, now)
     owned = [child for child in reads.owned(state.owner) if ref_of(child)[:2] == REVISION.identity]
     try:
         current = _sync_revision(state, revisions.choose_name(state, owned))
-    except ConfigError as error:
+    except TemplateError as error:
         _mark_creation_failed(state, str(error))
-        state.faults.append(Fault(str(error), "config"))
+        state.faults.append(error.fault)
         current = None
     if current is not None:
         _report_latest_created(state, current)

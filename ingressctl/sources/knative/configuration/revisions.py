@@ -33,7 +33,7 @@ def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:
 
 
 def is_reusable(state: Reconciliation, configuration: Raw, revision: Raw) -> bool:
-    """Return whether one of a Configuration's Revisions matches it. Raises ConfigError."""
+    """Return whether one of a Configuration's Revisions matches it. Raises TemplateError."""
     if labeler.get_configuration_generation(revision) == get_generation(configuration):
         return True
     spec = templates.get_template(configuration).get("spec")
@@ -41,7 +41,7 @@ def is_reusable(state: Reconciliation, configuration: Raw, revision: Raw) -> boo
 
 
 def create(state: Reconciliation, name: str) -> Raw:
-    """Declare and return a new Revision. Raises ConfigError."""
+    """Declare and return a new Revision. Raises TemplateError."""
     template = templates.apply_defaults(state, templates.get_template(state.obj))
     return state.add_child(
         REVISION,

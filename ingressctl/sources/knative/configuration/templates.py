@@ -4,10 +4,20 @@ from __future__ import annotations
 
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting, normalization
-from ingressctl.api.knative.serving_config import ConfigKeyError, Features
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.knative.admission.fields import WrongTypeError
+from ingressctl.api.knative.serving_config import ConfigKeyError, Defaults, Features
 from ingressctl.api.refs import Raw
+from ingressctl.core.outcome import Fault
+from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map
+
+
+class TemplateError(Exception):
+    """The template cannot be defaulted. `reason` is for the condition that reports it."""
+
+    def __init__(self, reason: str, fault: Fault) -> None:
+        super().__init__(fault.message)
+        self.reason, self.fault = reason, fault
 
 
 def get_template(obj: Raw) -> Raw:
@@ -21,23 +31,32 @@ def get_revision_name(obj: Raw) -> str:
 
 
 def apply_defaults(state: Reconciliation, template: Raw) -> Raw:
-    """Return the template as admission would store it. Raises ConfigError."""
-    try:
-        defaults = serving_config.parse_defaults(
-            read_config_map(serving_config.DEFAULTS, state.reads)
-        )
-    except ConfigKeyError as error:
-        namespace = state.reads.settings.knative_namespace
-        raise ConfigError(f"ConfigMap {namespace}/{serving_config.DEFAULTS}: {error}") from None
+    """Return the template as admission would store it. Raises TemplateError."""
+    defaults = _load_defaults(state.reads)
     features = Features(read_config_map(serving_config.FEATURES, state.reads))
-    parent = {"kind": "Configuration", "metadata": state.obj["metadata"]}
-    obj = {**parent, "spec": {"template": template}}
-    return get_template(defaulting.default(obj, old=None, defaults=defaults, features=features))
+    obj = {
+        "kind": "Configuration",
+        "metadata": state.obj["metadata"],
+        "spec": {"template": template},
+    }
+    try:
+        return get_template(defaulting.default(obj, old=None, defaults=defaults, features=features))
+    except WrongTypeError as error:
+        fault = Fault(str(error), "admission", error.refusal.path)
+        raise TemplateError("InvalidSpec", fault) from None
 
 
 def is_equivalent(state: Reconciliation, first: Raw, second: Raw) -> bool:
-    """Return whether two templates describe the same revision. Raises ConfigError."""
+    """Return whether two templates describe the same revision. Raises TemplateError."""
     if first == second:
         return True
     one, other = (normalization.normalize(apply_defaults(state, item)) for item in (first, second))
     return one == other
+
+
+def _load_defaults(reads: Reads) -> Defaults:
+    try:
+        return serving_config.parse_defaults(read_config_map(serving_config.DEFAULTS, reads))
+    except ConfigKeyError as error:
+        message = f"ConfigMap {reads.settings.knative_namespace}/{serving_config.DEFAULTS}: {error}"
+        raise TemplateError("InvalidConfigMap", Fault(message, "config")) from None

@@ -17,7 +17,7 @@ from ingressctl.sources.knative.reconciliation import Reconciliation, is_observe
 
 
 def sync_configuration(state: Reconciliation) -> Raw | None:
-    """Return the Configuration once its status is current. Raises NotOwnedError or ConfigError."""
+    """Return the Configuration if its status is current. Raises NotOwnedError or TemplateError."""
     stored = state.get_child(CONFIGURATION, state.name)
     template = templates.get_template(state.obj)
     if stored and templates.is_equivalent(state, template, templates.get_template(stored)):

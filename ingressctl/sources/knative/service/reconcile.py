@@ -7,14 +7,14 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, owner_of
-from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
+from ingressctl.core.outcome import Outcome
 from ingressctl.core.serving.resources import CONFIGURATION, REVISION
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative.configuration import revisions, templates
 from ingressctl.sources.knative.configuration.reconcile import LATEST_CREATED, LATEST_READY
+from ingressctl.sources.knative.configuration.templates import TemplateError
 from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.service import children
 
@@ -25,7 +25,7 @@ _DEPENDENTS = (CONFIGURATIONS_READY, ROUTES_READY)
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return the Configuration, the Route and the status of a Service."""
-    if obj["metadata"].get("deletionTimestamp"):
+    if is_terminating(obj):
         return Outcome(objects=())
     state = Reconciliation(obj, _DEPENDENTS, reads, now)
     try:
@@ -43,9 +43,9 @@ def _reconcile_configuration(state: Reconciliation) -> bool:
     try:
         configuration = children.sync_configuration(state)
         is_name_taken = configuration is not None and _is_name_taken(state, configuration, name)
-    except ConfigError as error:
-        state.conditions.set(CONFIGURATIONS_READY, "False", "InvalidConfigMap", str(error))
-        state.faults.append(Fault(str(error), "config"))
+    except TemplateError as error:
+        state.conditions.set(CONFIGURATIONS_READY, "False", error.reason, str(error))
+        state.faults.append(error.fault)
         return not name
     if configuration is None:
         _mark_out_of_date(state, CONFIGURATIONS_READY, "Configuration")

@@ -141,3 +141,12 @@ def test_a_rejected_revision_is_not_reported_as_created(cluster):
     status = outcome.report_rejection(outcome.children[0].ref, "exceeded quota")
     assert status["latestCreatedRevisionName"] == "model-00001"
     assert "exceeded quota" in status["conditions"][0]["message"]
+
+
+@pytest.mark.parametrize("resource", [KSERVICE, CONFIGURATION], ids=lambda item: item.kind)
+def test_a_malformed_template_is_reported_with_its_field(resource):
+    cluster = Cluster()
+    cluster.put(resource, template=template(timeoutSeconds="long"))
+    (fault,) = cluster.reconcile(resource).faults
+    assert fault.path == "spec.template.spec.timeoutSeconds"
+    assert cluster.get_condition(resource)[0] == "False"

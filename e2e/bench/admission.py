@@ -1,14 +1,15 @@
 """``python -m e2e.bench.admission [N]``: benchmark the webhooks with N services stored.
 
-Prints one JSON object. The same dry-run requests go through the API server with and without the
-webhooks, alternately, so that both see the same load. A dry run passes all of admission but skips
-the write to etcd, whose variance would hide the difference. No runtime is installed, so the stored
-services get a status but no workloads.
+Prints one JSON object. The same dry-run requests go through ingressctl's webhooks, through empty
+ones and through none, in turn, so that all see the same load. A dry run passes all of admission but
+skips the write to etcd, whose variance would hide the difference. No runtime is installed, so the
+stored services get a status but no workloads.
 """
 
 from __future__ import annotations
 
 import asyncio
+import copy
 import json
 import os
 import signal
@@ -26,7 +27,7 @@ from e2e.bed import bed as beds
 from e2e.bed import prerequisites
 from e2e.bed.bed import Bed
 from e2e.bench import __main__ as bench
-from e2e.bench import cluster, processes
+from e2e.bench import cluster, empty_webhook, processes
 from e2e.controllers import Controller
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
@@ -34,8 +35,9 @@ from ingressctl.plan.kinds import BY_IDENTITY
 
 ROUNDS = 1000
 WARM_UP_ROUNDS = 50
-BYPASS = "bench.ingressctl.dev/bypass"
-"""The label with which a request skips the webhooks."""
+LABEL = "bench.ingressctl.dev/webhooks"
+VARIANTS = ("ingressctl", "empty", "none")
+"""The values of the label, which selects the webhooks that a request passes."""
 DRY_RUN = {"dryRun": "All"}
 
 Send = Callable[[RestClient, int], Awaitable[object]]
@@ -58,11 +60,10 @@ def main() -> None:
 
 
 def build_service(number: int) -> dict[str, object]:
-    """Return a service with a framework key, which defaulting rewrites. Odd ones bypass it."""
+    """Return a service with a framework key, which defaulting rewrites."""
     obj = cluster.build_service(number)
     obj["spec"] = {"predictor": {"sklearn": {"storageUri": "s3://models/iris"}}}
-    if number % 2:
-        obj["metadata"]["labels"][BYPASS] = "true"
+    obj["metadata"]["labels"][LABEL] = VARIANTS[number % len(VARIANTS)]
     return obj
 
 
@@ -77,13 +78,15 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
         await bench.wait_until_idle(controller)
 
         async def create(client: RestClient, number: int) -> object:
-            obj = build_service(size * 2 + number)
+            obj = build_service(size * len(VARIANTS) + number)
             resource = BY_IDENTITY[cluster.INFERENCE_SERVICE]
             path = cluster.get_list_path(resource, ref_of(obj).namespace)
             return await client.send("POST", path, DRY_RUN, obj)
 
         async def update(client: RestClient, number: int) -> object:
-            path = cluster.get_object_path(ref_of(build_service(number % size)))
+            path = cluster.get_object_path(
+                ref_of(build_service(number % (size - size % len(VARIANTS))))
+            )
             patch = {"spec": {"predictor": {"minReplicas": 2}}}
             return await client.send("PATCH", path, DRY_RUN, patch, MERGE_PATCH)
 
@@ -101,30 +104,36 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
 
 
 def start_webhooks(bed: Bed) -> Controller:
-    """Register the chart's webhooks for objects without the bypass label, and serve them."""
+    """Register the chart's webhooks and an empty copy of them, and serve both."""
     port = webhooks.register(bed, webhooks.VALUES)
     configurations = webhooks.render_configurations(webhooks.VALUES, port)
-    for obj in configurations:
-        selector = {"matchExpressions": [{"key": BYPASS, "operator": "DoesNotExist"}]}
-        obj["webhooks"][0]["objectSelector"] = selector
-    bed.apply(yaml.safe_dump_all(configurations))
+    copies, client_config = copy.deepcopy(configurations), empty_webhook.start(bed)
+    for obj, empty in zip(configurations, copies, strict=True):
+        obj["webhooks"][0]["objectSelector"] = {"matchLabels": {LABEL: "ingressctl"}}
+        selector = {"matchLabels": {LABEL: "empty"}}
+        changes = {"objectSelector": selector, "clientConfig": client_config}
+        empty |= {"metadata": {"name": "empty"}, "webhooks": [empty["webhooks"][0] | changes]}
+    bed.apply(yaml.safe_dump_all([*configurations, *copies]))
     return webhooks.start_controller(bed, port)
 
 
 async def compare(name: str, client: RestClient, send: Send) -> dict[str, float]:
     """Return how many milliseconds the webhooks add to the percentiles of a request."""
     bench.log_progress(name)
-    times = []
-    for number in range(2 * (WARM_UP_ROUNDS + ROUNDS)):
+    times, count = [], len(VARIANTS)
+    for number in range(count * (WARM_UP_ROUNDS + ROUNDS)):
         began = time.perf_counter()
         await send(client, number)
         times.append((time.perf_counter() - began) * 1000)
-    admitted, bypassed = (
-        statistics.quantiles(times[2 * WARM_UP_ROUNDS + first :: 2], n=100) for first in (0, 1)
+    admitted, empty, bypassed = (
+        statistics.quantiles(times[count * WARM_UP_ROUNDS + first :: count], n=100)
+        for first in range(count)
     )
     return {
         f"{name}_added_p50_ms": admitted[49] - bypassed[49],
         f"{name}_added_p99_ms": admitted[98] - bypassed[98],
+        f"{name}_floor_p50_ms": empty[49] - bypassed[49],
+        f"{name}_floor_p99_ms": empty[98] - bypassed[98],
         f"{name}_base_p99_ms": bypassed[98],
     }
 

@@ -213,6 +213,12 @@ BENCHMARKS = (
             ("create_added_p99_ms", "admission: added to a create, p99", "ms", "<= 10"),
             ("update_added_p99_ms", "admission: added to an update, p99", "ms", "<= 10"),
             ("busy_added_p99_ms", "admission: added during resyncs, p99", "ms", "<= 10"),
+            (
+                "create_floor_p99_ms",
+                "admission: added to a create by empty webhooks, p99",
+                "ms",
+                "",
+            ),
             ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", ""),
         ),
         runs=1,

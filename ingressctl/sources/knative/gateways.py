@@ -6,14 +6,16 @@ other networking layer is treated as net-istio.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
 import yaml
 
-from ingressctl.api.knative import ingresses, network_config
+from ingressctl.api.formats.selectors import EVERYTHING
+from ingressctl.api.knative import ingresses, istio_config, network_config
+from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Ref
 from ingressctl.core.world import Reads
 
@@ -71,30 +73,18 @@ def _read_configmap(name: str, reads: Reads) -> network_config.Pairs:
 def _parse_istio_config(
     data: network_config.Pairs, namespace: str, cluster_domain: str
 ) -> KnativeGateways:
-    values = dict(data)
-    system = f"istio-system.svc.{cluster_domain}"
-    public = (f"{namespace}/knative-ingress-gateway", f"istio-ingressgateway.{system}")
-    local = (f"{namespace}/knative-local-gateway", f"knative-local-gateway.{system}")
+    """An invalid ConfigMap is read as far as possible, since Knative may still be serving."""
+    config = istio_config.parse(dict(data), namespace, cluster_domain)
+    default = istio_config.parse({}, namespace, cluster_domain)
     return KnativeGateways(
-        tuple(_iter_istio_gateways(values, "external-gateways", "gateway.", namespace))
-        or (public,),
-        tuple(_iter_istio_gateways(values, "local-gateways", "local-gateway.", namespace))
-        or (local,),
+        _list_unconditional(config.external) or _list_unconditional(default.external),
+        _list_unconditional(config.local) or _list_unconditional(default.local),
     )
 
 
-def _iter_istio_gateways(
-    values: Mapping[str, str], key: str, prefix: str, namespace: str
-) -> Iterator[tuple[str, str]]:
-    """Yield the listed gateways that have no label selector, then the legacy keys."""
-    for item in _parse_yaml_list(values.get(key, "")):
-        if not item.get("labelSelector"):
-            yield f"{item.get('namespace')}/{item.get('name')}", str(item.get("service") or "")
-    for name in sorted(values):
-        if name.startswith(prefix):
-            space, dot, bare = name.removeprefix(prefix).partition(".")
-            service = values[name].rstrip(".")
-            yield (f"{space}/{bare}" if dot else f"{namespace}/{space}"), service
+def _list_unconditional(gateways: Iterable[ConfiguredGateway]) -> tuple[tuple[str, str], ...]:
+    unconditional = (item for item in gateways if item.selector in (None, EVERYTHING))
+    return tuple((item.name, item.host.rstrip(".")) for item in unconditional)
 
 
 @lru_cache(maxsize=16)

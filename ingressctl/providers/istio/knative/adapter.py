@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
+from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
@@ -21,7 +22,6 @@ from ingressctl.providers.istio.knative import (
     tls_gateways,
     virtual_services,
 )
-from ingressctl.providers.istio.knative.config import ConfiguredGateway, IstioConfig
 from ingressctl.providers.istio.knative.tls_gateways import TlsGateways
 from ingressctl.providers.istio.knative.virtual_services import GatewayNames
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.knative.istio_config import IstioConfig
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.knative import secret_copies, tls_gateways
-from ingressctl.providers.istio.knative.config import IstioConfig
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE
 
 _PLACEHOLDER_SERVER: Raw = {

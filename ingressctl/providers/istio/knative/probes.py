@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Visibility
+from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import Probe
@@ -15,7 +16,6 @@ from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.gateways import GatewayServer
 from ingressctl.providers.istio.knative import tls_gateways
-from ingressctl.providers.istio.knative.config import ConfiguredGateway
 
 _DEFAULT_SERVER = GatewayServer(tls_gateways.HTTP_PORT, "http", (("*", "*"),))
 """Assumed for a missing Gateway, so that failing probes keep the KIngress from being Ready."""

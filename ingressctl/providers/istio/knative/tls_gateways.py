@@ -14,6 +14,7 @@ from typing import Any
 from ingressctl.api import dns
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Tls, Visibility
+from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import read_config
@@ -21,7 +22,6 @@ from ingressctl.core.shared_objects import SharedObject
 from ingressctl.core.world import Reads
 from ingressctl.providers.istio import emit
 from ingressctl.providers.istio.knative import credentials, lookups, secret_copies, virtual_services
-from ingressctl.providers.istio.knative.config import ConfiguredGateway, IstioConfig
 from ingressctl.providers.istio.knative.credentials import Credential
 
 HTTP_PORT = 80

@@ -34,16 +34,20 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
     KServe's default domain is assumed, except by a controller that reconciles the Routes itself.
     Raises ConfigError.
     """
-    local_domain = f"svc.{reads.settings.cluster_domain}"
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
-        return local_domain
+        return f"svc.{reads.settings.cluster_domain}"
     if _get_configmap("config-domain", reads) is None and not _is_serving_controller(reads):
         return ASSUMED_DOMAIN
+    matching = [entry for entry in list_domains(reads) if set(entry.selector) <= labels.items()]
+    return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
+
+
+def list_domains(reads: Reads) -> tuple[Domain, ...]:
+    """Return config-domain's entries. The default is the cluster domain. Raises ConfigError."""
     known = network_config.parse_domains(_read_data("config-domain", reads))
     if all(entry.selector for entry in known):
-        known = (*known, Domain(local_domain))
-    matching = [entry for entry in known if set(entry.selector) <= labels.items()]
-    return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
+        return (*known, Domain(f"svc.{reads.settings.cluster_domain}"))
+    return known
 
 
 def is_local(labels: Mapping[str, str], *, reads: Reads) -> bool:

@@ -83,6 +83,10 @@ class NetworkConfig:
     rollout_seconds: int = 0
     creates_claims: bool = False
     """Whether a DomainMapping creates its own ClusterDomainClaim."""
+    pod_addressability: bool = False
+    """Whether requests can be sent to a particular pod through a service mesh."""
+    mesh_mode: str = "auto"
+    """Whether pods are reached through their Service: enabled, disabled or auto."""
 
 
 def to_pairs(data: Mapping[str, object] | None) -> Pairs:
@@ -127,6 +131,7 @@ def parse_network(data: Pairs) -> NetworkConfig:
         except ConfigKeyError:
             return default
 
+    mesh_mode = values.get("mesh-compatibility-mode", "").lower()
     return NetworkConfig(
         values.get("domain-template", DOMAIN_TEMPLATE),
         values.get("tag-template", TAG_TEMPLATE),
@@ -140,6 +145,8 @@ def parse_network(data: Pairs) -> NetworkConfig:
         certificate_class=values.get("certificate-class", CERTIFICATE_CLASS),
         rollout_seconds=get(serving_config.parse_integer, "rollout-duration", 0),
         creates_claims=get(_parse_boolean, "autocreate-cluster-domain-claims", False),
+        pod_addressability=get(_parse_boolean, "enable-mesh-pod-addressability", False),
+        mesh_mode=mesh_mode if mesh_mode in ("enabled", "disabled") else "auto",
     )
 
 

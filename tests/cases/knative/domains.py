@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from ingressctl.api.knative import ingress_validation, ingresses, names, network_config
+from ingressctl.api.knative import ingress_validation, ingresses, names
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import annotations_of, labels_of, ref_of
 from ingressctl.core import knative_hosts, naming
@@ -19,12 +19,8 @@ from tests.cases.knative.case import Case
 SKIPPED = {
     "hosts-per-visibility-.*": "left out: an upstream helper; the kingress suites cover its effect",
 }
-UNUSED_NETWORK_SETTINGS = (
-    "enableMeshPodAddressability",
-    "meshCompatibilityMode",
-    "namespaceWildcardCertSelector",
-)
-"""Settings that neither Routes nor DomainMappings read. They are not compared."""
+WILDCARD_SELECTOR = "namespaceWildcardCertSelector"
+"""Not compared, nor is a domain's type: ingressctl does not request wildcard certificates."""
 
 
 def evaluate(case: Case) -> list[str]:
@@ -59,7 +55,7 @@ def _check_mapping_ingress(case: Case) -> list[str]:
 def _select_expected(case: Case):
     kind, spec = case.expected[-1]["kind"], case.expected[-1]["spec"]
     if kind == "NetworkConfig":
-        return {key: value for key, value in spec.items() if key not in UNUSED_NETWORK_SETTINGS}
+        return {key: value for key, value in spec.items() if key != WILDCARD_SELECTOR}
     if kind == "DomainConfig":
         return {domain: entry["selector"] for domain, entry in spec.items()}
     if kind == "Ingress":
@@ -75,9 +71,11 @@ def _parse_network(case: Case):
         "clusterLocalDomainTLS": "enabled" if config.local_tls else "disabled",
         "defaultExternalScheme": config.scheme,
         "domainTemplate": config.domain_template,
+        "enableMeshPodAddressability": config.pod_addressability,
         "externalDomainTLS": config.tls,
         "httpProtocol": config.http_protocol,
         "ingressClass": child_ingress.select_class({}, case.reads()),
+        "meshCompatibilityMode": config.mesh_mode,
         "rolloutDurationSecs": config.rollout_seconds,
         "systemInternalTLS": "enabled" if config.internal_tls else "disabled",
         "tagTemplate": config.tag_template,
@@ -85,8 +83,7 @@ def _parse_network(case: Case):
 
 
 def _parse_domains(case: Case):
-    data = network_config.to_pairs(case.get_config("config-domain"))
-    return {one.name: dict(one.selector) for one in network_config.parse_domains(data)}
+    return {one.name: dict(one.selector) for one in knative_hosts.list_domains(case.reads())}
 
 
 def _select_domain(case: Case):

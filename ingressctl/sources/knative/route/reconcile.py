@@ -56,7 +56,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         _serve(state)
     except (ConfigError, naming.NameFault, NotOwnedError, HttpOptionError) as error:
         _report_error(state, error)
-    if not state.children:
+    if all(child.ref[:2] != KINGRESS.identity for child in state.children):
         exposure.withdraw_private_hosts(state)
     labeler.add_route(state)
     return state.finish()
@@ -97,10 +97,10 @@ def _assign_traffic(state: Reconciliation, targets: Sequence[TrafficTarget]) -> 
     _report_traffic(state, targets, traffic)
     state.conditions.set(TRAFFIC_ASSIGNED, "True")
     placeholders.check_ownership(state, traffic.hosts)
-    issued = tls.declare(state, traffic.hosts)
     stored = state.get_child(KINGRESS, child_ingress.get_name(state.obj))
-    traffic = replace(traffic, rollout=_roll_out(state, traffic.rollout, stored))
     placeholders.declare(state, traffic.hosts, stored)
+    issued = tls.declare(state, traffic.hosts)
+    traffic = replace(traffic, rollout=_roll_out(state, traffic.rollout, stored))
     _declare_ingress(state, traffic, issued)
     _report_traffic(state, targets, traffic, issued)
     state.findings += kingress.find_exposed_tags(state.obj, traffic, state.reads)
@@ -162,8 +162,7 @@ def _report_traffic(
 
 
 def _report_error(state: Reconciliation, error: Exception) -> None:
-    """Report the error, and leave all children as they are."""
-    state.children.clear()
+    """Report the error, and keep everything that the stored KIngress may still use."""
     state.obsolete.clear()
     message = f"domain name error: {error}" if isinstance(error, naming.NameFault) else str(error)
     state.faults.append(Fault(message, "config" if isinstance(error, ConfigError) else "routes"))

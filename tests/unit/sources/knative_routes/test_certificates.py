@@ -1,4 +1,4 @@
-from ingressctl.core.serving.resources import CERTIFICATE, KINGRESS, ROUTE
+from ingressctl.core.serving.resources import CERTIFICATE, KINGRESS, ROUTE, SERVICE
 from tests.unit.sources.knative_routes.cluster import LATEST, Cluster
 
 HOST = "iris.ml.example.com"
@@ -74,3 +74,12 @@ def test_a_tenant_gets_no_certificate_for_a_denied_host():
     cluster.restrict_hosts(HOST)
     cluster.route(LATEST, TAG)
     assert list(list_certificates(cluster)) == [HOST]
+
+
+def test_a_certificate_of_another_owner_is_not_used():
+    cluster = Cluster(TLS)
+    cluster.apply(CERTIFICATE, "route-iris", spec={"dnsNames": [HOST]})
+    cluster.route()
+    assert cluster.get_condition() == ("False", "CertificateNotOwned")
+    assert cluster.get(SERVICE)
+    assert not cluster.get(KINGRESS)

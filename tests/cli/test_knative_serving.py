@@ -200,7 +200,7 @@ def test_inference_service_shows_revisions_only_with_the_flag(files):
     assert "created Revision demo/iris-predictor-00002" in list_changes(*flags, "--knative-serving")
     described = run("describe", "isvc/iris", *files(MODEL), "--knative-serving").out
     assert described.startswith("InferenceService demo/iris is ready")
-    assert "iris-predictor-00001 (through the activator): the initial scale" in described
+    assert "1     1   iris-predictor-00001 (through the activator)" in described
 
 
 def test_configuration_change_restarts_pods(files):

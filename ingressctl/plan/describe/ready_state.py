@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
-from ingressctl.api.refs import Raw, ref_of, uid_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import route_status
 from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.world import Kind
@@ -134,8 +134,6 @@ def _read_required_summary(obj: Raw) -> ReadyState:
 def _read_pod_autoscaler(obj: Raw) -> ReadyState:
     """A PodAutoscaler that has scaled to zero reports Ready=False, although nothing has failed."""
     state = _read_required_summary(obj)
-    if state.reason == "Queued" and not uid_of(obj):  # a simulation starts no pods
-        return UNREPORTED
     return state._replace(status="") if state.reason == "NoTraffic" else state
 
 

@@ -37,12 +37,11 @@ def find(node: OwnerNode, world: World) -> tuple[RevisionScale, ...]:
 def _read(node: OwnerNode, autoscaler: Raw, world: World) -> RevisionScale:
     status = autoscaler.get("status") or {}
     recorded = (status.get("annotations") or {}).get(SCALE_REASON)
-    is_simulated = node.state == ready_state.UNREPORTED
     return RevisionScale(
         labels_of(autoscaler).get(keys.REVISION, node.ref.name),
         _parse_count(status.get("desiredScale")),
-        None if is_simulated else _parse_count(status.get("actualScale")),
-        "the initial scale" if is_simulated else str(recorded or _infer_reason(autoscaler)),
+        _parse_count(status.get("actualScale")),
+        str(recorded or _infer_reason(autoscaler)),
         activator_path.is_in_path(node.ref.namespace, node.ref.name, world),
     )
 

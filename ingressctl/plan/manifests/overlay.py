@@ -50,7 +50,7 @@ class Overlay:
     outdated: frozenset[Ref] = frozenset()
     """Simulated workloads in the base that their owners, if they are inputs, generate again."""
     simulated: frozenset[Ref] = frozenset()
-    """The inputs whose status comes from a simulation of the base."""
+    """The objects whose status comes from a simulation of the base."""
     unread: frozenset[Ref] = frozenset()
     """The inputs that were not looked up in the cluster, so they cannot be compared."""
     borrowed: frozenset[Ref] = frozenset()

@@ -65,7 +65,8 @@ def attribute(
         sample = pending[0]
         causes = search.minimize((), ids, sample, known_to_fail=True)
         if causes == ids and search.find_unreproduced(ids, (sample,)):  # not caused by any switch
-            pending = pending[1:]
+            unexplained = search.find_unreproduced(ids, pending)
+            pending = tuple(item for item in pending[1:] if item not in unexplained)
             continue
         rest = search.find_unreproduced(causes, pending)
         solved = [item for item in pending if item not in rest] or [sample]

@@ -189,7 +189,10 @@ class _PreviewRun:
     def simulate_with(self, compat: Compat, only: frozenset[Ref]) -> World:
         """Admit and reconcile some objects under different compatibility switches."""
         settings = replace(self.settings, compat=compat)
-        only = self._with_causes(only)
+        # A standalone Route labels the revisions of Configurations that do not read it.
+        only = self._with_causes(
+            only.union(ref for ref in self.families if ref[:2] in REFERRING_KINDS)
+        )
         items = [self.raw[ref] for ref in only if ref in self.raw]
         world = dry_run.readmit(items, self.overlay.world, settings)
         return self._simulate(world, settings, only).world

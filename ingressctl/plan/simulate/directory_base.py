@@ -84,10 +84,11 @@ def deploy_base(
     base = base.overlay(
         (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, settings))
     )
+    simulated = canaries.union(map(ref_of, generated)) if "serving" in settings.write else canaries
     if simulation.steps:
         borrowed = (ref for ref in inputs if simulation.start.get(ref) and not base.get(ref))
         overlaid = replace(overlaid, borrowed=frozenset(borrowed))
-    return replace(overlaid, base=base, outdated=outdated, simulated=canaries).with_inputs(
+    return replace(overlaid, base=base, outdated=outdated, simulated=simulated).with_inputs(
         replace(item, obj=revision_history.inherit(item.obj, simulation.world.get(item.ref)))
         if item.ref in canaries
         else item

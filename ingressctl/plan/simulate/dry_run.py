@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from ingressctl.api.refs import annotations_of, labels_of, uid_of
+from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
@@ -29,7 +29,8 @@ def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding
 
 def readmit(items: Iterable[InputObject], world: World, settings: Settings) -> World:
     """Return a snapshot in which `items` are admitted again under different settings."""
-    return world.overlay(item.obj for item in _admit_all(items, world, settings, []))
+    admitted = _admit_all(items, world, settings, [])
+    return world.overlay(_copy_generation(item, world, settings) for item in admitted)
 
 
 def _admit_all(
@@ -46,9 +47,15 @@ def _admit_all(
 def _count_generation(item: InputObject, base: World, settings: Settings) -> InputObject:
     if not registry.is_serving(item.ref[:2], settings):
         return item
-    generation = (base.get(item.ref) or item.obj)["metadata"].get("generation") or 1
-    obj = {**item.obj, "metadata": {**item.obj["metadata"], "generation": generation}}
-    return replace(item, obj=serving_storage.store(obj, base, settings))
+    stored = serving_storage.store(_copy_generation(item, base, settings), base, settings)
+    return replace(item, obj=stored)
+
+
+def _copy_generation(item: InputObject, world: World, settings: Settings) -> Raw:
+    if not registry.is_serving(item.ref[:2], settings):
+        return item.obj
+    generation = (world.get(item.ref) or item.obj)["metadata"].get("generation") or 1
+    return {**item.obj, "metadata": {**item.obj["metadata"], "generation": generation}}
 
 
 def _is_applied(item: InputObject) -> bool:

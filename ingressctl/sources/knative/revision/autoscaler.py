@@ -43,7 +43,7 @@ def declare(
 
 
 def _get_reachability(state: Reconciliation, revision: Revision, deployment: Raw) -> str:
-    """A Revision whose pods all fail is unreachable, so that it scales to zero despite min-scale."""
+    """If all pods fail, the Revision is unreachable and scales to zero despite min-scale."""
     has_replicas = (deployment.get("spec") or {}).get("replicas")
     has_ready = (deployment.get("status") or {}).get("readyReplicas")
     if readiness.has_failed(state) and has_replicas and not has_ready:

@@ -100,7 +100,9 @@ def _is_template_current(stored: Raw, inputs: str, config: RevisionConfig) -> bo
 
 def _get_progress_deadline(revision: Revision, config: RevisionConfig) -> int:
     try:
-        seconds = int(go_values.parse_duration(revision.annotations.get(keys.PROGRESS_DEADLINE, "")))
+        seconds = int(
+            go_values.parse_duration(revision.annotations.get(keys.PROGRESS_DEADLINE, ""))
+        )
     except ValueError:
         seconds = 0
     return seconds if seconds > 0 else config.deployment.progress_deadline

@@ -31,7 +31,9 @@ def list_failures(pod: Raw) -> Iterator[Failure]:
     status = pod.get("status") or {}
     scheduled = conditions.get_condition(status, "PodScheduled")
     if scheduled.get("status") == "False":
-        yield Failure("unschedulable", scheduled.get("reason") or "", scheduled.get("message") or "")
+        yield Failure(
+            "unschedulable", scheduled.get("reason") or "", scheduled.get("message") or ""
+        )
     for field in _STATUS_FIELDS:
         for container in status.get(field) or ():
             is_user = field == "containerStatuses" and container.get("name") != queue_proxy.NAME

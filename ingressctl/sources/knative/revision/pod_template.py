@@ -32,7 +32,12 @@ def build(revision: Revision, config: RevisionConfig, digests: Mapping[str, str]
 
 
 def _build_spec(revision: Revision, config: RevisionConfig, digests: Mapping[str, str]) -> Raw:
-    containers = [_adapt_container(_pin(item, digests), item, revision) for item in revision.containers]
+    containers = [
+        _adapt_container(
+            _pin(item, digests), revision, is_serving=item is revision.serving_container
+        )
+        for item in revision.containers
+    ]
     sidecar = dict(queue_proxy.build(revision, config))
     spec = {key: value for key, value in revision.spec.items() if key not in _REVISION_FIELDS}
     spec["containers"] = [*containers, sidecar]
@@ -59,9 +64,11 @@ def _pin(container: Raw, digests: Mapping[str, str]) -> dict[str, Any]:
     return {**container, "image": digest} if digest else dict(container)
 
 
-def _adapt_container(container: dict[str, Any], given: Raw, revision: Revision) -> dict[str, Any]:
+def _adapt_container(
+    container: dict[str, Any], revision: Revision, *, is_serving: bool
+) -> dict[str, Any]:
     """Make a copy of a user's container work behind the queue-proxy."""
-    if given is revision.serving_container:
+    if is_serving:
         container["ports"] = [queue_proxy.build_port("user-port", revision.port)]
         _append(container, "env", *build_env({"PORT": str(revision.port)}))
         _set_probe_ports(container, revision.port)
@@ -87,7 +94,9 @@ def _set_probe_ports(container: dict[str, Any], port: int) -> None:
         probe = container.get(field) or {}
         for kind in queue_proxy.NETWORK_HANDLERS:
             handler = probe.get(kind)
-            if handler is not None and not (isinstance(handler.get("port"), int) and handler["port"]):
+            if handler is not None and not (
+                isinstance(handler.get("port"), int) and handler["port"]
+            ):
                 container[field] = {**probe, kind: {**handler, "port": port}}
 
 
@@ -102,7 +111,13 @@ def _list_sidecar_volumes(revision: Revision, config: RevisionConfig) -> Iterato
         yield volume, {"mountPath": "/etc/podinfo", "readOnly": True}
     if audiences := config.deployment.token_audiences:
         tokens = [
-            {"serviceAccountToken": {"audience": name, "path": name, "expirationSeconds": _TOKEN_SECONDS}}
+            {
+                "serviceAccountToken": {
+                    "audience": name,
+                    "path": name,
+                    "expirationSeconds": _TOKEN_SECONDS,
+                }
+            }
             for name in audiences
         ]
         volume = {"name": "knative-token-volume", "projected": {"sources": tokens}}

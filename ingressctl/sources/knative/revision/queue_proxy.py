@@ -134,7 +134,7 @@ def is_network_probe(probe: Raw) -> bool:
 
 
 def _aim_at_loopback(probe: Raw, default_port: int) -> Raw:
-    """Complete a probe for the queue-proxy. It checks the port of a container with an exec probe."""
+    """Complete a probe for the queue-proxy, which replaces a command with a TCP check."""
     kind = next((name for name in NETWORK_HANDLERS if probe.get(name) is not None), "tcpSocket")
     given = probe.get(kind) or {}
     port = given.get("port") if isinstance(given.get("port"), int) else 0

@@ -34,7 +34,9 @@ def build(revision: Revision, config: RevisionConfig) -> Raw:
     """Return the `resources` field. The Revision's annotations override config-deployment."""
     amounts = {
         **_DEFAULTS,
-        **(_OPTIONAL_DEFAULTS if config.features.is_enabled("queueproxy.resource-defaults") else {}),
+        **(
+            _OPTIONAL_DEFAULTS if config.features.is_enabled("queueproxy.resource-defaults") else {}
+        ),
         **config.deployment.queue_resources,
         **dict(_derive_from_percentage(revision)),
         **dict(_read_annotations(revision)),

@@ -22,11 +22,11 @@ def list_ready(subsets: Sequence[Raw]) -> set[str]:
 def select_activators(subsets: Sequence[Raw], size: int, name: str) -> list[Raw]:
     """Return the subsets with only the chosen activators. A draining one is never chosen."""
     chosen = subset.choose(list_ready(subsets), size, name)
-    selected: list[Raw] = []
-    for item in subsets:
-        if addresses := [entry for entry in item.get("addresses") or () if entry["ip"] in chosen]:
-            selected.append({"addresses": addresses, "ports": item.get("ports") or []})
-    return selected
+    return [
+        {"addresses": addresses, "ports": item.get("ports") or []}
+        for item in subsets
+        if (addresses := [entry for entry in item.get("addresses") or () if entry["ip"] in chosen])
+    ]
 
 
 def declare(state: Reconciliation, subsets: Sequence[Raw]) -> Raw:

@@ -60,7 +60,9 @@ def _get_selector(state: Reconciliation) -> Mapping[str, str]:
     group, kind = group_of(target.get("apiVersion") or ""), target.get("kind") or ""
     name = target.get("name") or ""
     workload = state.reads.get(Ref(group, kind, state.namespace, name)) or {}
-    selector: Mapping[str, str] = ((workload.get("spec") or {}).get("selector") or {}).get("matchLabels") or {}
+    selector: Mapping[str, str] = ((workload.get("spec") or {}).get("selector") or {}).get(
+        "matchLabels"
+    ) or {}
     if not selector:
         problem = "has no matchLabels" if workload else "not found"
         raise _MissingObjectError(
@@ -81,7 +83,9 @@ def _reconcile_endpoints(state: Reconciliation) -> None:
     """Send traffic to the activators if the spec says so or no pod is ready, provided any exist."""
     namespace, _, name = state.reads.settings.activator_service.partition("/")
     activators = _read_subsets(state, namespace, name, "activator service")
-    pods = _read_subsets(state, state.namespace, state.status["privateServiceName"], "private K8s Service")
+    pods = _read_subsets(
+        state, state.namespace, state.status["privateServiceName"], "private K8s Service"
+    )
     has_pods, has_activators = _has_ready(state, pods), _has_ready(state, activators)
     needs_activator = state.spec.get("mode") == "Proxy" or not has_pods
     subsets = pods or ()
@@ -103,9 +107,13 @@ def _read_subsets(
     found = state.reads.get(Ref(*resources.ENDPOINTS.identity, namespace, name))
     if found is not None:
         return found.get("subsets") or ()
-    if state.reads.differs(Switch.SKS_MISSING_ENDPOINTS) or state.reads.assumes_ready(state.owner.ref):
+    if state.reads.differs(Switch.SKS_MISSING_ENDPOINTS) or state.reads.assumes_ready(
+        state.owner.ref
+    ):
         return None
-    raise _MissingObjectError(f'failed to get {description} endpoints: endpoints "{name}" not found')
+    raise _MissingObjectError(
+        f'failed to get {description} endpoints: endpoints "{name}" not found'
+    )
 
 
 def _has_ready(state: Reconciliation, subsets: Sequence[Raw] | None) -> bool:

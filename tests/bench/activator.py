@@ -1,13 +1,19 @@
-"""Measure the memory of requests that `up --run` holds, then release them. Needs Linux.
+"""Measure the memory of held requests, then release them. Needs Linux.
 
-``python -m tests.bench.activator REQUESTS`` prints JSON.
+``python -m tests.bench.activator REQUESTS [SCENARIO...]`` prints JSON. Each request has its own
+HTTP/1.1 connection. The scenarios are:
+
+    pod    the activator and its Envoy, as in a cluster
+    post   the same with a body of 200 bytes
+    floor  that Envoy alone, holding the requests in its fault filter instead of ext_proc
+    up     `up --run`, whose Envoy is also the gateway
 """
 
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
-import re
 import resource
 import shlex
 import sys
@@ -18,10 +24,13 @@ import aiohttp
 import yaml
 
 from ingressctl.proxy.local.envoy import claim_port
+from tests.envoy import activator_rig
 
 ROOT = Path(__file__).resolve().parents[2]
-REQUEST = b"GET / HTTP/1.1\r\nHost: sleepy.demo.example.com\r\n\r\n"
+REVISION_HOST = f"{activator_rig.NAME}.{activator_rig.NAMESPACE}.svc.cluster.local"
 DEADLINE_SECONDS = 240
+SETTLE_SECONDS = 5
+BATCH = 250
 
 
 def read_megabytes(*pids: int) -> float:
@@ -30,64 +39,109 @@ def read_megabytes(*pids: int) -> float:
     return sum(int(text.partition("VmRSS:")[2].split()[0]) for text in statuses) * 1024 / 1e6
 
 
-def write_manifest(folder: Path) -> Path:
-    service = yaml.safe_load((ROOT / "examples/scale-to-zero.yaml").read_text())
-    service["spec"]["predictor"].update(maxReplicas=1, containerConcurrency=50, timeout=300)
-    path = folder / "model.yaml"
-    path.write_text(yaml.safe_dump(service))
-    return path
-
-
-async def wait_until_held(envoy: int, count: int) -> None:
-    """Wait until Envoy has sent every request to the activator, and the activator has read it."""
+async def wait_until_active(envoy: int, count: int) -> None:
+    """Wait until Envoy is up, and has this many requests on the activator's listeners."""
     config = Path(f"/proc/{envoy}/cmdline").read_text().split("\0")[2]
     connector = aiohttp.UnixConnector(str(Path(config).with_name("admin.sock")))
+    url = "http://envoy/stats?filter=http.activator.downstream_rq_active"
     async with aiohttp.ClientSession(connector=connector) as admin:
         while True:
-            async with admin.get("http://envoy/stats?filter=activator.upstream_rq_active") as stats:
-                if re.search(rf": {count}$", await stats.text(), re.MULTILINE):
-                    break
             await asyncio.sleep(0.5)
-    await asyncio.sleep(5)
+            with contextlib.suppress(aiohttp.ClientConnectionError):
+                async with admin.get(url) as stats:
+                    if f": {count}\n" in await stats.text():
+                        return
 
 
-async def measure(up: int, port: int, count: int, gate: Path) -> dict[str, float]:
-    envoy = int(Path(f"/proc/{up}/task/{up}/children").read_text().split()[0])
-    idle = read_megabytes(up, envoy)
-    connections = []
-    for _ in range(count):
-        connections.append(await asyncio.open_connection("127.0.0.1", port))
-        connections[-1][1].write(REQUEST)
-    await wait_until_held(envoy, count)
-    total, envoy_total = read_megabytes(up, envoy), read_megabytes(envoy)
-    gate.touch()
-    failed = 0
-    for reader, writer in connections:
-        failed += b" 200 " not in await reader.readline()
+async def measure(pids, port, count, *, host=REVISION_HOST, size=0, release=None):
+    """Hold requests in the processes, of which Envoy is the first."""
+    start = "POST" if size else "GET"
+    request = f"{start} / HTTP/1.1\r\nHost: {host}\r\nContent-Length: {size}\r\n\r\n".encode()
+    idle, connections = read_megabytes(*pids), []
+    while missing := min(BATCH, count - len(connections)):
+        batch = [asyncio.open_connection("127.0.0.1", port) for _ in range(missing)]
+        for reader, writer in await asyncio.gather(*batch):
+            writer.write(request + bytes(size))
+            connections.append((reader, writer))
+    await wait_until_active(pids[0], count)
+    await asyncio.sleep(SETTLE_SECONDS)
+    total = read_megabytes(*pids)
+    result = {"held_mb": total - idle, "total_mb": total, "envoy_mb": read_megabytes(pids[0])}
+    if release:
+        release()
+        result["failed"] = sum([b" 200 " not in await one.readline() for one, _ in connections])
+    for _, writer in connections:
         writer.close()
-    return {"held_mb": total - idle, "total_mb": total, "envoy_mb": envoy_total, "failed": failed}
+    return result
 
 
-async def run(folder: Path, count: int) -> dict[str, float]:
-    port, gate = claim_port(0), folder / "gate"
-    server = shlex.join([sys.executable, str(ROOT / "tests/envoy/scaled_backend.py")])
-    command = f"until test -e {shlex.quote(str(gate))}; do sleep 0.5; done; exec {server}"
-    up = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "ingressctl", "up", "-f", str(write_manifest(folder))),
-        *("--assume", "ready", "--port", str(port), "--run", f"sleepy-predictor={command}"),
-        stderr=asyncio.subprocess.PIPE,
-    )
-    try:
-        async with asyncio.timeout(DEADLINE_SECONDS):
+async def run_pod(count, size=0):
+    revision = activator_rig.build_revision(containerConcurrency=50)
+    async with activator_rig.run_command(revision) as rig, activator_rig.run_pod() as pod:
+        pids, pod_slice = (rig.envoy.pid, rig.process.pid), activator_rig.build_slice(pod.address)
+        return await measure(
+            pids, rig.port, count, size=size, release=lambda: rig.api.put(pod_slice)
+        )
+
+
+def replace_ext_proc(bootstrap):
+    listener = bootstrap["static_resources"]["listeners"][0]
+    filters = listener["filterChains"][0]["filters"][0]["typedConfig"]["httpFilters"]
+    filters[0]["typedConfig"] = {
+        "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault",
+        "delay": {"fixed_delay": f"{DEADLINE_SECONDS}s", "percentage": {"numerator": 100}},
+    }
+
+
+async def run_floor(count):
+    port = claim_port(0)
+    with tempfile.TemporaryDirectory() as directory:
+        async with activator_rig.run_envoy(Path(directory), port, replace_ext_proc) as envoy:
+            await asyncio.sleep(1)
+            await wait_until_active(envoy.pid, 0)
+            return await measure((envoy.pid,), port, count)
+
+
+async def run_up(count):
+    with tempfile.TemporaryDirectory() as directory:
+        port, gate, manifest = claim_port(0), Path(directory, "gate"), Path(directory, "m.yaml")
+        service = yaml.safe_load((ROOT / "examples/scale-to-zero.yaml").read_text())
+        service["spec"]["predictor"].update(maxReplicas=1, containerConcurrency=50, timeout=300)
+        manifest.write_text(yaml.safe_dump(service))
+        server = shlex.join([sys.executable, str(ROOT / "tests/envoy/scaled_backend.py")])
+        command = f"until test -e {shlex.quote(str(gate))}; do sleep 0.5; done; exec {server}"
+        up = await asyncio.create_subprocess_exec(
+            *(sys.executable, "-m", "ingressctl", "up", "-f", str(manifest), "--assume", "ready"),
+            *("--port", str(port), "--run", f"sleepy-predictor={command}"),
+            stderr=asyncio.subprocess.PIPE,
+        )
+        try:
             await up.stderr.readuntil(b"try: curl")
-            return await measure(up.pid, port, count, gate)
-    finally:
-        up.terminate()
-        await up.communicate()
+            envoy = int(Path(f"/proc/{up.pid}/task/{up.pid}/children").read_text().split()[0])
+            host = "sleepy.demo.example.com"
+            return await measure((envoy, up.pid), port, count, host=host, release=gate.touch)
+        finally:
+            up.terminate()
+            await up.communicate()
+
+
+SCENARIOS = {
+    "pod": run_pod,
+    "post": lambda count: run_pod(count, size=200),
+    "floor": run_floor,
+    "up": run_up,
+}
+
+
+async def run(count, names):
+    results = {}
+    for name in names:
+        figures = await asyncio.wait_for(SCENARIOS[name](count), DEADLINE_SECONDS)
+        results |= {f"{name}_{key}": value for key, value in figures.items()}
+    return results
 
 
 if __name__ == "__main__":
     _, limit = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit))
-    with tempfile.TemporaryDirectory() as directory:
-        print(json.dumps(asyncio.run(run(Path(directory), int(sys.argv[1])))))
+    print(json.dumps(asyncio.run(run(int(sys.argv[1]), sys.argv[2:] or SCENARIOS))))

@@ -43,21 +43,36 @@ def build_revision(name=NAME, namespace=NAMESPACE, *, protocol="http1", **spec):
     }
 
 
-def build_metadata(name, service_type, revision=NAME):
+def build_metadata(name, service_type, revision=NAME, namespace=NAMESPACE):
     labels = {keys.SERVERLESS_SERVICE: revision, keys.SERVICE_TYPE: service_type}
-    return {"name": name, "namespace": NAMESPACE, "labels": labels}
+    return {"name": name, "namespace": namespace, "labels": labels}
 
 
-def build_slice(address, revision=NAME, **conditions):
+def build_slice(address, revision=NAME, namespace=NAMESPACE, **conditions):
     """Each pod has its own slice, because pods on loopback differ only in their port."""
     return {
         "apiVersion": "discovery.k8s.io/v1",
         "kind": "EndpointSlice",
-        "metadata": build_metadata(f"pod-{address.port}", "Private", revision),
+        "metadata": build_metadata(f"pod-{address.port}", "Private", revision, namespace),
         "addressType": "IPv4",
         "endpoints": [{"addresses": [address.host], "conditions": conditions}],
         "ports": [{"name": "metrics", "port": 9090}, {"name": "http", "port": address.port}],
     }
+
+
+def build_private_service(port, revision=NAME, namespace=NAMESPACE):
+    return {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": build_metadata(f"{revision}-private", "Private", revision, namespace),
+        "spec": {"clusterIP": LOOPBACK, "ports": [{"name": "http", "port": port}]},
+    }
+
+
+def build_network_config(**data):
+    metadata = {"name": "config-network", "namespace": "knative-serving"}
+    data = {key.replace("_", "-"): value for key, value in data.items()}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
 
 
 def build_public_endpoints(*ips):
@@ -102,6 +117,11 @@ class QueueProxy:
         return response
 
 
+async def crash(request):
+    request.transport.abort()
+    return web.Response()
+
+
 @contextlib.asynccontextmanager
 async def run_pod(handler=None):
     pod = QueueProxy(handler)
@@ -110,13 +130,14 @@ async def run_pod(handler=None):
 
 
 @contextlib.asynccontextmanager
-async def run_envoy(directory, port):
+async def run_envoy(directory, port, edit=lambda _: None):
+    bootstrap = build_bootstrap(BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048))
+    edit(bootstrap)
     path = directory / activator.ENVOY_CONFIG
-    options = BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048)
-    path.write_text(json.dumps(build_bootstrap(options)))
+    path.write_text(json.dumps(bootstrap))
     process = await asyncio.create_subprocess_exec(
         *(find_binary(), "--config-path", str(path), "--disable-hot-restart"),
-        *("--concurrency", "1", "--log-level", "warning"),
+        *("--concurrency", "1", "--log-level", "error"),
     )
     try:
         yield process

@@ -17,10 +17,12 @@ from tests.envoy.activator_rig import (
     LOOPBACK,
     NAME,
     NAMESPACE,
-    build_metadata,
+    build_network_config,
+    build_private_service,
     build_public_endpoints,
     build_revision,
     build_slice,
+    crash,
     name_revision,
     run_activator,
     run_command,
@@ -28,12 +30,6 @@ from tests.envoy.activator_rig import (
 )
 
 REVISION = f"{NAME}.{NAMESPACE}"
-
-
-def build_network_config(**data):
-    metadata = {"name": "config-network", "namespace": "knative-serving"}
-    data = {key.replace("_", "-"): value for key, value in data.items()}
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
 
 
 async def hold(rig, count):
@@ -237,10 +233,6 @@ async def test_a_request_that_cannot_connect_moves_to_another_pod_with_its_body(
 
 
 async def test_a_request_that_reached_a_pod_is_never_repeated():
-    async def crash(request):
-        request.transport.abort()
-        return web.Response()
-
     async with run_pod(crash) as pod, run_activator(build_revision()) as rig:
         await rig.put(build_slice(pod.address))
         assert (await rig.send(method="POST", data=b"once"))[0] == 502
@@ -283,15 +275,7 @@ async def test_activators_divide_the_pods_and_skip_terminating_ones():
 async def test_a_mesh_that_blocks_pod_addresses_is_reached_through_the_cluster_ip():
     async with run_pod() as blocked, run_pod() as through, run_activator(build_revision()) as rig:
         blocked.is_ready = False
-        service = {
-            "apiVersion": "v1",
-            "kind": "Service",
-            "metadata": build_metadata(f"{NAME}-private", "Private"),
-            "spec": {
-                "clusterIP": LOOPBACK,
-                "ports": [{"name": "http", "port": through.address.port}],
-            },
-        }
+        service = build_private_service(through.address.port)
         await rig.put(service, build_slice(blocked.address))
         assert (await rig.send())[1]["port"] == through.address.port
 

@@ -76,6 +76,14 @@ def read_revision_host(headers: Headers) -> RevisionKey | None:
     return RevisionKey(match[2], match[1]) if match else None
 
 
+def build_not_found(key: RevisionKey | None) -> Reply:
+    """Return the response for an unknown revision. It starts like Knative's, which users know."""
+    cause = "neither the Host nor the Knative-Serving headers name a revision"
+    if key:
+        cause = f'revision.serving.knative.dev "{key.name}" not found in namespace {key.namespace}'
+    return Reply(HTTPStatus.NOT_FOUND, f"Error getting active endpoint: {cause}")
+
+
 def build_forwarded_headers(headers: Headers, endpoint: str, state: RevisionState) -> Headers:
     """Return the header changes for a request to a queue-proxy. An empty value removes a header.
 

@@ -42,18 +42,19 @@ class Admission:
                 self.endpoint = await self._throttler.acquire()
                 self.result = "forwarded"
                 deadline.reschedule(now + limit)
-                await request.forward(build_target(self.endpoint), reports_start=stage == "start")
-                while await request.wait_for_event():
+                request.forward(build_target(self.endpoint), reports_start=stage == "start")
+                while True:  # until the handler is cancelled
+                    await request.pass_response_event()
                     limit, stage = total, "finish"
                     deadline.reschedule(now + limit)
         except UnavailableError as error:
             self.result = "unavailable"
-            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{revision}: {error}")
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{revision}: {error}")
         except TimeoutError:
             self.result = "timeout"
             cause = f"the response did not {stage}" if self.endpoint else self._explain_wait()
             body = f"{revision}: request timeout ({limit:g}s): {cause}"
-            await request.respond(HTTPStatus.GATEWAY_TIMEOUT, body)
+            request.respond(HTTPStatus.GATEWAY_TIMEOUT, body)
         finally:
             self._has_ended = True
             self._release()

@@ -7,11 +7,13 @@ import contextlib
 import itertools
 import time
 from http import HTTPStatus
+from pathlib import Path
 
 from ingressctl.core.autoscaling import interface
 from ingressctl.core.autoscaling.decision import TICK_SECONDS
 from ingressctl.core.autoscaling.spec import ScalingSpec
-from ingressctl.dataplane.activator.ext_proc import ProcessorServer, Request
+from ingressctl.dataplane.activator.ext_proc import Request
+from ingressctl.dataplane.activator.grpc_server import Call, GrpcServer
 from ingressctl.dataplane.activator.revision import ActiveRevision
 
 
@@ -20,12 +22,12 @@ class ActivatorServer:
 
     def __init__(self) -> None:
         self._revisions: dict[str, ActiveRevision] = {}
-        self._processor = ProcessorServer(self._handle)
+        self._processor = GrpcServer(self._handle)
         self._ticker: asyncio.Task[None] | None = None
 
-    async def start(self, address: str) -> None:
+    async def start(self, socket_path: Path) -> None:
         """Accept Envoy's connections and start scaling."""
-        await self._processor.start(address)
+        await self._processor.start(Path(str(socket_path).removeprefix("unix:")))
         self._ticker = asyncio.create_task(self._tick())
 
     def add_revision(
@@ -53,9 +55,10 @@ class ActivatorServer:
                 if second % TICK_SECONDS == 0:
                     revision.decide(now)
 
-    async def _handle(self, request: Request) -> None:
-        name = request.metadata.get(interface.REVISION_METADATA, "")
+    async def _handle(self, call: Call) -> None:
+        request = await Request.receive(call)
+        name = call.metadata.get(interface.REVISION_METADATA, "")
         if name in self._revisions:
             await self._revisions[name].serve(request)
         else:
-            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{name}: unknown revision")
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{name}: unknown revision")

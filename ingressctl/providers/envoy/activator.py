@@ -26,6 +26,9 @@ from ingressctl.providers.envoy.service_discovery import Address
 
 _PROCESSOR = "activator"
 _REPLICAS = "activator-replicas"
+_STREAMS_PER_CONNECTION = 100
+"""The activator's HTTP/2 library visits all streams of a connection whenever one opens."""
+
 _MAX_HOLD_SECONDS = 3600
 """The longest message timeout that Envoy accepts."""
 
@@ -52,7 +55,10 @@ def build_listener(revision: str, address: Address) -> listener_pb2.Listener:
 
 def build_processor_cluster(socket_path: str) -> cluster_pb2.Cluster:
     """Return the cluster that reaches the activator."""
-    cluster = clusters.build_base_cluster(_PROCESSOR, clusters.build_http2_options())
+    protocol = clusters.build_http2_options()
+    http2 = protocol.explicit_http_config.http2_protocol_options
+    http2.max_concurrent_streams.value = _STREAMS_PER_CONNECTION
+    cluster = clusters.build_base_cluster(_PROCESSOR, protocol)
     cluster.load_assignment.cluster_name = _PROCESSOR
     endpoint = cluster.load_assignment.endpoints.add().lb_endpoints.add().endpoint
     endpoint.address.pipe.path = socket_path
@@ -76,7 +82,7 @@ def build_processor(
     """Return the filter that shows the activator the metadata and these request headers."""
     return ext_proc_pb2.ExternalProcessor(
         grpc_service={
-            "envoy_grpc": {"cluster_name": _PROCESSOR},
+            "envoy_grpc": {"cluster_name": _PROCESSOR, "skip_envoy_headers": True},
             "initial_metadata": [{"key": key, "value": value} for key, value in metadata.items()],
         },
         # Asking for trailers keeps the stream open until the response ends, even if it has none.

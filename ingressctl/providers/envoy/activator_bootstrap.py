@@ -20,7 +20,7 @@ from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling import interface
 from ingressctl.core.serving import activator, activator_headers
 from ingressctl.providers.envoy import activator as shared
-from ingressctl.providers.envoy import clusters, listeners
+from ingressctl.providers.envoy import clusters, listeners, routes
 
 Json = dict[str, Any]
 
@@ -55,6 +55,8 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
         "admin": {"address": {"pipe": {"path": str(options.directory / activator.ADMIN_SOCKET)}}},
         "overload_manager": _build_overload_manager(options.max_heap_mib << 20),
         "stats_flush_on_admin": True,
+        # By default, the memory of a burst is never returned to the system.
+        "memory_allocator_manager": {"bytes_to_release": 32 << 20, "memory_release_interval": "1s"},
         "bootstrap_extensions": [
             {"name": "envoy.bootstrap.internal_listener", "typed_config": internal}
         ],
@@ -131,8 +133,7 @@ def _build_listener(name: str, *, is_retry: bool) -> listener_pb2.Listener:
 
 def _build_route(protocol: str) -> route_components_pb2.Route:
     route = shared.build_route(f"{protocol}-attempts")
-    # These failures prove that the pod has not started to process the request.
-    route.route.retry_policy.retry_on = "connect-failure,refused-stream,reset-before-request"
+    route.route.retry_policy.retry_on = routes.SAFE_RETRIES
     route.request_body_buffer_limit.value = _RETRY_BUFFER_BYTES
     if protocol == _H2C:
         route.match.dynamic_metadata.add(

@@ -13,6 +13,7 @@ from ingressctl.core.serving.activator_headers import REQUEST_ID, Headers, Reply
 from ingressctl.dataplane.activator import load_balancer
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
+from ingressctl.dataplane.activator.grpc_server import Call
 from ingressctl.dataplane.activator.in_cluster.load_reporter import LoadReporter
 from ingressctl.dataplane.activator.in_cluster.metrics import ActivatorMetrics
 from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, RevisionPods
@@ -55,15 +56,16 @@ class RequestHandler:
         """Return whether no request is open, and none has arrived for this long."""
         return not self._open and time.monotonic() - self._last_arrival >= seconds
 
-    async def handle(self, request: Request) -> None:
+    async def handle(self, call: Call) -> None:
         """Serve a request until its response ends."""
-        if activator.RETRY_METADATA in request.metadata:
+        request = await Request.receive(call)
+        if activator.RETRY_METADATA in call.metadata:
             await self._retry(request)
             return
         found = activator_headers.answer_probe(request.headers, self._explain_unready())
         route = found or self._find_revision(request.headers)
         if isinstance(route, Reply):
-            await request.respond(*route)
+            request.respond(*route)
         else:
             await self._serve(request, *route)
 
@@ -83,8 +85,7 @@ class RequestHandler:
         elif not self._source.is_synced:
             reply = Reply(HTTPStatus.SERVICE_UNAVAILABLE, _NOT_SYNCED)
         else:
-            cause = f'revision "{key}" not found' if key else "the request names no revision"
-            reply = Reply(HTTPStatus.NOT_FOUND, f"Error getting active endpoint: {cause}")
+            reply = activator_headers.build_not_found(key)
         self.metrics.unrouted.inc()
         return reply
 
@@ -113,7 +114,7 @@ class RequestHandler:
         request_id = request.headers.get(REQUEST_ID, "")
         original = self._open.get(request_id)
         if original is None or not original.admission.endpoint:
-            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, "the request has ended")
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, "the request has ended")
             return
         key, pods, admission = original.key, original.pods, original.admission
         pods.report_connect_failure(admission.endpoint)
@@ -121,16 +122,14 @@ class RequestHandler:
         original.retries += 1
         if original.retries > _MAX_RETRIES:
             cause = f"could not connect to a replica in {original.retries} attempts"
-            await request.respond(HTTPStatus.BAD_GATEWAY, f"{key}: {cause}")
+            request.respond(HTTPStatus.BAD_GATEWAY, f"{key}: {cause}")
             return
         try:
             await admission.reassign()
         except UnavailableError as error:
-            await request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
             return
-        await request.forward(
-            _build_target(request.headers, request_id, admission.endpoint, pods.state)
-        )
+        request.forward(_build_target(request.headers, request_id, admission.endpoint, pods.state))
 
     def _add_revision(self, key: RevisionKey) -> RevisionPods | None:
         state = self._source.get(key)

@@ -12,7 +12,7 @@ from pathlib import Path
 from aiohttp import web
 
 from ingressctl.core.serving import activator, activator_stats
-from ingressctl.dataplane.activator.ext_proc import ProcessorServer
+from ingressctl.dataplane.activator.grpc_server import GrpcServer
 from ingressctl.dataplane.activator.in_cluster import drain
 from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
 from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings, RequestHandler
@@ -58,8 +58,8 @@ class ActivatorService:
                     stack.push_async_callback(runner.cleanup)
                     await listen(runner, port)
             stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
-            processor = ProcessorServer(self._handler.handle)
-            await processor.start(f"unix:{self._settings.directory / activator.PROCESSOR_SOCKET}")
+            processor = GrpcServer(self._handler.handle)
+            await processor.start(self._settings.directory / activator.PROCESSOR_SOCKET)
             stack.push_async_callback(processor.stop)
             yield
 

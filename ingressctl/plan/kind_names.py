@@ -13,40 +13,33 @@ from functools import cache
 from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.serving import resources as serving
 from ingressctl.core.world import Kind
-from ingressctl.plan.kinds import RESOURCES
+from ingressctl.plan.kinds import RESOURCES, SERVING_ONLY
 from ingressctl.sources import registry
 
 KNATIVE, INTERNAL = "serving.knative.dev", "networking.internal.knative.dev"
 
-_SERVING_CHILDREN = (
+DESCENDANT_RESOURCES: tuple[Resource, ...] = (
+    serving.POD,
+    Resource("apps", "ReplicaSet", "replicasets", ("v1",)),
     serving.CONFIGURATION,
     serving.REVISION,
     serving.ROUTE,
     serving.POD_AUTOSCALER,
     serving.METRIC,
 )
-DESCENDANT_RESOURCES: tuple[Resource, ...] = (
-    serving.POD,
-    Resource("apps", "ReplicaSet", "replicasets", ("v1",)),
-    *_SERVING_CHILDREN,
-)
 DETAIL_KINDS = frozenset((serving.POD_AUTOSCALER.identity, serving.METRIC.identity))
 """Descendants that only add detail to a description, so users need no permission for them."""
 REFERRING_KINDS = (serving.ROUTE.identity, serving.DOMAIN_MAPPING.identity)
 """Serving's kinds that depend on objects which they do not own."""
 SERVING_RESOURCES: tuple[Resource, ...] = (
-    *_SERVING_CHILDREN,
-    serving.CERTIFICATE,
-    serving.ENDPOINTS,
+    *(resource for resource in RESOURCES if resource.identity in SERVING_ONLY),
     serving.ENDPOINT_SLICE,
     serving.HPA,
     serving.POD,
 )
 """The further resources that a simulation of Knative Serving reads from a cluster."""
 
-ALL_RESOURCES: tuple[Resource, ...] = tuple(
-    dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES, *SERVING_RESOURCES))
-)
+ALL_RESOURCES: tuple[Resource, ...] = tuple(dict.fromkeys((*RESOURCES, *DESCENDANT_RESOURCES)))
 BY_IDENTITY: Mapping[Kind, Resource] = {resource.identity: resource for resource in ALL_RESOURCES}
 
 SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {
@@ -65,10 +58,6 @@ SHORT_NAMES: Mapping[str, tuple[Kind, ...]] = {
     "se": (("networking.istio.io", "ServiceEntry"),),
     "gtw": (("gateway.networking.k8s.io", "Gateway"),),
     "gc": (("gateway.networking.k8s.io", "GatewayClass"),),
-    "rt": ((KNATIVE, "Route"),),
-    "cfg": ((KNATIVE, "Configuration"),),
-    "config": ((KNATIVE, "Configuration"),),
-    "rev": ((KNATIVE, "Revision"),),
 }
 """Short names as the APIs define them (`gw` is Istio's, `gtw` is Gateway API's)."""
 

@@ -252,6 +252,15 @@ def test_describe_says_why_a_revision_has_its_size(api, cluster):
     assert "(directly to the pods)" in run("explain", URL, *cluster).out
 
 
+def test_gradual_rollout_wants_the_latest_revision(api, cluster):
+    find(api, "Service")["status"]["traffic"] = [
+        {"latestRevision": True, "tag": "current", "revisionName": name, "percent": percent}
+        for name, percent in (("hello-00000", 99), ("hello-00001", 1))
+    ]
+    assert " 100%    1% % @latest (hello-00001)" in run("describe", "ksvc/hello", *cluster).out
+    assert run("wait", "ksvc/hello", "--for", "rollout", "--timeout", "0", *cluster).code == 3
+
+
 def test_an_earlier_failed_revision_is_not_the_cause(api, cluster):
     starting = find(api, "Revision")
     failed = copy.deepcopy(starting)

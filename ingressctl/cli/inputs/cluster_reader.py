@@ -221,13 +221,11 @@ def build_queries(settings: Settings) -> Iterator[ListRequest]:
     manages_workloads = "workloads" in settings.write
     skipped = SKIPPED_KINDS - WORKLOAD_KINDS if manages_workloads else SKIPPED_KINDS
     known = (*kinds.BY_IDENTITY.values(), *(registry.UNSUPPORTED if manages_workloads else ()))
-    resources = {one.identity: one for one in known if one.kind not in skipped}
-    for resource in kind_names.SERVING_RESOURCES:
-        if "serving" in settings.write:
-            resources[resource.identity] = resource
-        elif resource.kind != HPA:
-            resources.pop(resource.identity, None)
-    for resource in resources.values():
+    routing = (
+        one for one in known if one.kind not in skipped and one.identity not in kinds.SERVING_ONLY
+    )
+    simulated = kind_names.SERVING_RESOURCES if "serving" in settings.write else ()
+    for resource in dict.fromkeys((*routing, *simulated)):
         if resource.identity == ("", "ConfigMap"):
             namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))
             yield ListRequest(resource, tuple(namespaces))

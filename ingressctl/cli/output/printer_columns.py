@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.source.columns import Column, build_status_cell
+from ingressctl.core.source.columns import Column
 from ingressctl.core.world import Kind
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.route_rows import NONE, UNKNOWN, RouteRow
-from ingressctl.plan.kind_names import KNATIVE
 from ingressctl.sources import registry
 
 UNSET = "<unset>"
@@ -46,7 +45,7 @@ def build_object_table(
 def _list_columns(kind: Kind) -> Iterable[Column]:
     source = registry.BY_KIND.get(kind)
     if source is None:
-        return _COLUMNS.get(kind, _COMMON)
+        return _COMMON
     built_in = {column.title: column for column in _COMMON}
     return (built_in[item] if isinstance(item, str) else item for item in source.columns)
 
@@ -137,17 +136,3 @@ def _get_reason(obj: Raw) -> str:
 
 
 _COMMON = (Column("READY", _get_ready), Column("REASON", _get_reason))
-
-_COLUMNS: Mapping[Kind, tuple[Column, ...]] = {
-    (KNATIVE, "Route"): (Column("URL", build_status_cell("url")), *_COMMON),
-    (KNATIVE, "Configuration"): (
-        Column("LATESTCREATED", build_status_cell("latestCreatedRevisionName")),
-        Column("LATESTREADY", build_status_cell("latestReadyRevisionName")),
-        *_COMMON,
-    ),
-    (KNATIVE, "Revision"): (
-        *_COMMON,
-        Column("ACTUALREPLICAS", build_status_cell("actualReplicas"), wide=True),
-        Column("DESIREDREPLICAS", build_status_cell("desiredReplicas"), wide=True),
-    ),
-}

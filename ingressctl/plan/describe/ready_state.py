@@ -14,7 +14,6 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import route_status
 from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.world import Kind
-from ingressctl.plan.kind_names import INTERNAL, KNATIVE
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.contour import status as contour_status
 from ingressctl.sources import registry
@@ -253,10 +252,6 @@ _READERS: Mapping[Kind, Callable[[Raw], ReadyState]] = {
     ("gateway.networking.k8s.io", "Gateway"): _read_gateway,
     ("projectcontour.io", "HTTPProxy"): _read_http_proxy,
     **dict.fromkeys(registry.BY_KIND, _read_required_summary),
-    (KNATIVE, "Configuration"): _read_required_summary,
-    (KNATIVE, "Revision"): _read_required_summary,
-    (KNATIVE, "Route"): _read_required_summary,
-    (INTERNAL, "Ingress"): _read_required_summary,
     POD_AUTOSCALER.identity: _read_pod_autoscaler,
     SERVERLESS_SERVICE.identity: _read_serverless_service,
 }

@@ -198,7 +198,10 @@ def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:
     status = obj.get("status") or {}
     served = list(status.get("traffic") or ())
     for entry in (obj.get("spec") or {}).get("traffic") or ({"latestRevision": True},):
-        found = next((item for item in served if _is_same_target(entry, item)), None)
+        # A gradual rollout lists the latest revision after the ones that it replaces.
+        matching = [item for item in served if _is_same_target(entry, item)]
+        newest = _find_latest_ready(obj, entry, world)
+        found = max(matching, key=lambda item: item.get("revisionName") == newest, default=None)
         if found is not None:
             served.remove(found)
         latest = {"revisionName": status.get("latestCreatedRevisionName")}
@@ -210,9 +213,15 @@ def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:
         state = _get_revision_state(obj, full, world)
         yield _build_share(full, desired, percent if status.get("traffic") else None, state)
     for entry in served:
-        yield _build_share(
-            entry, 0, entry.get("percent") or 0, _get_revision_state(obj, entry, world)
-        )
+        state = _get_revision_state(obj, entry, world)
+        yield _build_share({**entry, "latestRevision": False}, 0, entry.get("percent") or 0, state)
+
+
+def _find_latest_ready(obj: Raw, entry: Mapping[str, Any], world: World) -> object:
+    """Return the latest ready revision of a Service, or of a Route target's Configuration."""
+    name = str(entry.get("configurationName") or "")
+    holder = world.get(Ref(KNATIVE, "Configuration", ref_of(obj).namespace, name)) or obj
+    return (holder.get("status") or {}).get("latestReadyRevisionName")
 
 
 def _is_same_target(desired: Mapping[str, Any], served: Mapping[str, Any]) -> bool:

@@ -121,9 +121,9 @@ class CommandBackends:
 
     async def _start_activator(self) -> None:
         self._directory = envoy.create_socket_directory()
-        path = str(self._directory / "proc.sock")
-        await self._activator.start(f"unix:{path}")
-        for cluster in activator_config.build_clusters(path):
+        path = self._directory / "proc.sock"
+        await self._activator.start(path)
+        for cluster in activator_config.build_clusters(str(path)):
             self.resources[names.CLUSTER, cluster.name] = cluster.SerializeToString()
 
     def _add_backend(self, service: Service, spec: ScalingSpec) -> None:

@@ -95,7 +95,7 @@ def parse_defaults(data: Mapping[str, str]) -> Defaults:
         ),
         idle_timeout=parse_integer(data, "revision-idle-timeout-seconds", 0, high=timeout),
         concurrency=parse_integer(data, "container-concurrency", 0, high=max_concurrency),
-        min_concurrency=0 if _parse_boolean(data, "allow-container-concurrency-zero", True) else 1,
+        min_concurrency=0 if parse_boolean(data, "allow-container-concurrency-zero", True) else 1,
         max_concurrency=max_concurrency,
         enable_service_links={"true": True, "false": False}.get(service_links),
         container_name=_parse_name(data, "container-name-template", "user-container"),
@@ -120,7 +120,7 @@ def parse_integer(
     return value
 
 
-def _parse_boolean(data: Mapping[str, str], key: str, default: bool) -> bool:
+def parse_boolean(data: Mapping[str, str], key: str, default: bool) -> bool:
     """Return the Boolean at a key, in any spelling that Go accepts. Raises ConfigKeyError."""
     text = data.get(key, str(default))
     try:

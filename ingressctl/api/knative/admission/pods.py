@@ -21,6 +21,11 @@ _FIELDS = frozenset(
     "idleTimeoutSeconds imagePullSecrets initContainers responseStartTimeoutSeconds "
     "securityContext serviceAccountName timeoutSeconds volumes".split()
 ).union(_GATES)
+_SUBDOMAIN_RULE = (
+    "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or "
+    "'.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used "
+    r"for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"
+)
 _SECURITY_FLAG = "kubernetes.podspec-securitycontext"
 _IDS = ("runAsUser", "runAsGroup", "fsGroup")
 _SECURITY_FIELDS = (*_IDS, "runAsNonRoot", "seccompProfile", "supplementalGroups")
@@ -36,14 +41,21 @@ def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[Ref
     yield from containers.validate(spec, features)
     yield from volumes.validate(spec, features)
     yield from _validate_security_context(spec, features)
-    account = spec.get_text("serviceAccountName")
-    if account and dns.subdomain_fault(account):
-        yield spec.refuse_value("serviceAccountName", "use the name of a ServiceAccount")
+    yield from _validate_service_account(spec)
     remedy = f"use a value in that range, or change the limit in ConfigMap {DEFAULTS}"
     yield from fields.check_range(spec, "timeoutSeconds", 0, defaults.max_timeout, remedy)
     yield from fields.check_range(
         spec, "containerConcurrency", defaults.min_concurrency, defaults.max_concurrency, remedy
     )
+
+
+def _validate_service_account(spec: Node) -> Iterator[Refusal]:
+    """Knative's conformance suite matches this message, including its line break."""
+    key = "serviceAccountName"
+    account = spec.get_text(key)
+    if account and dns.subdomain_fault(account):
+        message = f"invalid value: {account}: {spec.locate(key)}\n{_SUBDOMAIN_RULE}"
+        yield spec.refuse(key, message, "use the name of a ServiceAccount")
 
 
 def _validate_security_context(spec: Node, features: Features) -> Iterator[Refusal]:

@@ -93,6 +93,11 @@ def _find_revision(obj: Raw) -> RevisionKey:
     return RevisionKey(ref.namespace, owner or ref.name)
 
 
+def _parse_config_map(obj: Raw) -> MeshConfig | None:
+    is_relevant = ref_of(obj).name == _NETWORK_CONFIG
+    return activator_objects.parse_mesh_config(obj) if is_relevant else None
+
+
 class RevisionCache:
     """Implements `RevisionSource`. While the API server is down, the last state is served."""
 
@@ -109,7 +114,7 @@ class RevisionCache:
         self._positions = _Index(
             lambda endpoints: activator_objects.find_position(endpoints, own_ip), self._notify
         )
-        self._configs = _Index(activator_objects.parse_mesh_config, self._handle_config_change)
+        self._configs = _Index(_parse_config_map, self._handle_config_change)
 
     @property
     def is_synced(self) -> bool:
@@ -156,7 +161,6 @@ class RevisionCache:
         for on_change in self._subscribers:
             on_change(key)
 
-    def _handle_config_change(self, key: RevisionKey) -> None:
-        if key == self._config_key:
-            for revision in self._specs.values:
-                self._notify(revision)
+    def _handle_config_change(self, _: RevisionKey) -> None:
+        for revision in self._specs.values:
+            self._notify(revision)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Literal, NamedTuple, Protocol
+from typing import NamedTuple, Protocol
 
 ENVOY_CONFIG = "envoy.json"
 ADMIN_SOCKET = "admin.sock"
@@ -74,7 +74,9 @@ class Position:
 class MeshConfig:
     """The service mesh settings of config-network."""
 
-    mode: Literal["auto", "enabled", "disabled"] = "auto"
+    mode: str = "auto"
+    """``auto``, ``enabled`` or ``disabled``."""
+
     is_passthrough: bool = False
     """Whether a header makes the mesh deliver a request to the pod that it is addressed to."""
 

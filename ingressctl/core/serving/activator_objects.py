@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.autoscaling.spec import DEFAULT_TIMEOUT_SECONDS
 from ingressctl.core.serving.activator import (
@@ -16,7 +17,6 @@ from ingressctl.core.serving.activator import (
 )
 
 _SERVING_PORT_NAMES = ("http", "http2")
-_TRUE = ("1", "t", "true")
 
 
 def parse_revision(revision: Raw) -> RevisionSpec:
@@ -81,10 +81,8 @@ def find_position(endpoints: Raw, own_ip: str) -> Position | None:
 
 def parse_mesh_config(config_map: Raw) -> MeshConfig:
     """Return the mesh settings of config-network. An invalid value means the default."""
-    data = config_map.get("data") or {}
-    is_passthrough = data.get("enable-mesh-pod-addressability", "").lower() in _TRUE
-    mode = data.get("mesh-compatibility-mode", "").lower()
-    return MeshConfig(mode if mode in ("enabled", "disabled") else "auto", is_passthrough)
+    config = network_config.parse_network(network_config.to_pairs(config_map.get("data")))
+    return MeshConfig(config.mesh_mode, config.pod_addressability)
 
 
 def _find_serving_port(ports: Iterable[Raw]) -> int:

@@ -63,10 +63,8 @@ class Request:
 
     def forward(self, target: Target, *, reports_start: bool = False) -> None:
         """Send the request on. `reports_start` adds an event for the response's headers."""
-        response = ProcessingResponse()
-        changes = response.request_headers.response
-        changes.clear_route_cache = target.is_h2c
-        _add_headers(changes.header_mutation, target.headers)
+        response = ProcessingResponse(request_headers={})
+        _add_headers(response.request_headers.response.header_mutation, target.headers)
         response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = {
             interface.ENDPOINT_KEY: target.endpoint,
             activator.H2C_KEY: target.is_h2c,

@@ -29,6 +29,9 @@ _HTTP1, _H2C, _RETRY = "http1", "h2c", "retry"
 _CONNECT_SECONDS = 2
 _IDLE_SECONDS = 60
 _CONNECTION_BUFFER_BYTES = 32 << 10
+_STREAM_WINDOW_BYTES = 256 << 10
+"""These two limit how much of a held request's body Envoy reads, for HTTP/1 and HTTP/2."""
+
 _RETRY_BUFFER_BYTES = 1 << 20
 _CONNECTION_MONITOR = "envoy.resource_monitors.global_downstream_max_connections"
 _HEAP_MONITOR = "envoy.resource_monitors.fixed_heap"
@@ -121,7 +124,11 @@ def _build_listener(name: str, *, is_retry: bool) -> listener_pb2.Listener:
     processor.mutation_rules.allow_all_routing.value = True
     if is_retry:  # the request's first stream reports its end
         processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
-    http = shared.build_connection_manager(processor, map(_build_route, (_H2C, _HTTP1)))
+    processor.route_cache_action = processor.CLEAR
+    # A held request matches only the last route, which leaves it with the small buffer.
+    held = route_components_pb2.Route(match={"prefix": "/"}, direct_response={"status": 500})
+    http = shared.build_connection_manager(processor, [*map(_build_route, (_H2C, _HTTP1)), held])
+    http.http2_protocol_options.initial_stream_window_size.value = _STREAM_WINDOW_BYTES
     # Knative answers 502 if a pod fails. Gateways may retry a 503, which would repeat the request.
     http.local_reply_config.mappers.add(
         filter={"response_flag_filter": {"flags": ["UF", "UC", "UR"]}}, status_code={"value": 502}
@@ -135,12 +142,11 @@ def _build_route(protocol: str) -> route_components_pb2.Route:
     route = shared.build_route(f"{protocol}-attempts")
     route.route.retry_policy.retry_on = routes.SAFE_RETRIES
     route.request_body_buffer_limit.value = _RETRY_BUFFER_BYTES
-    if protocol == _H2C:
-        route.match.dynamic_metadata.add(
-            filter=interface.ENDPOINT_NAMESPACE,
-            path=[{"key": activator.H2C_KEY}],
-            value={"bool_match": True},
-        )
+    route.match.dynamic_metadata.add(
+        filter=interface.ENDPOINT_NAMESPACE,
+        path=[{"key": activator.H2C_KEY}],
+        value={"bool_match": protocol == _H2C},
+    )
     return route
 
 

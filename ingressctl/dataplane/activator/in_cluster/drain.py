@@ -11,7 +11,7 @@ from pathlib import Path
 import aiohttp
 
 _POLL_SECONDS = 0.25
-_ACTIVITY = {"type": "Gauges", "filter": r"^http\.activator\.downstream_(rq_active|cx_tx_bytes_b)"}
+_ACTIVITY = "/stats?type=Gauges&filter=http.activator.downstream_(rq_active|cx_tx_bytes_buffered)"
 _NOT_ZERO = re.compile(r": [1-9]")
 
 
@@ -21,21 +21,25 @@ async def drain(admin_socket: Path, is_idle_for: Callable[[float], bool], second
     The listeners stay open, because gateways learn late that the pod is terminating, and not at
     all while the controller is down.
     """
-    connector = aiohttp.UnixConnector(str(admin_socket))
-    async with aiohttp.ClientSession("http://envoy", connector=connector) as admin:
-        # From now on, responses carry Connection: close or GOAWAY.
-        await _call(admin, "POST", "/healthcheck/fail", {})
-        await asyncio.sleep(seconds)
-        # A finished response may still be buffered for a slow client.
-        while not is_idle_for(seconds) or _NOT_ZERO.search(
-            await _call(admin, "GET", "/stats", _ACTIVITY)
-        ):
-            await asyncio.sleep(_POLL_SECONDS)
+    # From now on, responses carry Connection: close or GOAWAY.
+    await _call(admin_socket, "POST", "/healthcheck/fail")
+    await asyncio.sleep(seconds)
+    # A finished response may still be buffered for a slow client.
+    while not is_idle_for(seconds) or _NOT_ZERO.search(await _call(admin_socket, "GET", _ACTIVITY)):
+        await asyncio.sleep(_POLL_SECONDS)
 
 
-async def _call(admin: aiohttp.ClientSession, method: str, path: str, query: dict[str, str]) -> str:
-    """Return the response's text, or "" if Envoy has exited and so has nothing to drain."""
+async def undo(admin_socket: Path) -> None:
+    """End a drain that Envoy outlived, because only the activator's container was restarted."""
+    await _call(admin_socket, "POST", "/healthcheck/ok")
+
+
+async def _call(admin_socket: Path, method: str, path: str) -> str:
+    """Return the text of an admin response, or "" if Envoy is not running."""
     with contextlib.suppress(aiohttp.ClientConnectionError):
-        async with admin.request(method, path, params=query) as response:
+        async with (
+            aiohttp.ClientSession(connector=aiohttp.UnixConnector(str(admin_socket))) as admin,
+            admin.request(method, f"http://envoy{path}") as response,
+        ):
             return await response.text()
     return ""

@@ -41,6 +41,7 @@ class ActivatorService:
 
     def __init__(self, source: activator.RevisionSource, settings: ServiceSettings) -> None:
         self._settings = settings
+        self._admin = settings.directory / activator.ADMIN_SOCKET
         self._probes = ProbeClient()
         self._handler = RequestHandler(source, self._probes.probe, settings.queue)
         self._drained = asyncio.Event()
@@ -51,13 +52,12 @@ class ActivatorService:
         async with contextlib.AsyncExitStack() as stack:
             stack.push_async_callback(self._probes.close)
             for port, routes in self._list_routes():
-                app = web.Application()
-                app.add_routes(routes)
-                runner = web.AppRunner(app, access_log=None, shutdown_timeout=_SHUTDOWN_SECONDS)
                 if port:
+                    runner = _create_runner(routes)
                     stack.push_async_callback(runner.cleanup)
                     await listen(runner, port)
             stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
+            await drain.undo(self._admin)
             processor = GrpcServer(self._handler.handle)
             await processor.start(self._settings.directory / activator.PROCESSOR_SOCKET)
             stack.push_async_callback(processor.stop)
@@ -67,8 +67,7 @@ class ActivatorService:
         """Fail the readiness probe, and serve until gateways have stopped sending requests."""
         _log.info("draining")
         self._handler.is_draining = True
-        socket = self._settings.directory / activator.ADMIN_SOCKET
-        await drain.drain(socket, self._handler.is_idle_for, self._settings.drain_seconds)
+        await drain.drain(self._admin, self._handler.is_idle_for, self._settings.drain_seconds)
         self._drained.set()
         _log.info("drained")
 
@@ -89,6 +88,14 @@ class ActivatorService:
     async def _render_metrics(self, request: web.Request) -> web.Response:
         body = self._handler.metrics.render()
         return web.Response(body=body, headers={"Content-Type": "text/plain; version=0.0.4"})
+
+
+def _create_runner(routes: list[web.RouteDef]) -> web.AppRunner:
+    app = web.Application()
+    app.add_routes(routes)
+    return web.AppRunner(
+        app, access_log=None, handler_cancellation=True, shutdown_timeout=_SHUTDOWN_SECONDS
+    )
 
 
 async def _report_alive(request: web.Request) -> web.Response:

@@ -216,7 +216,10 @@ async def prepare(*objects):
     try:
         async with (
             ApiServer() as api,
-            aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0)) as session,
+            aiohttp.ClientSession(
+                connector=aiohttp.TCPConnector(limit=0),
+                timeout=aiohttp.ClientTimeout(TIMEOUT_SECONDS),
+            ) as session,
         ):
             api.put(*objects)
             api.kubeconfig(directory / "kubeconfig")

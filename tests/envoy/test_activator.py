@@ -142,7 +142,7 @@ async def test_a_response_must_start_and_finish_in_time():
         late, long = await asyncio.gather(rig.send("/?delay=60"), rig.send("/?tokens=25"))
         assert late == (504, f"{REVISION}: request timeout (2s): the response did not start")
         assert long == (200, "token\n" * 25)
-        await rig.put(build_revision(timeoutSeconds=2))
+        await rig.put(build_revision(timeoutSeconds=2))  # which this queue-proxy fails to enforce
         with pytest.raises(aiohttp.ClientPayloadError):
             await rig.send()
 
@@ -157,9 +157,7 @@ async def echo_websocket(request):
 
 @pytest.mark.parametrize("protocol", ["http1", "h2c"])
 async def test_a_websocket_occupies_its_slot_until_it_closes(protocol):
-    revision = build_revision(
-        protocol=protocol, containerConcurrency=1, responseStartTimeoutSeconds=100
-    )
+    revision = build_revision(protocol=protocol, containerConcurrency=1)
     async with run_pod(echo_websocket) as pod, run_activator(revision) as rig:
 
         async def connect():
@@ -235,7 +233,8 @@ async def test_a_request_that_cannot_connect_moves_to_another_pod_with_its_body(
 async def test_a_request_that_reached_a_pod_is_never_repeated():
     async with run_pod(crash) as pod, run_activator(build_revision()) as rig:
         await rig.put(build_slice(pod.address))
-        assert (await rig.send(method="POST", data=b"once"))[0] == 502
+        headers = {**name_revision(), "X-Envoy-Retry-On": "5xx,reset", "X-Envoy-Max-Retries": "3"}
+        assert (await rig.send(method="POST", data=b"once", headers=headers))[0] == 502
         assert len(pod.paths) == 1
 
 
@@ -302,12 +301,14 @@ async def test_sigterm_drains_held_requests_and_keeps_reporting_them():
         async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await rig.send(headers={"User-Agent": "kube-probe/1.36"}))[0] != 500:
                 await asyncio.sleep(0.05)
-        late = rig.start()
+        late = asyncio.create_task(rig.session.get(rig.url, headers=name_revision()))
         async with rig.watch_stats() as read:
             while (report := await read()).kind != "period" or report.stats[0].active < 2:
                 pass
         assert not hook.done()
         rig.api.put(build_slice(pod.address))
-        assert [(await task)[0] for task in (held, late)] == [200, 200]
+        assert (await held)[0] == 200
+        async with await late as response:
+            assert (response.status, response.headers["Connection"]) == (200, "close")
         assert await hook == 200
         assert await asyncio.wait_for(rig.process.wait(), TIMEOUT_SECONDS) == 0

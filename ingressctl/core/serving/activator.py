@@ -29,10 +29,11 @@ class RevisionKey(NamedTuple):
 
 
 class Timeouts(NamedTuple):
-    """A request's limits in seconds. Both start at its arrival, and 0 disables the second."""
+    """A request's limits in seconds."""
 
-    total: float
-    response_start: float = 0
+    from_arrival: float
+    once_started: float = 0
+    """If set, this replaces the other when the response starts. It counts from the forwarding."""
 
 
 @dataclass(frozen=True, slots=True)

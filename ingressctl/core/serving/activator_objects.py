@@ -17,20 +17,22 @@ from ingressctl.core.serving.activator import (
 )
 
 _SERVING_PORT_NAMES = ("http", "http2")
+_EARLY_TIMEOUTS = ("responseStartTimeoutSeconds", "idleTimeoutSeconds")
+_QUEUE_PROXY_GRACE_SECONDS = 1
 
 
 def parse_revision(revision: Raw) -> RevisionSpec:
     """Return the settings of a Revision.
 
-    Until a response starts, the idle timeout is a second response start timeout. From then on only
-    the queue-proxy enforces it, because the activator does not see bodies.
+    The activator enforces the shortest timeout until the response starts. From then on the
+    queue-proxy enforces them, so that a response ends in the same way without the activator.
     """
     spec = revision.get("spec") or {}
     containers = spec.get("containers") or ()
     total = spec.get("timeoutSeconds") or DEFAULT_TIMEOUT_SECONDS
-    limits = (spec.get(key) or 0 for key in ("responseStartTimeoutSeconds", "idleTimeoutSeconds"))
+    limits = (spec.get(key) or total for key in _EARLY_TIMEOUTS)
     return RevisionSpec(
-        Timeouts(total, min((limit for limit in limits if 0 < limit < total), default=0)),
+        Timeouts(min(total, *limits), total + _QUEUE_PROXY_GRACE_SECONDS),
         container_concurrency=spec.get("containerConcurrency") or 0,
         is_h2c=any(
             port.get("name") == "h2c" for one in containers for port in one.get("ports") or ()

@@ -15,7 +15,6 @@ Result = Literal["canceled", "forwarded", "unavailable", "timeout"]
 
 _HOLD_MARGIN = 0.1
 _MAX_HOLD_MARGIN_SECONDS = 1
-"""A held request expires slightly early, or a gateway's equal timeout would hide the cause."""
 
 
 class Admission:
@@ -33,27 +32,24 @@ class Admission:
         self, request: Request, revision: str, build_target: Callable[[str], Target]
     ) -> None:
         """Hold the request, forward it and wait for its end, or answer it with the cause."""
-        total, response_start = self._timeouts
-        now, limit = asyncio.get_running_loop().time(), response_start or total
-        margin = 0 if response_start else min(total * _HOLD_MARGIN, _MAX_HOLD_MARGIN_SECONDS)
-        stage = "start" if response_start else "finish"
+        limit, once_started = self._timeouts
+        now = asyncio.get_running_loop().time
+        end = now() + limit
         try:
-            async with asyncio.timeout_at(now + limit - margin) as deadline:
+            async with asyncio.timeout_at(end - _compute_margin(limit)) as deadline:
                 self.endpoint = await self._throttler.acquire()
-                self.result = "forwarded"
-                deadline.reschedule(now + limit)
-                request.forward(build_target(self.endpoint), reports_start=stage == "start")
+                self.result, forwarded = "forwarded", now()
+                deadline.reschedule(end)
+                request.forward(build_target(self.endpoint), reports_start=bool(once_started))
                 while True:  # until the handler is cancelled
                     await request.pass_response_event()
-                    limit, stage = total, "finish"
-                    deadline.reschedule(now + limit)
+                    deadline.reschedule(forwarded + once_started if once_started else end)
         except UnavailableError as error:
             self.result = "unavailable"
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{revision}: {error}")
         except TimeoutError:
             self.result = "timeout"
-            cause = f"the response did not {stage}" if self.endpoint else self._explain_wait()
-            body = f"{revision}: request timeout ({limit:g}s): {cause}"
+            body = f"{revision}: request timeout ({limit:g}s): {self._explain_timeout()}"
             request.respond(HTTPStatus.GATEWAY_TIMEOUT, body)
         finally:
             self._has_ended = True
@@ -72,7 +68,14 @@ class Admission:
         if endpoint:
             self._throttler.release(endpoint)
 
-    def _explain_wait(self) -> str:
+    def _explain_timeout(self) -> str:
+        if self.endpoint:
+            return f"the response did not {'start' if self._timeouts.once_started else 'finish'}"
         if not self._throttler.endpoints:
             return "no replica became ready"
         return f"every replica was at its containerConcurrency of {self._throttler.limit}"
+
+
+def _compute_margin(limit: float) -> float:
+    """A held request expires slightly early, or a gateway's equal timeout would hide the cause."""
+    return min(limit * _HOLD_MARGIN, _MAX_HOLD_MARGIN_SECONDS)

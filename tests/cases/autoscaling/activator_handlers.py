@@ -126,7 +126,7 @@ async def run_timeout_steps(case):
             body = config["message"] if b"request timeout" in error.body else error.body
             return {"status": error.status.code, "body": body, "later_writes": "refused"}
         if step["do"] == "write":
-            if not result["body"] and call.responses[0].HasField("mode_override"):
+            if not result["body"]:
                 call.events.put_nowait(ProcessingRequest(response_headers={}).SerializeToString())
             result["body"] += step["data"]
         result["aborted"] = step["do"] == "abort"
@@ -136,7 +136,9 @@ async def run_timeout_steps(case):
 def run_timeout(case):
     expected, message = case["expect"], case["config"]["message"]
     if expected["status"] == 200 and message and expected["body"].endswith(message):
-        pytest.skip("left out: the queue-proxy appends this text; the activator resets the stream")
+        pytest.skip(
+            "left out: internals of the queue-proxy, which ends a response that has started"
+        )
     clock = VirtualClock()
     loop = asyncio.SelectorEventLoop(clock)
     loop.time = lambda: clock.now

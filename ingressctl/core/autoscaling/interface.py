@@ -6,6 +6,7 @@ The owner of the replicas reports ready endpoints, and receives the desired scal
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Protocol
 
 from ingressctl.core.autoscaling.decision import Decision
@@ -40,8 +41,8 @@ class Revision(Protocol):
 class Activator(Protocol):
     """Holds requests until a replica has capacity, and scales revisions with their load."""
 
-    async def start(self, address: str) -> None:
-        """Accept Envoy's connections on ``unix:PATH`` or ``HOST:PORT``."""
+    async def start(self, socket_path: Path) -> None:
+        """Accept Envoy's connections on a Unix socket."""
 
     def add_revision(self, name: str, spec: ScalingSpec, on_scale: ScaleHandler) -> Revision:
         """Serve a revision that has no replicas. `on_scale` is called whenever its size changes."""

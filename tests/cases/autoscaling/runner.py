@@ -23,21 +23,10 @@ KINDS = {
 }
 
 NOT_RUN = {
-    "not implemented: needs an in-cluster activator with several replicas": (
-        "activator-headers activator-health activator-probe-header activator-revision "
-        "activator-stats assign-slice infer-index pick-indices pod-assignment pod-probing "
-        "throttler-capacity"
-    ),
     "left out: internals of the queue-proxy": (
         "forwarded pod-stat queue-probe queue-proxy route-tag"
     ),
-    "left out: upstream helper": "infinite-breaker rounding semaphore smoothing",
-    "left out: the activator always picks the least busy replica": (
-        "destinations lb-choice lb-policy"
-    ),
-    "left out: Knative's HTTP handlers; Envoy sends the response and resets one that times out": (
-        "activator-result timeout"
-    ),
+    "left out: upstream helper": "infinite-breaker rounding smoothing",
 }
 """The kinds that do not run, by reason. The functions in KINDS skip some cases too."""
 

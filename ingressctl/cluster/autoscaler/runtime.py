@@ -41,11 +41,11 @@ class AutoscalerRuntime:
         settings: Settings,
         *,
         requeue: Callable[[Ref], None],
+        expedite: Callable[[Ref], None],
         registry: CollectorRegistry,
-        expedite: Callable[[Ref], None] | None = None,
     ) -> None:
         self._list_activators = partial(list_activators, world, settings.activator_service)
-        self._requeue, self._expedite = requeue, expedite or requeue
+        self._requeue, self._expedite = requeue, expedite
         self.scalers: dict[Ref, RevisionScaler] = {}
         self._has_revisions = asyncio.Event()
         connector = aiohttp.TCPConnector(limit=0)

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of
-from ingressctl.core import conditions, naming
+from ingressctl.core import conditions, knative_hosts, naming
 from ingressctl.core.autoscaling.runtime import Pod, ScrapeMode, ScrapeTarget
 from ingressctl.core.serving import resources
 from ingressctl.sources.knative.reconciliation import Reconciliation
@@ -36,13 +36,10 @@ def resolve_scrape_target(state: Reconciliation, service: str) -> ScrapeTarget:
 
 
 def _read_scrape_mode(state: Reconciliation) -> ScrapeMode:
-    def read(key: str) -> str:
-        namespace = state.reads.settings.knative_namespace
-        return (state.reads.config(namespace, "config-network", key) or "").lower()
-
-    if read("enable-mesh-pod-addressability") in ("true", "t", "1"):
+    network = knative_hosts.load_network_config(state.reads)
+    if network.pod_addressability:
         return "passthrough"
-    return _MESH_MODES.get(read("mesh-compatibility-mode"), "auto")
+    return _MESH_MODES.get(network.mesh_mode, "auto")
 
 
 def _is_ready(pod: Raw) -> bool:

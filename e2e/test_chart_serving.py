@@ -83,6 +83,8 @@ def test_on_gateway_api_the_charts_gateway_is_only_the_public_one():
     config = gateway_config.parse(read_config(objects, "config-gateway"))
     assert config.public.entry.name == f"{charts.NAMESPACE}/ingressctl"
     assert config.local == gateway_config.DEFAULT.local
+    ingress = json.loads(read_config(objects, "inferenceservice-config")["ingress"])
+    assert ingress["localGateway"] == config.local.entry.name
 
 
 def test_beside_kserve_only_knatives_kinds_are_mutated_and_no_config_map_is_written():

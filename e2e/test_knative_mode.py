@@ -24,6 +24,10 @@ LAYERS = (network_layers.ISTIO, network_layers.ENVOY)
 def gateway(bed, pods, layer):
     """Install Knative and ingressctl, and return the public gateway's IP."""
     knative.install(bed, layer.knative_config, client.FAST_SCALE_TO_ZERO)
+    ingress = {"ingressDomain": network_layers.DOMAIN, "ingressGateway": gateway_config.PUBLIC}
+    if layer is network_layers.ISTIO:
+        ingress["localGateway"] = gateway_config.LOCAL
+        ingress["localGatewayService"] = gateway_config.LOCAL_SERVICE
     values = {
         "provider": layer.provider,
         "controllers": [],
@@ -31,7 +35,7 @@ def gateway(bed, pods, layer):
         "configuration": {
             "create": True,
             "deploymentMode": "Knative",
-            "ingress": layer.kserve_ingress,
+            "ingress": ingress,
         },
     }
     yield layer.install(bed, values)

@@ -25,8 +25,7 @@ class NetworkLayer:
 
     `public_service` is the namespace and name of the public gateway's LoadBalancer Service.
     `crd_modules` are the Go modules with the CRDs that the gateways need. The chart deploys the
-    gateway of a layer without `install_gateways`. The others have their cluster-local gateway at
-    the host `local_service`.
+    gateway of a layer without `install_gateways`.
     """
 
     provider: str
@@ -34,7 +33,6 @@ class NetworkLayer:
     public_service: tuple[str, str]
     crd_modules: tuple[str, ...] = ()
     install_gateways: Callable[[Bed], None] | None = None
-    local_service: str = gateway_config.LOCAL_SERVICE
 
     def __str__(self) -> str:
         return self.provider
@@ -51,15 +49,6 @@ class NetworkLayer:
             "config-network": {"ingress-class": self.ingress_class},
             "config-domain": {DOMAIN: ""},
         }
-
-    @property
-    def kserve_ingress(self) -> dict[str, Any]:
-        """The `ingress` key of KServe's ConfigMap for this layer's gateways."""
-        ingress = {"ingressDomain": DOMAIN, "ingressGateway": gateway_config.PUBLIC}
-        if self.install_gateways:
-            ingress["localGateway"] = gateway_config.LOCAL
-            ingress["localGatewayService"] = self.local_service
-        return ingress
 
     def add_crds(self, bed: Bed) -> None:
         """Create this layer's CRDs, and no others, in a cluster that started without any."""
@@ -132,7 +121,6 @@ CONTOUR = NetworkLayer(
     ("contour-external", contour.SERVICE),
     (go_modules.CONTOUR,),
     _install_contour,
-    f"{contour.SERVICE}.contour-internal.svc.cluster.local",
 )
 
 ALL = (ENVOY, ISTIO, GATEWAY_API, CONTOUR)

@@ -6,6 +6,7 @@ import functools
 from collections.abc import Mapping
 from typing import Any
 
+from e2e import gateway_config
 from e2e.addons import knative
 from e2e.bed import crds, helm
 from e2e.bed.bed import Bed
@@ -35,7 +36,7 @@ def install(
             "controllers": [],
             "gateway": {"enabled": layer.install_gateways is None},
             "tls": {"enabled": False},
-            "configuration": {"ingress": layer.kserve_ingress},
+            "configuration": {"ingress": {"ingressGateway": gateway_config.PUBLIC}},
         },
         *map(_convert_to_values, (_CONFIG, *configs)),
         values or {},

@@ -14,13 +14,12 @@
 {{- $gateway := printf "%s/%s" (include "ingressctl.gatewayNamespace" .) (include "ingressctl.gatewayResource.name" .) -}}
 {{- if eq .Values.provider "istio" -}}
 {{- $_ := set $ingress "ingressGateway" $gateway -}}
-{{- if .Values.knativeServing.enabled -}}
-{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
-{{- $_ := merge $ingress (dict "localGateway" (printf "%s/%s" $local.namespace $local.name) "localGatewayService" $local.service) -}}
-{{- end -}}
 {{- else -}}
 {{- $_ := mergeOverwrite $ingress (dict "enableGatewayApi" true "kserveIngressGateway" $gateway) -}}
 {{- end -}}
+{{- end -}}
+{{- if .Values.knativeServing.enabled -}}
+{{- $_ := merge $ingress (include "ingressctl.serving.localGateway" . | fromYaml) -}}
 {{- end -}}
 {{- if .Values.tls.enabled -}}
 {{- $_ := merge $ingress (dict "urlScheme" "https") -}}

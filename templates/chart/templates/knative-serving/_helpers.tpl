@@ -16,6 +16,24 @@
 {{- dict "name" $name "namespace" $namespace "service" (printf "%s.%s.svc.cluster.local" $name $namespace) | toYaml -}}
 {{- end -}}
 
+{{/*
+The keys of KServe's `ingress` that name the cluster-local gateway, through which an InferenceService
+reaches its components. Unless the chart creates that gateway, it has Knative's default name.
+*/}}
+{{- define "ingressctl.serving.localGateway" -}}
+{{- if and .Values.gatewayResource.create (eq .Values.provider "istio") -}}
+{{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
+localGateway: {{ $local.namespace }}/{{ $local.name }}
+localGatewayService: {{ $local.service }}
+{{- else if has .Values.provider (list "istio" "gateway_api") -}}
+localGateway: {{ eq .Values.provider "istio" | ternary "knative-serving" "istio-system" }}/knative-local-gateway
+localGatewayService: knative-local-gateway.istio-system.svc.cluster.local
+{{- else if eq .Values.provider "contour" -}}
+localGateway: knative-serving/knative-local-gateway
+localGatewayService: envoy.contour-internal.svc.cluster.local
+{{- end -}}
+{{- end -}}
+
 {{/* The data of Knative's ConfigMaps, by name without the `config-` prefix. */}}
 {{- define "ingressctl.serving.config" -}}
 {{- $network := dict "ingress-class" (printf "%s.ingress.networking.knative.dev" (first .Values.knative.ingressClasses)) -}}

@@ -11,12 +11,12 @@ from e2e.knative import api_conformance, network_layers, serving, suites
 
 PARTS = (beds.CONTROLLERS,)
 LAYERS = network_layers.ENVOY_BY_DEFAULT
-NEEDS_MEMORY_LIMITS = pytest.mark.skip("the test cluster does not enforce memory limits")
+NO_MEMORY_LIMITS = pytest.mark.xfail(reason="the test cluster enforces no limits", strict=True)
 
 
 def mark_further(name):
-    skips = [NEEDS_MEMORY_LIMITS] if name == "CustomResourcesLimits" else []
-    return pytest.param(name, marks=[pytest.mark.knative, *skips])
+    expected = [NO_MEMORY_LIMITS] if name == "CustomResourcesLimits" else []
+    return pytest.param(name, marks=[pytest.mark.knative, *expected])
 
 
 @pytest.fixture(scope="module")

@@ -28,7 +28,7 @@ FURTHER = (
 )
 """The other tests."""
 
-SUITE_SECONDS = 600
+SUITE_SECONDS = 420
 PARALLEL_TESTS = 8
 """Each test starts pods, and a burst of them starves the control plane on two cores."""
 
@@ -39,9 +39,32 @@ _IMAGES = (
     f"{{{{else}}}}{knative.REGISTRY}{{{{end}}}}/serving-{{{{.Name}}}}"
 )
 
+# The test cluster runs without the ServiceAccount admission plugin, which would set this field.
+_DEFAULT_ACCOUNT = """
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: default-account}
+spec:
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
+  matchConditions: [{name: unset, expression: "!has(object.spec.serviceAccountName)"}]
+  mutations:
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: "[JSONPatch{op: 'add', path: '/spec/serviceAccountName', value: 'default'}]"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: default-account}
+spec: {policyName: default-account}
+"""
+
 
 def run(bed: Bed, layer: NetworkLayer, tests: Collection[str]) -> dict[str, suites.Result]:
     """Run these tests through a layer's public gateway and return their results by name."""
+    if "ProjectedServiceAccountToken" in tests:
+        bed.apply(_DEFAULT_ACCOUNT)
     namespace, service = layer.public_service
     flags = (
         f"-test.run=^Test({'|'.join(tests)})$",

@@ -42,6 +42,13 @@ def _build_module_program(name: str) -> Program:
     return Program((sys.executable, "-m", name), {"PYTHONPATH": str(ROOT)})
 
 
+def _build_ingressctl_program() -> Program:
+    """A graph's router runs the console script by name."""
+    module = _build_module_program("ingressctl")
+    path = os.pathsep.join([str(Path(sys.executable).parent), PATH])
+    return Program(module.argv, {**module.env, "PATH": path})
+
+
 def _build_binary_program(path: str | Path) -> Program:
     """Put the binary on the PATH too, since commands and hooks may call it by name."""
     return Program((str(path),), {"PATH": os.pathsep.join([str(Path(path).parent), PATH])})
@@ -62,7 +69,7 @@ _BUILT_IN: tuple[tuple[str, Callable[[], Program]], ...] = (
     *((item.name, functools.partial(_build_go_program, item)) for item in programs.API_TEST_IMAGES),
     ("*/knative.dev/serving/cmd/queue:*", lambda: _build_go_program(programs.QUEUE_PROXY)),
     ("envoy", lambda: _build_binary_program(gateways.find_envoy())),
-    ("ingressctl", lambda: _build_module_program("ingressctl")),
+    ("ingressctl", _build_ingressctl_program),
     ("echo", lambda: _build_module_program("e2e.pods.images.echo")),
     ("stub", lambda: _build_module_program("e2e.pods.images.stub")),
     ("kserve", _build_kserve_program),

@@ -14,7 +14,7 @@ help:
 	@echo "make test   run the tests that need no cluster"
 	@echo "make check  check formatting, types and import layers"
 	@echo "make e2e    run the tests on a real API server, istiod and pods (needs Go)"
-	@echo "make e2e-knative  run real Knative and its conformance suite on every provider"
+	@echo "make e2e-knative  run Knative's conformance suites and the Knative tests on every provider"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
@@ -44,10 +44,13 @@ e2e-traffic:
 e2e-rest:
 	$(E2E) e2e $(addprefix --ignore=,$(TRAFFIC_TESTS))
 
-# `make e2e` runs the conformance suite only on the envoy provider.
+# `make e2e` runs most of these only on the envoy provider.
+KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
+
 e2e-knative: $(STAMP)
 	$(BIN)/python -m e2e.bed build
-	$(E2E) -m '' e2e/test_ingress_conformance.py e2e/test_knative_services.py $(ARGS)
+	$(BIN)/python -m e2e.pods.images.kserve_home
+	$(E2E) -m '' $(KNATIVE_TESTS) $(ARGS)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
@@ -89,6 +92,7 @@ $(STAMP): pyproject.toml requirements.lock
 chart: $(STAMP)
 	$(BIN)/python -m tests.unit.chart.files
 	$(BIN)/python -m tests.webhook.chart_registry
+	$(BIN)/python -m tests.unit.api.schemas.test_knative_crds
 
 lock: $(STAMP)
 	$(BIN)/python -m piptools compile -q --all-extras --generate-hashes --strip-extras --allow-unsafe \

@@ -7,7 +7,6 @@ of them appears in an error.
 from __future__ import annotations
 
 import hashlib
-import ipaddress
 import json
 import re
 import urllib.request
@@ -19,6 +18,8 @@ import aiohttp
 from yarl import URL
 
 from ingressctl.api.formats.image_references import DIGEST, ImageReference
+from ingressctl.cluster.images import addresses
+from ingressctl.cluster.images.addresses import ForbiddenAddressError
 
 MAX_BODY_BYTES = 4 * 2**20
 MAX_REQUESTS = 6
@@ -31,6 +32,7 @@ _MANIFEST_TYPES = (
     "application/vnd.docker.distribution.manifest.v2+json",
 )
 _REDIRECTS = (301, 302, 303, 307, 308)
+_FORBIDDEN = "is a link-local or reserved address, which is never contacted"
 _PARAMETER = re.compile(r'(\w+)=(?:"([^"]*)"|([^,\s]*))')
 _TOKEN = re.compile(r"[!-~]+")
 
@@ -49,6 +51,12 @@ class _Response(NamedTuple):
     body: bytes
 
 
+def open_session() -> aiohttp.ClientSession:
+    """Return a session for `resolve`."""
+    connector = aiohttp.TCPConnector(socket_factory=addresses.create_socket)
+    return aiohttp.ClientSession(connector=connector, cookie_jar=aiohttp.DummyCookieJar())
+
+
 async def resolve(
     session: aiohttp.ClientSession, image: ImageReference, credentials: Sequence[str]
 ) -> str:
@@ -60,9 +68,9 @@ async def resolve(
             except _DeniedError:
                 continue
     except aiohttp.ClientConnectorError as error:
-        is_untrusted = isinstance(error, aiohttp.ClientConnectorCertificateError)
-        problem = "cannot verify the certificate of" if is_untrusted else "cannot connect to"
-        raise RegistryError(f"{problem} {error.host}:{error.port}") from None
+        raise RegistryError(_describe_connect_error(error)) from None
+    except ForbiddenAddressError as error:
+        raise RegistryError(f"{error} {_FORBIDDEN}") from None
     except (aiohttp.ClientError, OSError, ValueError):  # their text may quote a header
         raise RegistryError(f"{image.registry} sent an invalid response") from None
     if credentials:
@@ -78,10 +86,14 @@ async def _resolve_with_any_scheme(
     try:
         return await _Lookup(session, image, credential).find_digest(url)
     except aiohttp.ClientConnectorError as error:
-        if isinstance(error, aiohttp.ClientConnectorCertificateError) or not _is_private(url):
+        if isinstance(error, aiohttp.ClientConnectorCertificateError) or not addresses.is_private(
+            url
+        ):
             raise
     plain = URL(f"http://{image.registry}{url.path}")
-    return await _Lookup(session, image, credential if _is_loopback(url) else "").find_digest(plain)
+    return await _Lookup(
+        session, image, credential if addresses.is_loopback(url) else ""
+    ).find_digest(plain)
 
 
 class _Lookup:
@@ -140,6 +152,7 @@ class _Lookup:
         return f"Bearer {token}"
 
     async def _send(self, method: str, url: URL, authorization: str, accept: str) -> _Response:
+        addresses.check(url.host or "")  # a proxy would connect to it on the controller's behalf
         headers = {"Accept": accept, **({"Authorization": authorization} if authorization else {})}
         async with self._session.request(
             method, url, headers=headers, allow_redirects=False, proxy=_find_proxy(url)
@@ -150,6 +163,14 @@ class _Lookup:
                 if len(body) > MAX_BODY_BYTES:
                     raise RegistryError(f"{url.host} sent more than {MAX_BODY_BYTES >> 20} MiB")
             return _Response(response.status, response.headers, bytes(body))
+
+
+def _describe_connect_error(error: aiohttp.ClientConnectorError) -> str:
+    if isinstance(error, aiohttp.ClientConnectorCertificateError):
+        return f"cannot verify the certificate of {error.host}:{error.port}"
+    if isinstance(error.os_error, ForbiddenAddressError):
+        return f"{error.host} {_FORBIDDEN}"
+    return f"cannot connect to {error.host}:{error.port}"
 
 
 def _check_status(response: _Response, url: URL) -> _Response:
@@ -165,7 +186,11 @@ def _check_target(url: URL, location: str) -> URL:
     target = url.join(URL(location)).with_user(None)
     if target.scheme != "https" and (target.scheme, target.host) != (url.scheme, url.host):
         raise RegistryError(f"{url.host} refers to a URL that does not use HTTPS")
-    if _is_private(target) and not _is_private(url) and _parse_address(target):
+    if (
+        addresses.is_private(target)
+        and not addresses.is_private(url)
+        and addresses.parse(target.host)
+    ):
         raise RegistryError(f"{url.host} refers to a private address")
     return target
 
@@ -180,25 +205,6 @@ def _parse_object(body: bytes) -> Mapping[str, object]:
 
 def _find_proxy(url: URL) -> str | None:
     """Follow HTTPS_PROXY and NO_PROXY. aiohttp's trust_env would also send logins from .netrc."""
-    if _is_loopback(url) or urllib.request.proxy_bypass(url.host or ""):
+    if addresses.is_loopback(url) or urllib.request.proxy_bypass(url.host or ""):
         return None
     return urllib.request.getproxies().get(url.scheme)
-
-
-def _parse_address(url: URL) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    try:
-        return ipaddress.ip_address(url.host or "")
-    except ValueError:
-        return None
-
-
-def _is_loopback(url: URL) -> bool:
-    address = _parse_address(url)
-    return address.is_loopback if address else url.host == "localhost"
-
-
-def _is_private(url: URL) -> bool:
-    address = _parse_address(url)
-    if address:
-        return address.is_private
-    return _is_loopback(url) or (url.host or "").endswith((".local", ".localhost", ".svc"))

@@ -100,7 +100,7 @@ class DigestResolver:
         except (ApiStatusError, TransportError) as error:
             return DigestResult({}, f"Unable to read the imagePullSecrets: {error}")
         pinned = {}
-        async with aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar()) as session:
+        async with registry_client.open_session() as session:
             for image in request.images:
                 try:
                     pinned[image] = await _pin(session, image, credentials, request.timeout)

@@ -7,7 +7,7 @@ import pytest
 import pytest_asyncio
 from aiohttp import web
 
-from ingressctl.cluster.images import registry_client, resolver
+from ingressctl.cluster.images import addresses, registry_client, resolver
 from ingressctl.core import conditions
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.settings import Settings
@@ -163,6 +163,18 @@ async def test_an_untrusted_certificate_does_not_lead_to_plain_http(controller, 
     context.load_cert_chain(tmp_path / "server.pem")
     async with run_registry(ssl=context) as registry:
         assert "cannot verify the certificate" in await controller.resolve(f"{registry.host}/a")
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
+async def test_a_forbidden_address_is_not_contacted(controller, registry, monkeypatch, host):
+    def forbid_every_address(host):
+        if addresses.parse(host):
+            raise addresses.ForbiddenAddressError(host)
+
+    monkeypatch.setattr(addresses, "check", forbid_every_address)
+    message = await controller.resolve(registry.image.replace("127.0.0.1", host))
+    assert not registry.authorizations
+    assert "never contacted" in message
 
 
 async def test_a_malformed_image_is_not_requested(controller, registry):

@@ -16,14 +16,6 @@ def parse_choice(data: Mapping[str, str], key: str, *choices: str) -> str:
     return value
 
 
-def parse_flag(data: Mapping[str, str], key: str) -> bool:
-    """Return the Boolean at a key, which is false by default."""
-    try:
-        return go_values.parse_bool(data.get(key, "false"))
-    except ValueError:
-        raise ConfigKeyError(key, f"is {data[key]!r}; use true or false") from None
-
-
 def parse_seconds(
     data: Mapping[str, str], key: str, default: str, *, allow_zero: bool = False
 ) -> float:

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 import yaml
 
 from ingressctl.api.formats import quantities
-from ingressctl.api.knative.config_values import parse_choice, parse_flag, parse_seconds
-from ingressctl.api.knative.serving_config import ConfigKeyError
+from ingressctl.api.knative.config_values import parse_choice, parse_seconds
+from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
 
 NAME = "config-deployment"
 IMAGE_KEY = "queue-sidecar-image"
@@ -82,7 +82,7 @@ def parse(data: Mapping[str, str]) -> DeploymentConfig:
         digest_timeout=parse_seconds(data, "digest-resolution-timeout", "10s"),
         unresolved_registries=_split(registries),
         spreads_pods=parse_choice(data, "default-affinity-type", _SPREAD, "none") == _SPREAD,
-        is_always_schedulable=parse_flag(data, "pod-is-always-schedulable"),
+        is_always_schedulable=parse_boolean(data, "pod-is-always-schedulable", False),
         runtime_classes=_parse_runtime_classes(data.get("runtime-class-name", "")),
     )
 

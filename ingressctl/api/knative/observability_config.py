@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api.formats import go_values
-from ingressctl.api.knative.config_values import parse_choice, parse_flag, parse_seconds
-from ingressctl.api.knative.serving_config import ConfigKeyError
+from ingressctl.api.knative.config_values import parse_choice, parse_seconds
+from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
 from ingressctl.api.refs import Raw
 
 NAME = "config-observability"
@@ -31,7 +31,7 @@ def parse(data: Mapping[str, str]) -> Raw:
 
     Raises ConfigKeyError.
     """
-    logs_requests = parse_flag(data, "logging.enable-request-log")
+    logs_requests = parse_boolean(data, "logging.enable-request-log", False)
     template = data.get("logging.request-log-template", _REQUEST_LOG_TEMPLATE)
     if logs_requests and not template:
         raise ConfigKeyError("logging.request-log-template", "is empty, but request logs are on")
@@ -43,11 +43,11 @@ def parse(data: Mapping[str, str]) -> Raw:
             exportInterval=_parse_nanoseconds(data, "runtime-export-interval", "15s"),
         ),
         requestMetrics=_parse_metrics(data, "request-metrics"),
-        EnableVarLogCollection=parse_flag(data, "logging.enable-var-log-collection"),
+        EnableVarLogCollection=parse_boolean(data, "logging.enable-var-log-collection", False),
         LoggingURLTemplate=data.get("logging.revision-url-template"),
         enableRequestLog=logs_requests,
         requestLogTemplate=template,
-        enableProbeRequestLog=parse_flag(data, "logging.enable-probe-request-log"),
+        enableProbeRequestLog=parse_boolean(data, "logging.enable-probe-request-log", False),
     )
 
 

@@ -14,11 +14,11 @@ from ingressctl.api.knative import (
 )
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw
+from ingressctl.core import knative_hosts
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import read_config_map
 
 _LOGGING = "config-logging"
-_NETWORK = "config-network"
 _LOG_LEVEL_KEY = "loglevel.queueproxy"
 _LOG_LEVELS = ("", "debug", "info", "warn", "error", "dpanic", "panic", "fatal")
 
@@ -92,11 +92,8 @@ def _parse_log_level(data: Mapping[str, str]) -> str:
 
 def _reject_internal_tls(reads: Reads) -> None:
     """Refuse to start pods without the encryption that the cluster's settings ask for."""
-    namespace = reads.settings.knative_namespace
-    value = reads.config(namespace, _NETWORK, "system-internal-tls")
-    legacy = reads.config(namespace, _NETWORK, "internal-encryption")
-    if (value or legacy or "").lower() in ("enabled", "true"):
+    if knative_hosts.load_network_config(reads).internal_tls:
         raise ConfigError(
-            f"ConfigMap {namespace}/{_NETWORK}: system-internal-tls is not supported; "
-            "disable it and encrypt pod traffic with a service mesh or the network plugin"
+            f"ConfigMap {reads.settings.knative_namespace}/config-network: system-internal-tls is "
+            "not supported; disable it and encrypt pod traffic with a mesh or the network plugin"
         )

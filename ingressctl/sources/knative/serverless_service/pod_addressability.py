@@ -10,7 +10,7 @@ from datetime import datetime
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Owner, Raw, owner_of
-from ingressctl.core import naming
+from ingressctl.core import knative_hosts, naming
 from ingressctl.core.kinds import VIRTUAL_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.outcome import Outcome
@@ -19,7 +19,6 @@ from ingressctl.core.world import Kind, Reads
 DESTINATION_RULE: Kind = ("networking.istio.io", "DestinationRule")
 
 _INGRESS_CLASS = ingresses.expand_class("istio")
-_SETTING = "enable-mesh-pod-addressability"
 _PASSTHROUGH_HEADER = "K-Passthrough-Lb"
 _LOAD_BALANCERS = {"normal": "LEAST_REQUEST", "direct": "PASSTHROUGH"}
 """The load balancing policy of each subset."""
@@ -29,18 +28,13 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return both objects once the private Service is known. Knative writes the status."""
     provider = adapters.find_provider(_INGRESS_CLASS, reads)
     name = (obj.get("status") or {}).get("privateServiceName")
-    if not (provider and name and _is_enabled(reads)):
+    if not (provider and name and knative_hosts.load_network_config(reads).pod_addressability):
         return Outcome(objects=())
     owner = owner_of(obj)
     host = naming.internal_host(name, owner.ref.namespace, reads.settings.cluster_domain)
     specs = {DESTINATION_RULE: _build_subsets(host), VIRTUAL_SERVICE: _build_routes(host)}
     objects = tuple(_build_object(kind, name, spec, owner) for kind, spec in specs.items())
     return Outcome(provider=provider, objects=objects, route_kinds=tuple(specs))
-
-
-def _is_enabled(reads: Reads) -> bool:
-    value = reads.config(reads.settings.knative_namespace, "config-network", _SETTING)
-    return (value or "").lower() in ("true", "t", "1")
 
 
 def _build_subsets(host: str) -> Raw:

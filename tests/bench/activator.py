@@ -3,10 +3,11 @@
 ``python -m tests.bench.activator REQUESTS [SCENARIO...]`` prints JSON. Each request has its own
 HTTP/1.1 connection. The scenarios are:
 
-    pod    the activator and its Envoy, as in a cluster
-    post   the same with a body of 200 bytes
-    floor  that Envoy alone, holding the requests in its fault filter instead of ext_proc
-    up     `up --run`, whose Envoy is also the gateway
+    pod       the activator and its Envoy, as in a cluster
+    post      the same with a body of 200 bytes
+    floor     that Envoy alone, holding the requests in its fault filter instead of ext_proc
+    up        `up --run`, whose Envoy is also the public and the cluster-local gateway
+    up_floor  `up` without an activator, in front of a backend that never answers
 """
 
 from __future__ import annotations
@@ -40,10 +41,10 @@ def read_megabytes(*pids: int) -> float:
 
 
 async def wait_until_active(envoy: int, count: int) -> None:
-    """Wait until Envoy is up, and has this many requests on the activator's listeners."""
+    """Wait until Envoy is up, and one of its listeners has this many requests."""
     config = Path(f"/proc/{envoy}/cmdline").read_text().split("\0")[2]
     connector = aiohttp.UnixConnector(str(Path(config).with_name("admin.sock")))
-    url = "http://envoy/stats?filter=http.activator.downstream_rq_active"
+    url = "http://envoy/stats?filter=^http.*downstream_rq_active"
     async with aiohttp.ClientSession(connector=connector) as admin:
         while True:
             await asyncio.sleep(0.5)
@@ -102,27 +103,41 @@ async def run_floor(count):
             return await measure((envoy.pid,), port, count)
 
 
+async def measure_up(count, directory, *flags, release=None):
+    port, manifest = claim_port(0), Path(directory, "model.yaml")
+    service = yaml.safe_load((ROOT / "examples/scale-to-zero.yaml").read_text())
+    service["spec"]["predictor"].update(maxReplicas=1, containerConcurrency=50, timeout=300)
+    manifest.write_text(yaml.safe_dump(service))
+    up = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-m", "ingressctl", "up", "-f", str(manifest), "--assume", "ready"),
+        *("--port", str(port), *flags),
+        stderr=asyncio.subprocess.PIPE,
+    )
+    try:
+        await up.stderr.readuntil(b"try: curl")
+        envoy = int(Path(f"/proc/{up.pid}/task/{up.pid}/children").read_text().split()[0])
+        host = "sleepy.demo.example.com"
+        return await measure((envoy, up.pid), port, count, host=host, release=release)
+    finally:
+        up.terminate()
+        await up.communicate()
+
+
 async def run_up(count):
     with tempfile.TemporaryDirectory() as directory:
-        port, gate, manifest = claim_port(0), Path(directory, "gate"), Path(directory, "m.yaml")
-        service = yaml.safe_load((ROOT / "examples/scale-to-zero.yaml").read_text())
-        service["spec"]["predictor"].update(maxReplicas=1, containerConcurrency=50, timeout=300)
-        manifest.write_text(yaml.safe_dump(service))
+        gate = Path(directory, "gate")
         server = shlex.join([sys.executable, str(ROOT / "tests/envoy/scaled_backend.py")])
         command = f"until test -e {shlex.quote(str(gate))}; do sleep 0.5; done; exec {server}"
-        up = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-m", "ingressctl", "up", "-f", str(manifest), "--assume", "ready"),
-            *("--port", str(port), "--run", f"sleepy-predictor={command}"),
-            stderr=asyncio.subprocess.PIPE,
-        )
-        try:
-            await up.stderr.readuntil(b"try: curl")
-            envoy = int(Path(f"/proc/{up.pid}/task/{up.pid}/children").read_text().split()[0])
-            host = "sleepy.demo.example.com"
-            return await measure((envoy, up.pid), port, count, host=host, release=gate.touch)
-        finally:
-            up.terminate()
-            await up.communicate()
+        flag = f"--run=sleepy-predictor={command}"
+        return await measure_up(count, directory, flag, release=gate.touch)
+
+
+async def run_up_floor(count):
+    loop = asyncio.get_running_loop()
+    async with await loop.create_server(asyncio.Protocol, "127.0.0.1", 0, backlog=count) as silent:
+        flag = f"--backend=sleepy-predictor-00001=127.0.0.1:{silent.sockets[0].getsockname()[1]}"
+        with tempfile.TemporaryDirectory() as directory:
+            return await measure_up(count, directory, flag)
 
 
 SCENARIOS = {
@@ -130,6 +145,7 @@ SCENARIOS = {
     "post": lambda count: run_pod(count, size=200),
     "floor": run_floor,
     "up": run_up,
+    "up_floor": run_up_floor,
 }
 
 

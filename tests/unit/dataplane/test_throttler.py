@@ -47,3 +47,19 @@ async def test_a_removed_endpoint_drains_and_gets_no_new_requests():
     assert not drained.done()
     throttler.release("a")
     await asyncio.wait_for(drained, 60)
+
+
+async def test_a_retry_goes_first_and_is_never_refused():
+    throttler = Throttler(1)
+    (waiting,) = await enqueue(throttler, 1)
+    retry = asyncio.create_task(throttler.acquire(is_retry=True))
+    await asyncio.sleep(0)
+    throttler.configure(["a"], 1)
+    assert await retry == "a"
+    assert waiting.cancel()
+
+
+async def test_without_a_concurrency_limit_running_requests_are_not_bounded():
+    throttler = Throttler(1)
+    throttler.configure(["a", "b"], 0)
+    assert [await throttler.acquire() for _ in range(3)] == ["a", "b", "a"]

@@ -27,7 +27,7 @@ class ActivatorServer:
 
     async def start(self, socket_path: Path) -> None:
         """Accept Envoy's connections and start scaling."""
-        await self._processor.start(Path(str(socket_path).removeprefix("unix:")))
+        await self._processor.start(socket_path)
         self._ticker = asyncio.create_task(self._tick())
 
     def add_revision(

@@ -17,6 +17,9 @@ from ingressctl.sources import registry
 KSERVE = "serving.kserve.io"
 INFERENCE_SERVICE: Kind = ("serving.kserve.io", "InferenceService")
 
+LEASES = Resource("coordination.k8s.io", "Lease", "leases", ("v1",))
+"""Not in `RESOURCES`: Leases are read only to detect Knative's own controller."""
+
 _ISTIO = ("v1", "v1beta1", "v1alpha3")
 _GATEWAY = ("v1", "v1beta1")
 

@@ -34,7 +34,6 @@ from ingressctl.core.source.permissions import (
 from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.core.world import Kind
 from ingressctl.plan import kind_names, kinds
-from ingressctl.plan.installation.knative_leases import LEASES
 from ingressctl.sources import registry
 
 RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator"]
@@ -165,7 +164,7 @@ CONFIGURATION = (
 """The roles for reading ConfigMaps in the KServe and Knative namespaces."""
 
 KNATIVE_SERVING = (
-    Role("knative-leases", "knative", (permissions.allow_read(LEASES),), (SERVING,)),
+    Role("knative-leases", "knative", (permissions.allow_read(kinds.LEASES),), (SERVING,)),
     Role(
         "activator-endpoints",
         "activator",
@@ -307,7 +306,7 @@ def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
 ) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
-    known = (LEASES, *kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
+    known = (kinds.LEASES, *kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
     by_plural = {(item.group, item.plural): item for item in known}
     found = (
         (by_plural[rule.group, rule.resource], role.scope)

@@ -15,6 +15,7 @@ from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
 from ingressctl.core.outcome import Event, Finding
+from ingressctl.plan import kinds
 from ingressctl.plan.installation import knative_leases
 
 LOG = logging.getLogger("ingressctl.run")
@@ -22,7 +23,7 @@ LOG = logging.getLogger("ingressctl.run")
 POLL_SECONDS = 1.0
 """A Lease expires without a watch event, so the cached Leases are polled."""
 
-_LEASE = knative_leases.LEASES.identity
+_LEASE = kinds.LEASES.identity
 
 
 class ServingGate:

@@ -11,7 +11,6 @@ import asyncio
 import contextlib
 import time
 from collections.abc import Callable, Coroutine, Iterable, Mapping
-from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
 from typing import Any
@@ -21,9 +20,11 @@ from ingressctl.api.refs import Kind, Owner, Raw, Ref, owner_of, ref_of, uid_of,
 from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, decode_response
-from ingressctl.core import conditions, findings, route_status
+from ingressctl.cluster.controller.write_result import REJECTION_REASONS as REJECTION_REASONS  # noqa: PLC0414 - re-export
+from ingressctl.cluster.controller.write_result import WriteResult as WriteResult  # noqa: PLC0414 - re-export
+from ingressctl.cluster.controller.write_result import select_status
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.outcome import Finding, Patch
+from ingressctl.core.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 from ingressctl.plan import kinds, rbac
@@ -43,14 +44,6 @@ MAX_CONCURRENT_WRITES = 32
 MAX_CONCURRENT_BULK_WRITES = MAX_CONCURRENT_WRITES - 4
 """Bulk work leaves a few slots free for user edits."""
 
-REJECTION_REASONS = {
-    "IC5101": "ObjectNotOwned",
-    "IC7102": "ObjectContested",
-    "IC7103": "WriteWithoutEffect",
-    "IC7104": "WriteRefused",
-}
-"""The condition reason for each finding code that reports a rejected write."""
-
 MAX_TRACKED_DELETES = 10_000
 """The number of deletions remembered to avoid sending them twice."""
 
@@ -61,22 +54,6 @@ class NotLeaderError(Exception):
 
 class StaleWriteError(ApiStatusError):
     """Another writer changed the object after it was read. The cache has been refreshed."""
-
-
-@dataclass(slots=True)
-class WriteResult:
-    """The findings, rejected objects and number of writes from executing a plan."""
-
-    findings: list[Finding] = field(default_factory=list)
-    refused: list[Ref] = field(default_factory=list)
-    writes: int = 0
-    skipped_ports: list[Ref] = field(default_factory=list)
-    """Services whose ports were not updated because of a conflict with another writer."""
-
-    def reject(self, ref: Ref, text: str) -> None:
-        """Record a write that the API server rejected."""
-        self.refused.append(ref)
-        self.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
 
 
 CacheUpdater = Callable[[Ref, StoreItem | None], None]
@@ -148,7 +125,7 @@ class PlanWriter:
         if plan.edits and not result.refused:
             await run_all(partial(self._edit, edit, manager, result) for edit in plan.edits)
         if plan.status is not None or result.refused:
-            new_status = _status_to_store(plan, obj, result)
+            new_status = select_status(plan, obj, result)
             async with limiter:
                 obj = await self._patch_status(obj, new_status, manager, result) or obj
         if not result.refused:
@@ -388,8 +365,14 @@ class PlanWriter:
     async def _delete(self, delete: Delete, result: WriteResult) -> None:
         if self._deleted.get(delete.ref) == delete.uid:
             return  # already terminating, held by a finalizer or grace period
+        options = {
+            "kind": "DeleteOptions",
+            "apiVersion": "v1",
+            "preconditions": {"uid": delete.uid},
+            "propagationPolicy": "Background",
+        }
         try:
-            await self._send_delete(delete)
+            await self._send("DELETE", self._resolve_path(delete.ref, "")[1], {}, options)
         except ApiStatusError as error:
             if error.status in (api_errors.NOT_FOUND, api_errors.CONFLICT):
                 await self.refresh(delete.ref, "")
@@ -403,15 +386,6 @@ class PlanWriter:
             self._deleted.clear()
         self._deleted[delete.ref] = delete.uid
         self._conflicts.forget(delete.ref)
-
-    async def _send_delete(self, delete: Delete) -> None:
-        options = {
-            "kind": "DeleteOptions",
-            "apiVersion": "v1",
-            "preconditions": {"uid": delete.uid},
-            "propagationPolicy": "Background",
-        }
-        await self._send("DELETE", self._resolve_path(delete.ref, "")[1], {}, options)
 
     def _record_write(self, ref: Ref, stored: StoreItem, action: WriteAction) -> None:
         self._conflicts.record_write(ref, stored, action)
@@ -473,36 +447,3 @@ async def _run_all(
     for result in await asyncio.gather(*map(run_one, pending), return_exceptions=True):
         if result is not None:
             raise result
-
-
-def _status_to_store(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
-    """Beside KServe, the result differs from the stored status only in its annotations."""
-    if not plan.beside_kserve:
-        return _build_status(plan, obj, result)
-    status = _build_status(plan, route_status.decode(obj, beside_kserve=True), result)
-    return None if status is None else route_status.encode(obj, status)
-
-
-def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
-    """Return the planned status, marked as not ready if any write was rejected."""
-    status, stored = plan.status, obj.get("status") or {}
-    if not (result.refused and (plan.answers_for or plan.report_rejection)):
-        return status
-    causes = [
-        finding
-        for finding in result.findings
-        if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
-    ]
-    if plan.report_rejection and causes[0].code == "IC7104":
-        new_status = plan.report_rejection(causes[0].refs[0], dict(causes[0].args)["text"])
-    else:
-        new_status = conditions.mark_false(
-            status if status is not None else stored,
-            plan.answers_for,
-            reason=REJECTION_REASONS[causes[0].code],
-            message="; ".join(map(findings.format_message, causes)),
-        )
-    new_status = dict(conditions.restore_transition_times(new_status, stored))
-    return conditions.stamp_transition_times(
-        new_status, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    )

@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import (
     Owner,
     Raw,
@@ -45,8 +44,8 @@ from ingressctl.plan.simulate import (
 from ingressctl.plan.simulate.sync_and_prune import SyncResult, compute_changes
 from ingressctl.sources import registry as source_registry
 
-MAX_PASSES = 60
-"""A Knative Service needs about 20 passes to become ready through all of its descendants."""
+MAX_PASSES = 40
+"""A Knative Service needs about ten passes to become ready through all of its descendants."""
 
 SOURCES: Mapping[Kind, Reconcile] = {
     source.resource.identity: source.reconcile for source in source_registry.PRIMARY
@@ -308,10 +307,11 @@ def _run_pass(
         if new is not None:
             statuses[ref] = new
     if "serving" in settings.write:
-        deleted.extend(tuple(serving_storage.list_descendants(deleted, world)))
-        for ref in deleted:
+        gone = frozenset((*deleted, *serving_storage.list_descendants(deleted, world)))
+        for ref in gone:
             steps.pop(ref, None)
-        return _finish_serving_pass(world, settings, written, statuses, patches, deleted)
+        merged = serving_storage.merge_writes(written, patches, statuses, world)
+        return _store_with_serving(merged, gone, world, settings)
     written.update(statuses)
     if not (written or deleted):
         return world, ChangeSet(())
@@ -319,22 +319,11 @@ def _run_pass(
     return world.overlay(written.values(), without=deleted), changes
 
 
-def _finish_serving_pass(
-    world: World,
-    settings: Settings,
-    written: dict[Ref, Raw],
-    statuses: Mapping[Ref, Raw],
-    patches: Iterable[Patch],
-    deleted: Iterable[Ref],
+def _store_with_serving(
+    written: Iterable[Raw], gone: frozenset[Ref], world: World, settings: Settings
 ) -> tuple[World, ChangeSet]:
-    """Combine the writes of an object's owner, the patches of others, and its own status."""
-    for patch in patches:
-        current = written.get(patch.ref) or world.get(patch.ref)
-        written[patch.ref] = apply_merge_patch(current, patch.body)
-    for ref, obj in statuses.items():
-        written[ref] = {**written.get(ref, obj), "status": obj["status"]}
-    gone = frozenset(deleted)
-    stored = (serving_storage.store(obj, world, settings) for obj in written.values())
+    """Return the next snapshot and its changes, which also concern the objects' owners."""
+    stored = (serving_storage.store(obj, world, settings) for obj in written)
     changed = {
         ref: obj for obj in stored if (ref := ref_of(obj)) not in gone and obj != world.get(ref)
     }

@@ -6,14 +6,29 @@ the garbage collector deletes descendants.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core.outcome import Patch
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.sources import registry
 
 _GROUP_SUFFIX = ".knative.dev"
+
+
+def merge_writes(
+    children: Mapping[Ref, Raw], patches: Iterable[Patch], statuses: Mapping[Ref, Raw], world: World
+) -> Iterable[Raw]:
+    """Combine, for each object, its owner's write, the patches of others and its own status."""
+    written = dict(children)
+    for patch in patches:
+        current = written.get(patch.ref) or world.get(patch.ref)
+        written[patch.ref] = apply_merge_patch(current, patch.body)
+    for ref, obj in statuses.items():
+        written[ref] = {**written.get(ref, obj), "status": obj["status"]}
+    return written.values()
 
 
 def store(obj: Raw, world: World, settings: Settings) -> Raw:
@@ -42,7 +57,8 @@ def has_new_spec(obj: Raw, world: World) -> bool:
 
 def list_descendants(refs: Iterable[Ref], world: World) -> Iterator[Ref]:
     """Yield the objects that `refs` control, directly or indirectly."""
-    pending, seen = list(refs), set()
+    pending = list(refs)
+    seen: set[Ref] = set()
     while pending:
         obj = world.get(pending.pop())
         for ref in map(ref_of, world.owned(owner_of(obj)) if obj else ()):

@@ -1,0 +1,70 @@
+"""The result of executing a write plan, and the status that reports its rejected writes."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import conditions, findings, route_status
+from ingressctl.core.outcome import Finding
+from ingressctl.plan.apply.write_plan import WritePlan
+
+REJECTION_REASONS = {
+    "IC5101": "ObjectNotOwned",
+    "IC7102": "ObjectContested",
+    "IC7103": "WriteWithoutEffect",
+    "IC7104": "WriteRefused",
+}
+"""The condition reason for each finding code that reports a rejected write."""
+
+
+@dataclass(slots=True)
+class WriteResult:
+    """The findings, rejected objects and number of writes from executing a plan."""
+
+    findings: list[Finding] = field(default_factory=list)
+    refused: list[Ref] = field(default_factory=list)
+    writes: int = 0
+    skipped_ports: list[Ref] = field(default_factory=list)
+    """Services whose ports were not updated because of a conflict with another writer."""
+
+    def reject(self, ref: Ref, text: str) -> None:
+        """Record a write that the API server rejected."""
+        self.refused.append(ref)
+        self.findings.append(Finding.of("IC7104", ref, object=str(ref), text=text))
+
+
+def select_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+    """Return the status to write. Beside KServe, only its annotations can differ."""
+    if not plan.beside_kserve:
+        return _build_status(plan, obj, result)
+    status = _build_status(plan, route_status.decode(obj, beside_kserve=True), result)
+    return None if status is None else route_status.encode(obj, status)
+
+
+def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+    """Return the planned status, marked as not ready if any write was rejected."""
+    status, stored = plan.status, obj.get("status") or {}
+    if not (result.refused and (plan.answers_for or plan.report_rejection)):
+        return status
+    causes = [
+        finding
+        for finding in result.findings
+        if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
+    ]
+    if plan.report_rejection and causes[0].code == "IC7104":
+        new_status = plan.report_rejection(causes[0].refs[0], dict(causes[0].args)["text"])
+    else:
+        new_status = conditions.mark_false(
+            status if status is not None else stored,
+            plan.answers_for,
+            reason=REJECTION_REASONS[causes[0].code],
+            message="; ".join(map(findings.format_message, causes)),
+        )
+    new_status = dict(conditions.restore_transition_times(new_status, stored))
+    return conditions.stamp_transition_times(
+        new_status, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    )

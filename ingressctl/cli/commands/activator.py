@@ -142,12 +142,18 @@ def command(
       ingressctl activator --run-dir /run/activator --pod-ip 10.0.0.7
     """
     directory = Path(envoy.run_dir).absolute()
-    if not directory.is_dir():
-        raise CommandError.of(f"--run-dir: {directory} is not a directory", "create it first")
-    if envoy.write_envoy_config:
-        _write_envoy_config(directory, envoy.max_heap_mib)
-    else:
-        _run(_build_settings(directory, server), watch, server, connection_flags)
+    try:
+        if not directory.is_dir():
+            raise CommandError.of(f"--run-dir: {directory} is not a directory", "create it first")
+        if envoy.write_envoy_config:
+            _write_envoy_config(directory, envoy.max_heap_mib)
+        else:
+            _run(_build_settings(directory, server), watch, server, connection_flags)
+    except CommandError:
+        from ingressctl.cli import diagnostics  # it would add 12 MB to every activator
+
+        with diagnostics.handle_errors(output_flags):
+            raise
 
 
 def _write_envoy_config(directory: Path, max_heap_mib: int) -> None:

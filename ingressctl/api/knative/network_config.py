@@ -13,9 +13,9 @@ from typing import TypeVar
 
 import yaml
 
-from ingressctl.api.formats import go_values, gotemplate
+from ingressctl.api.formats import gotemplate
 from ingressctl.api.knative import serving_config
-from ingressctl.api.knative.serving_config import ConfigKeyError
+from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 
 CERTIFICATE_CLASS = "cert-manager.certificate.networking.knative.dev"
@@ -139,13 +139,13 @@ def parse_network(data: Pairs) -> NetworkConfig:
         is_enabled("external-domain-tls"),
         local_tls=is_enabled("cluster-local-domain-tls"),
         internal_tls=is_enabled("system-internal-tls")
-        or get(_parse_boolean, "internal-encryption", False),
+        or get(parse_boolean, "internal-encryption", False),
         http_protocol=values.get("http-protocol", "enabled").lower(),
         ingress_class=values.get("ingress-class", ""),
         certificate_class=values.get("certificate-class", CERTIFICATE_CLASS),
         rollout_seconds=get(serving_config.parse_integer, "rollout-duration", 0),
-        creates_claims=get(_parse_boolean, "autocreate-cluster-domain-claims", False),
-        pod_addressability=get(_parse_boolean, "enable-mesh-pod-addressability", False),
+        creates_claims=get(parse_boolean, "autocreate-cluster-domain-claims", False),
+        pod_addressability=get(parse_boolean, "enable-mesh-pod-addressability", False),
         mesh_mode=mesh_mode if mesh_mode in ("enabled", "disabled") else "auto",
     )
 
@@ -165,7 +165,7 @@ def validate_network(data: Mapping[str, str]) -> None:
     data = _rename_legacy_keys(data)
     serving_config.parse_integer(data, "rollout-duration", 0)
     for key in _BOOLEANS:
-        _parse_boolean(data, key, False)
+        parse_boolean(data, key, False)
     for key, choices in _CHOICES.items():
         if data.get(key, "").lower() not in ("", *choices):
             raise ConfigKeyError(key, f"is {data[key]!r}; use {' or '.join(choices)}")
@@ -178,13 +178,6 @@ def validate_network(data: Mapping[str, str]) -> None:
 def _rename_legacy_keys(data: Mapping[str, str]) -> dict[str, str]:
     renamed = {key: data[old] for old, key in _LEGACY_KEYS.items() if data.get(old)}
     return {**renamed, **{key: text for key, text in data.items() if text or key not in renamed}}
-
-
-def _parse_boolean(data: Mapping[str, str], key: str, default: bool) -> bool:
-    try:
-        return go_values.parse_bool(data.get(key, str(default)))
-    except ValueError:
-        raise ConfigKeyError(key, f"is {data[key]!r}; use true or false") from None
 
 
 def _render_sample(

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, replace
 
+from ingressctl.api.knative import keys
 from ingressctl.api.refs import Kind, Raw, labels_of
 from ingressctl.core import conditions
 
 CONFIGURATION: Kind = ("serving.knative.dev", "Configuration")
 REVISION: Kind = ("serving.knative.dev", "Revision")
-SERVICE_LABEL = "serving.knative.dev/service"
-CONFIGURATION_LABEL = "serving.knative.dev/configuration"
+SERVICE_LABEL = keys.SERVICE
 
 Find = Callable[[Kind, str], Raw | None]
 """Looks up a Configuration or Revision by name in the Route's namespace."""
@@ -100,7 +100,7 @@ def _resolve_pinned(entry: Raw, name: str, find: Find, service: str | None) -> T
         problem = f'belongs to Service "{owner}", not' if owner else "does not belong to"
         raise TargetError("RevisionNotOwned", f'Revision "{name}" {problem} Service "{service}".')
     target = _build_target(entry, name, revision)
-    if configuration := labels_of(revision).get(CONFIGURATION_LABEL):
+    if configuration := labels_of(revision).get(keys.CONFIGURATION):
         _get(CONFIGURATION, configuration, find)
         return replace(target, configuration=configuration)
     return target

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
@@ -57,11 +57,9 @@ def _declare_one(state: Reconciliation, tag: str, name: str, ingress_status: Raw
 
 def _select_load_balancer(status: Raw, *, is_private: bool) -> Raw:
     """Return the gateway's address, or nothing unless the KIngress reports exactly one."""
-    private, public = (
-        (status.get(field) or {}).get("ingress") or ()
-        for field in ("privateLoadBalancer", "publicLoadBalancer")
-    )
-    addresses = private if private or is_private else public
+    addresses: Sequence[Raw] = (status.get("privateLoadBalancer") or {}).get("ingress") or ()
+    if not (addresses or is_private):
+        addresses = (status.get("publicLoadBalancer") or {}).get("ingress") or ()
     return addresses[0] if len(addresses) == 1 else {}
 
 

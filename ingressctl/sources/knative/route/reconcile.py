@@ -82,7 +82,7 @@ def _serve(state: Reconciliation) -> None:
     own_hosts = hosts.resolve(route, "", reads)
     resolved = resolve_targets(route, reads)
     if (error := resolved.error) is not None:
-        state.status["url"] = status.build_url(own_hosts, scheme)
+        state.status["url"] = status.keep_url(state.status.get("url"), own_hosts, scheme)
         verdict: Status = "False" if error.is_failure else "Unknown"
         state.conditions.set(TRAFFIC_ASSIGNED, verdict, error.reason, str(error))
     elif not resolved.targets:

@@ -19,6 +19,12 @@ def build_url(hosts: Hosts, public_scheme: str, certificates: Sequence[Certifica
     return f"{next(schemes, public_scheme)}://{hosts.public}"
 
 
+def keep_url(stored: str | None, hosts: Hosts, public_scheme: str) -> str:
+    """Return the URL of a Route whose KIngress stays as it is, and so still serves any TLS."""
+    secure = f"https://{hosts.public or hosts.local[0]}"
+    return secure if stored == secure else build_url(hosts, public_scheme)
+
+
 def build_address(hosts: Hosts, certificates: Sequence[Certificate] = ()) -> str:
     """Return the cluster-local URL of a Route or tag."""
     has_tls = any(one.is_ready and hosts.local[0] in one.hosts for one in certificates)

@@ -83,3 +83,11 @@ def test_a_certificate_of_another_owner_is_not_used():
     assert cluster.get_condition() == ("False", "CertificateNotOwned")
     assert cluster.get(SERVICE)
     assert not cluster.get(KINGRESS)
+
+
+def test_a_bad_target_does_not_downgrade_the_url():
+    cluster = Cluster(TLS)
+    cluster.route()
+    cluster.report(CERTIFICATE, "route-iris")
+    cluster.route({"revisionName": "typo", "percent": 100})
+    assert cluster.get(ROUTE)["status"]["url"] == f"https://{HOST}"

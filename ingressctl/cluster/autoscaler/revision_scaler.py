@@ -122,7 +122,8 @@ class RevisionScaler:
                 await asyncio.sleep(max(remaining, 0.001))
             try:
                 is_complete = await self._sample()
-                if second - decided >= TICK_SECONDS:
+                is_starting = len(self.request.pods) < self.request.replicas
+                if is_starting or second - decided >= TICK_SECONDS:
                     decided = second
                     self.decide(is_complete=is_complete)
             except Exception:

@@ -62,12 +62,16 @@ class Decider:
         )
         if has_open_requests and result.replicas == 0:
             result = result.override(1, "requests are in progress", LAST_REPLICA)
-        self.accept(self._prevent_early_scale_down(result, now), excess, now)
+        # While traffic moves to the pods, a second of it can be counted at the activator as well.
+        margin = (
+            max(0, load.panic) / self.spec.panic_window if self.spec.target_burst_capacity else 0
+        )
+        self.accept(self._prevent_early_scale_down(result, now), excess, now, margin)
 
-    def accept(self, result: Decision, excess_burst_capacity: int, now: float) -> None:
-        """Store a result, and decide whether the activator has to be in the path."""
-        self.decision, self.excess_burst_capacity = result, excess_burst_capacity
-        if excess_burst_capacity < 0:
+    def accept(self, result: Decision, excess: int, now: float, margin: float = 0) -> None:
+        """Store a result. The activator leaves the path only with `margin` to spare."""
+        self.decision, self.excess_burst_capacity = result, excess
+        if excess < (math.floor(margin) if self._needs_activator else 0):
             self._needs_activator, self._last_shortage = True, now
         elif self._is_complete and now - self._last_shortage >= SERVE_DELAY_SECONDS:
             self._needs_activator = False

@@ -93,7 +93,7 @@ class Lifecycle:
 
     def apply(self, step):
         self.requeued.clear()
-        self.now += 60  # longer than the delay before the activator leaves the path
+        self.now += 100  # longer than the warm-up and the delay before the activator leaves
         scaler = self.runtime.scalers.get(ref_of(self.obj))
         if step["op"] == "delete":
             self.runtime.forget(ref_of(self.obj))

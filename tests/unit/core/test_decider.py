@@ -86,11 +86,15 @@ def test_an_open_request_keeps_a_replica_when_scaling_on_rps():
 
 
 def test_load_around_the_burst_limit_does_not_flip_the_mode():
-    revision = Simulation(2, target_burst_capacity=5, panic_window_percentage=1)
-    states = [state for load in (16, 14) * 10 for state in revision.run(2, load)]
+    revision = Simulation(2, target_burst_capacity=5, panic_window_percentage=25)
+    states = [state for load in (17, 11) * 10 for state in revision.run(6, load)]
     assert all(state.needs_activator for state in states)
-    assert not revision.run(SERVE_DELAY_SECONDS, 14)[-1].needs_activator
-    assert revision.run(1, 16)[-1].needs_activator
+    assert revision.run(3 * SERVE_DELAY_SECONDS, 14)[-1].needs_activator  # too little to spare
+    assert not revision.run(2 * SERVE_DELAY_SECONDS, 12)[-1].needs_activator
+    assert not revision.run(1, 24)[-1].needs_activator  # the handover is counted twice
+    states = revision.run(5, 12) + revision.run(WINDOW, 14)
+    assert not any(state.needs_activator for state in states)
+    assert revision.run(1, 20)[-1].needs_activator
 
 
 def test_the_state_does_not_change_with_every_measurement():

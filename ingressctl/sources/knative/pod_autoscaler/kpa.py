@@ -72,9 +72,8 @@ def scale(
     elif state.conditions.status(ACTIVE) == "Unknown":
         unknown = Decision(0, "no metrics yet")
         desired = decision.clamp(state.scaling, unknown, is_initialized=is_initialized)
-        if desired.replicas < (replicas := state.get_replicas()):
-            desired = Decision(replicas, unknown.reason, "missing-metrics")
-            return desired if state.is_assumed_ready else None
+        if desired.replicas < state.get_replicas():
+            return None
     else:
         return None
     if desired.replicas == 0:

@@ -32,7 +32,13 @@ PROGRAMS = (
     *(programs.HELM, *programs.KNATIVE),
 )
 STACKS = {stack.name: stack for stack in (stacks.INGRESSCTL, stacks.KNATIVE)}
-RATIOS = {"ready_ratio": "ready_p50_ms", "memory_ratio": "memory_mib", "fill_ratio": "fill_seconds"}
+RATIOS = {
+    "ready_ratio": "ready_p50_ms",
+    "periodic_ratio": "periodic_p50_ms",
+    "cold_ratio": "cold_p50_ms",
+    "memory_ratio": "memory_mib",
+    "fill_ratio": "fill_seconds",
+}
 """The figures that are also reported as ingressctl's divided by Knative's."""
 ISOLATED = "INGRESSCTL_BENCH_ISOLATED"
 """The environment variable that is set inside the network namespace."""

@@ -6,7 +6,8 @@ import asyncio
 import random
 import statistics
 import time
-from typing import Any
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
 import aiohttp
 
@@ -26,6 +27,14 @@ SETTLE_SECONDS = 5
 IDLE_SECONDS = 30
 
 
+class _Start(NamedTuple):
+    """The seconds until the first response. `overhead` is all but the model's load time."""
+
+    after_probe: float
+    after_listening: float
+    overhead: float
+
+
 class Measurements:
     """Measures an installed stack. `gateway` is a session whose base URL is the public gateway."""
 
@@ -35,28 +44,20 @@ class Measurements:
         self._bed, self._stack, self._api, self._gateway = bed, stack, api, gateway
 
     async def time_cold_starts(self, count: int) -> Figures:
-        """Send one request to each of `count` Services at zero, one after the other.
+        """Time starts from zero with the default readiness probe, and with a periodic one.
 
-        A pod is ready when its readiness probe first passes. Both activators probe pods themselves,
-        so a response often arrives before the pod's Ready condition.
+        A pod is ready when its probe first passes. Both activators probe pods themselves, so a
+        response often arrives before the pod's Ready condition. A periodic probe runs only when
+        an activator or the kubelet asks, so that time counts from when it would first pass.
         """
-        generator = random.Random(1)
-        loads = {f"cold-{number}": generator.uniform(*LOAD_SECONDS) for number in range(count)}
-        await services.deploy(
-            self._api, (services.build(name, services.IDLE, load) for name, load in loads.items())
-        )
-        await asyncio.sleep(SETTLE_SECONDS)
-        after_ready, overheads = [], []
-        for name, load in loads.items():
-            began = time.monotonic()
-            response = await self._fetch(name)
-            after_ready.append(time.monotonic() - response["ready_at"])
-            overheads.append(time.monotonic() - began - load)
-            await asyncio.sleep(0.5)
+        default = await self._start_from_zero("cold", count)
+        probe = {"tcpSocket": {}, "periodSeconds": 1}
+        periodic = await self._start_from_zero("periodic", count // 2 + 1, readinessProbe=probe)
         return {
-            "ready_p50_ms": statistics.median(after_ready) * 1000,
-            "ready_max_ms": max(after_ready) * 1000,
-            "cold_p50_ms": statistics.median(overheads) * 1000,
+            "ready_p50_ms": _median_ms(start.after_probe for start in default),
+            "listening_p50_ms": _median_ms(start.after_listening for start in default),
+            "cold_p50_ms": _median_ms(start.overhead for start in default),
+            "periodic_p50_ms": _median_ms(start.after_listening for start in periodic),
         }
 
     async def count_hops(self) -> Figures:
@@ -79,7 +80,7 @@ class Measurements:
                 indirect += (await self._fetch(mode))["caller"] != gateway
                 seconds.append(time.monotonic() - began)
             figures[f"{mode}_extra_hops"] = indirect / WARM_REQUESTS
-            figures[f"{mode}_p50_ms"] = statistics.median(seconds) * 1000
+            figures[f"{mode}_p50_ms"] = _median_ms(seconds)
         return figures
 
     async def fill(self, size: int) -> Figures:
@@ -103,7 +104,33 @@ class Measurements:
             "idle_cores": (sum(map(processes.read_cpu_seconds, every_pid)) - used) / IDLE_SECONDS,
         }
 
+    async def _start_from_zero(self, prefix: str, count: int, **container: Any) -> list[_Start]:
+        """Send one request to each of `count` new Services, one after the other."""
+        generator = random.Random(1)
+        loads = {f"{prefix}-{number}": generator.uniform(*LOAD_SECONDS) for number in range(count)}
+        await services.deploy(
+            self._api,
+            (
+                services.build(name, services.IDLE, load, **container)
+                for name, load in loads.items()
+            ),
+        )
+        await asyncio.sleep(SETTLE_SECONDS)
+        starts = []
+        for name, load in loads.items():
+            began = time.monotonic()
+            times, now = await self._fetch(name), time.monotonic()
+            starts.append(
+                _Start(now - times["ready_at"], now - times["listening_at"], now - began - load)
+            )
+            await asyncio.sleep(0.5)
+        return starts
+
     async def _fetch(self, name: str) -> Any:
         headers = {"Host": client.get_public_host(name)}
         async with self._gateway.get("/", headers=headers, raise_for_status=True) as response:
             return await response.json(content_type=None)
+
+
+def _median_ms(seconds: Iterable[float]) -> float:
+    return statistics.median(seconds) * 1000

@@ -14,7 +14,7 @@ class Handler(BaseHTTPRequestHandler):
 
     protocol_version = "HTTP/1.1"
     wbufsize = -1
-    ready_at = 0.0
+    listening_at = ready_at = 0.0
 
     def setup(self) -> None:
         """The first connection is the readiness probe. All pods share the machine's clock."""
@@ -24,7 +24,8 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Answer a request."""
         caller = self.headers.get("X-Forwarded-For", "").rpartition(",")[2].strip()
-        body = json.dumps({"ready_at": self.ready_at, "caller": caller}).encode()
+        times = {"listening_at": self.listening_at, "ready_at": self.ready_at}
+        body = json.dumps({**times, "caller": caller}).encode()
         self.send_response_only(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -33,4 +34,6 @@ class Handler(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     time.sleep(float(os.environ["LOAD_SECONDS"]))
-    ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+    server = ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
+    Handler.listening_at = time.monotonic()
+    server.serve_forever()

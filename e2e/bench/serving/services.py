@@ -6,6 +6,7 @@ import asyncio
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
+from typing import Any
 
 from e2e.addons import knative
 from e2e.bench import cluster
@@ -21,7 +22,9 @@ IDLE = {"initial-scale": "0"}
 READY_SECONDS = 1800
 
 
-def build(name: str, autoscaling: Mapping[str, str], load_seconds: float = 0) -> Raw:
+def build(
+    name: str, autoscaling: Mapping[str, str], load_seconds: float = 0, **container: Any
+) -> Raw:
     """Return a Service with the given autoscaling annotations, named without their prefix."""
     return client.build_service(
         name,
@@ -29,6 +32,7 @@ def build(name: str, autoscaling: Mapping[str, str], load_seconds: float = 0) ->
         annotations={f"autoscaling.knative.dev/{key}": text for key, text in autoscaling.items()},
         image=f"{knative.REGISTRY}/timed-model",
         env=[{"name": "LOAD_SECONDS", "value": str(load_seconds)}],
+        **container,
     )
 
 

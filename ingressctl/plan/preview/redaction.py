@@ -6,7 +6,7 @@ These fields would otherwise bury the lines that actually changed.
 from __future__ import annotations
 
 import base64
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import Any
 
 from ingressctl.api.knative import keys
@@ -23,6 +23,11 @@ LAST_APPLIED = last_applied.ANNOTATION
 HIDDEN_ANNOTATIONS = frozenset(
     (LAST_APPLIED, "deployment.kubernetes.io/revision", keys.ROUTING_STATE_MODIFIED)
 )
+_HIDDEN_KEYS: Mapping[str, Container[str]] = {
+    "annotations": HIDDEN_ANNOTATIONS,
+    "labels": {"ingressctl.dev/pod-inputs"},
+}
+"""Bookkeeping. When the label's hash changes, the diff shows the pod template that caused it."""
 MASK = "***"
 
 _SERVICE_DEFAULTS: Mapping[str, Any] = {
@@ -58,14 +63,14 @@ def _strip_metadata(obj: Raw) -> dict[str, Any]:
     for key, value in (obj.get("metadata") or {}).items():
         if key in HIDDEN_METADATA:
             continue
-        visible = _strip_annotations(value) if key == "annotations" else value
+        visible = _omit(value, _HIDDEN_KEYS[key]) if value and key in _HIDDEN_KEYS else value
         if visible:
             kept[key] = visible
     return kept
 
 
-def _strip_annotations(annotations: Mapping[str, str]) -> dict[str, str]:
-    return {name: text for name, text in annotations.items() if name not in HIDDEN_ANNOTATIONS}
+def _omit(values: Mapping[str, str], hidden: Container[str]) -> dict[str, str]:
+    return {name: text for name, text in values.items() if name not in hidden}
 
 
 def _strip_spec(obj: Raw) -> Any:

@@ -16,7 +16,7 @@ from ingressctl.core.source.installation import Access, Installation, InstalledC
 from ingressctl.core.source.permissions import SERVING
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kinds
-from ingressctl.plan.installation import access, controllers, knative_leases
+from ingressctl.plan.installation import access, controllers
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -77,7 +77,7 @@ def read(
             unchecked["the admission webhooks"] = "no permission to list webhook configurations"
     leases: tuple[Raw, ...] = ()
     if SERVING in settings.write or any(SERVING in item.features for item in found):
-        result = _list((knative_leases.LEASES,), base, settings.knative_namespace)
+        result = _list((kinds.LEASES,), base, settings.knative_namespace)
         leases = result.objects
         if result.refused:
             unchecked["Knative's own controller"] = "no permission to list its leases"

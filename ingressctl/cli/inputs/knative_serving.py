@@ -62,7 +62,8 @@ def _is_plain_manifest(obj: Raw) -> bool:
 
 def _is_complete(objects: list[Raw]) -> bool:
     """Return whether there are workloads, and nothing depends on an object that is elsewhere."""
-    templates = [get_spec(obj).get("template") for obj in objects if ref_of(obj)[:2] in _TEMPLATES]
+    workloads = (obj for obj in objects if ref_of(obj)[:2] in _TEMPLATES)
+    templates: list[Raw] = [get_spec(obj).get("template") or {} for obj in workloads]
     if not templates or not all(templates):
         return False
     present = {(obj["kind"], ref_of(obj).name) for obj in objects}

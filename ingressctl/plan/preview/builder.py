@@ -271,7 +271,7 @@ class _PreviewRun:
         """Return the owners' reconcile and check findings, without duplicates."""
         steps = self._list_steps(owners)
         reported = (item for step in steps for item in step.findings)
-        concerned = frozenset(item.ref for item in (*steps, *self.overlay.inputs))
+        concerned = {step.ref for step in steps} | {item.ref for item in self.overlay.inputs}
         checked = runner.check_objects(
             concerned, self.after, base=self.as_written, settings=self.settings
         )

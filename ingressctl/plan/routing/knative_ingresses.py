@@ -93,7 +93,7 @@ def default_to_provider(
     if adapter is None or "serving" not in settings.write or settings.listed:
         return overlaid
     metadata = {"namespace": settings.knative_namespace, "name": "config-network"}
-    empty = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
+    empty: Raw = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
     config = overlaid.base.get(ref_of(empty)) or empty
     if overlay.is_live(config) or any(item.ref == ref_of(config) for item in overlaid.inputs):
         return overlaid

@@ -1,11 +1,12 @@
-"""Replace a running Knative Serving under load, as the guide describes."""
+"""Replace a running Knative Serving under load and roll back, as the guide describes."""
 
 import asyncio
 import json
 
 import pytest
 
-from e2e.addons import chart, knative
+from e2e import charts
+from e2e.addons import chart, knative, manifests
 from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
 from e2e.knative.client import build_service, deploy, get_public_host
@@ -15,12 +16,15 @@ pytestmark = pytest.mark.knative
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (network_layers.ENVOY,)
 SERVING = {"knativeServing": {"enabled": True}, "webhook": {"enabled": True}}
-WEBHOOKS = "mutatingwebhookconfigurations,validatingwebhookconfigurations"
+WEBHOOKS = (
+    "mutatingwebhookconfigurations,validatingwebhookconfigurations",
+    "--selector=app.kubernetes.io/name=knative-serving",
+)
 IN_KNATIVE = f"--namespace={knative.NAMESPACE}"
 
 
-def stop(bed, *deployments):
-    bed.kubectl("scale", "deployment", *deployments, "--replicas=0", IN_KNATIVE)
+def scale(bed, replicas, *deployments):
+    bed.kubectl("scale", "deployment", *deployments, f"--replicas={replicas}", IN_KNATIVE)
 
 
 def list_uids(bed):
@@ -31,23 +35,40 @@ def list_addresses(obj):
     return {one["ip"] for subset in obj.get("subsets", ()) for one in subset.get("addresses", ())}
 
 
+def wait_for_activator(bed, namespace, service):
+    def is_used():
+        activator = bed.kubectl("get", "endpoints", service, "-n", namespace, "-o=json")
+        used = list_addresses(client.get(bed, "endpoints", "idle-one"))
+        return used & list_addresses(json.loads(activator))
+
+    client.wait_until(f"an idle revision leads to {service}", is_used)
+
+
 def take_over(bed, layer):
     layer.install(bed, SERVING)
     client.wait_until(
         "the controller waits for Knative's",
         lambda: "KnativeServingRunning" in bed.kubectl("get", "events", IN_KNATIVE),
     )
-    stop(bed, "controller", "autoscaler")
-    bed.kubectl("delete", WEBHOOKS, "--selector=app.kubernetes.io/name=knative-serving")
-    ours = bed.kubectl("get", "endpoints", "ingressctl-activator", "-n=ingressctl", "-o=json")
-    client.wait_until(
-        "an idle revision leads to the new activator",
-        lambda: (
-            list_addresses(client.get(bed, "endpoints", "idle-one"))
-            & list_addresses(json.loads(ours))
-        ),
-    )
-    stop(bed, "activator", "webhook")
+    scale(bed, 0, "controller", "autoscaler")
+    bed.kubectl("delete", *WEBHOOKS)
+    wait_for_activator(bed, charts.NAMESPACE, "ingressctl-activator")
+    scale(bed, 0, "activator", "webhook")
+
+
+def roll_back(bed, webhooks):
+    scale(bed, 1, "webhook", "activator", "autoscaler")
+    manifests.wait_for_deployments(bed, knative.NAMESPACE)
+    bed.kubectl("create", "-f", "-", stdin=webhooks)
+    scale(bed, 1, "controller")
+    wait_for_activator(bed, knative.NAMESPACE, "activator-service")
+
+
+async def release(bed, traffic, version):
+    traffic.versions |= {version}
+    await asyncio.to_thread(deploy, bed, build_service("busy", version))
+    traffic.versions = frozenset({version})
+    await client.sample_versions(traffic)
 
 
 @pytest.mark.usefixtures("pods")
@@ -58,16 +79,15 @@ async def test_no_request_fails_and_no_pod_restarts(bed, layer):
     deploy(bed, build_service("busy", "one"))
     client.wait_for_zero_pods(bed, "idle-one")
     client.wait_until("one pod is left", lambda: len(client.get(bed, "pods")["items"]) == 1)
-    before = list_uids(bed)
+    before, webhooks = list_uids(bed), bed.kubectl("get", *WEBHOOKS, "-o=json")
 
     async with client.send_traffic(gateway, get_public_host("busy"), {"one"}) as traffic:
         await asyncio.to_thread(take_over, bed, layer)
         await client.sample_versions(traffic)
         assert list_uids(bed) == before
-        traffic.versions |= {"two"}
-        await asyncio.to_thread(deploy, bed, build_service("busy", "two"))
-        traffic.versions = frozenset({"two"})
-        await client.sample_versions(traffic)
-    async with client.send_traffic(gateway, get_public_host("idle"), {"one"}) as traffic:
-        await client.sample_versions(traffic)
+        await release(bed, traffic, "two")
+        async with client.send_traffic(gateway, get_public_host("idle"), {"one"}) as cold:
+            await client.sample_versions(cold)
+        await asyncio.to_thread(roll_back, bed, webhooks)
+        await release(bed, traffic, "three")
     chart.check_controllers(bed)

@@ -23,6 +23,10 @@ from ingressctl.sources import registry
 
 CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")
 OWN_CRDS = "run kubectl apply --server-side -f crds/ in a checkout of ingressctl"
+SERVING_CRDS = (
+    "run kubectl apply --server-side --field-manager=ingressctl -f crds/knative/ "
+    "in a checkout of ingressctl"
+)
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -46,10 +50,17 @@ def check(context: CheckContext) -> Iterator[Finding]:
 def _check_crds(installation: Installation, context: CheckContext) -> Iterator[Finding]:
     for kind in context.settings.absent.intersection(_list_needed_kinds(installation, context)):
         name = kind_names.format_plural(kinds.BY_IDENTITY[kind])
-        remedy = (
-            OWN_CRDS if kind[0] == kinds.KSERVE else f"install the project that defines {kind[0]}"
-        )
+        remedy = _suggest_crds(kind[0], installation)
         yield Finding.of("IC5701", Ref(*CRD, "", name), kind=kind[1], remedy=remedy)
+
+
+def _suggest_crds(group: str, installation: Installation) -> str:
+    if group == kinds.KSERVE:
+        return OWN_CRDS
+    is_serving = any(SERVING in controller.features for controller in installation.controllers)
+    if is_serving and group.endswith(".knative.dev"):
+        return SERVING_CRDS
+    return f"install the project that defines {group}"
 
 
 def _list_needed_kinds(installation: Installation, context: CheckContext) -> Iterator[Kind]:

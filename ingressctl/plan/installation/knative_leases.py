@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.outcome import Finding
-from ingressctl.plan.kinds import LEASES as LEASES  # noqa: PLC0414 - re-export
 
 _RECONCILER_PACKAGE = ".knative.dev.serving.pkg.reconciler."
 """A reconciler's Lease is named after its Go type. Those of the network adapters differ."""

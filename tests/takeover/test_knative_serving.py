@@ -19,6 +19,7 @@ from ingressctl.core.world import World
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision.deployment import INPUTS_LABEL
 from tests.cases import case_loader
+from tests.cli.cli_runner import run
 
 HERE = Path(__file__).parent
 TIMESTAMP = re.compile(r"(?:creationTimestamp|lastTransitionTime)\W+([-\dT:]+Z)")
@@ -76,6 +77,13 @@ def test_by_default_only_private_tags_are_hidden(dump):
     assert dump.list_changes(dump.take_over(compat, ingress_classes=())) == []
     changed = dump.list_changes(dump.take_over("better", ingress_classes=()))
     assert {ref.kind for ref in changed} <= {"Ingress", "Route", "Service"}
+
+
+def test_a_preview_shows_no_change_to_deployments():
+    folder = HERE / "knative-serving"
+    command = ("preview", "-f", folder / "ksvcs.yaml", "--against", folder, "--knative-serving")
+    assert "Deployment" not in run(*command).out
+    assert INPUTS_LABEL in run(*command, "--show-all").out
 
 
 def test_removing_a_field_that_knative_wrote_creates_one_revision():

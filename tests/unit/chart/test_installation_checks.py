@@ -221,3 +221,13 @@ def test_check_says_what_the_user_may_not_find_out(tmp_path):
     with FakeApi([MODEL], status={"deployments": 403}) as api:
         done = run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert "[IC5705] could not check the controller: no permission to list deployments" in done.out
+
+
+def test_a_missing_serving_crd_points_to_the_projects_own():
+    world = World.of([controller(*STANDALONE, "--knative-serving"), CONFIG])
+    settings = Settings(absent=frozenset({("serving.knative.dev", "Route")}))
+    simulation = engine.run(world, settings, now=datetime(2026, 1, 1, tzinfo=UTC))
+    installed = Installation(controllers.find(world), {}, ())
+    result = runner.collect_findings(simulation, base=world, settings=settings, installed=installed)
+    (finding,) = (item for item in result if item.code == "IC5701")
+    assert "crds/knative/" in repr(finding)

@@ -210,6 +210,24 @@ BENCHMARKS = (
         seconds=3600,
     ),
     Benchmark(
+        "serving",
+        ("-m", "e2e.bench.serving", "1000"),
+        (
+            ("knative_ready_p50_ms", "pod ready to first response: Knative, p50", "ms", ""),
+            ("ingressctl_ready_p50_ms", "pod ready to first response: ingressctl, p50", "ms", ""),
+            ("ready_ratio", "pod ready to first response: ingressctl / Knative", "", "<= 1"),
+            ("periodic_ratio", "the same with a periodic readiness probe", "", "<= 1"),
+            ("cold_ratio", "cold start without the model's load: ingressctl / Knative", "", ""),
+            ("knative_memory_mib", "1,000 Services, control plane: Knative", "MiB", ""),
+            ("ingressctl_memory_mib", "1,000 Services, control plane: ingressctl", "MiB", ""),
+            ("memory_ratio", "1,000 Services, memory: ingressctl / Knative", "", "<= 1"),
+            ("fill_ratio", "1,000 Services, time until Ready: ingressctl / Knative", "", ""),
+            ("ingressctl_serve_extra_hops", "Serve mode: extra hops per request", "", "0"),
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
         "admission",
         ("-m", "e2e.bench.admission", "10000"),
         (

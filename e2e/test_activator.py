@@ -8,7 +8,7 @@ import grpc
 import pytest
 
 from e2e import charts
-from e2e.addons import chart, manifests
+from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
 from e2e.knative import client, network_layers, serving
 from e2e.knative.client import NAMESPACE, build_service, deploy, get_public_host
@@ -24,10 +24,22 @@ CONFIG = {
 VALUES = {
     "replicas": 1,
     "gateway": {"replicas": 1},
+    "configuration": {"ingress": {"kserveIngressGateway": f"{istio.NAMESPACE}/knative-gateway"}},
     "knativeServing": {"activator": {"drain": {"delaySeconds": 3}}},
 }
 AT_ZERO = {"autoscaling.knative.dev/initial-scale": "0", "autoscaling.knative.dev/max-scale": "1"}
 ACTIVATORS = ("-n", charts.NAMESPACE, "--selector=app.kubernetes.io/component=activator")
+LOCAL_GATEWAY_GRANT = {
+    "apiVersion": "gateway.networking.k8s.io/v1beta1",
+    "kind": "ReferenceGrant",
+    "metadata": {"name": "local-gateway", "namespace": istio.NAMESPACE},
+    "spec": {
+        "from": [
+            {"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "namespace": NAMESPACE}
+        ],
+        "to": [{"group": "", "kind": "Service", "name": istio.LOCAL_SERVICE}],
+    },
+}
 
 
 @pytest.fixture(scope="module")
@@ -101,7 +113,9 @@ async def test_a_websocket_wakes_a_revision(bed, session):
         assert await channel.receive_str() == "hello"
 
 
-async def test_revision_headers_from_a_public_client_reach_no_other_revision(bed, session):
+async def test_revision_headers_from_a_public_client_reach_no_other_revision(bed, layer, session):
+    if layer is network_layers.GATEWAY_API:
+        manifests.apply(bed, [LOCAL_GATEWAY_GRANT])
     secret = build_service("secret", "hidden", annotations=AT_ZERO)
     secret["metadata"]["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
     mappings = (

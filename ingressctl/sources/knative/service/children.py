@@ -7,9 +7,10 @@ from typing import Any
 
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission import defaulting, normalization
-from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of, version_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Event
+from ingressctl.core.knative_hosts import CLUSTER_LOCAL
+from ingressctl.core.outcome import Event, Patch
 from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.configuration import templates
@@ -41,6 +42,17 @@ def sync_route(state: Reconciliation) -> Raw | None:
         spec = stored["spec"]
     labels = {**labels_of(state.obj), keys.SERVICE: state.name}
     return _sync(state, ROUTE, labels, _copy_annotations(state.obj, keys.LAST_APPLIED), spec)
+
+
+def propagate_visibility(state: Reconciliation) -> None:
+    """Make the Route cluster-local even while a problem holds back its other changes."""
+    is_declared = any(child.ref[:2] == ROUTE.identity for child in state.children)
+    if is_declared or labels_of(state.obj).get(keys.VISIBILITY) != CLUSTER_LOCAL:
+        return
+    route = state.get(ROUTE, state.name)
+    if route is not None and state.owner.controls(route):
+        body = {"metadata": {"labels": {keys.VISIBILITY: CLUSTER_LOCAL}}}
+        state.patches.append(Patch(ref_of(route), body, version=version_of(route)))
 
 
 def build_traffic(state: Reconciliation) -> list[dict[str, Any]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -33,6 +33,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
             _reconcile_route(state)
     except NotOwnedError as error:
         state.conditions.set(_get_condition_type(error.ref), "False", "NotOwned", str(error))
+    children.propagate_visibility(state)
     report = partial(_report_rejection, state)
     return replace(state.finish(), report_rejection=report)
 
@@ -82,12 +83,18 @@ def _reconcile_route(state: Reconciliation) -> None:
 
 
 def _is_traffic_migrated(state: Reconciliation) -> bool:
-    def summarize(target: Raw) -> tuple[object, ...]:
-        revision = target.get("revisionName") or state.status.get(LATEST_READY)
-        return target.get("tag") or "", revision, target.get("percent") or 0
-
+    latest = state.status.get(LATEST_READY) or ""
     desired, served = children.build_traffic(state), state.status.get("traffic") or ()
-    return list(map(summarize, desired)) == list(map(summarize, served))
+    return _sum_percentages(desired, latest) == _sum_percentages(served, latest)
+
+
+def _sum_percentages(traffic: Iterable[Raw], latest: str) -> dict[tuple[str, str], int]:
+    """Return the total of each tag and revision, because a Route's status merges such targets."""
+    totals: dict[tuple[str, str], int] = {}
+    for target in traffic:
+        key = target.get("tag") or "", target.get("revisionName") or latest
+        totals[key] = totals.get(key, 0) + (target.get("percent") or 0)
+    return totals
 
 
 def _copy_status(state: Reconciliation, child: Raw, *fields: str) -> None:

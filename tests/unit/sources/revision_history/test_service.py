@@ -37,6 +37,29 @@ def test_a_service_is_not_ready_until_traffic_has_moved(cluster):
     assert cluster.get_condition(KSERVICE) == ("True", "")
 
 
+def test_a_service_is_ready_when_its_route_merges_two_targets(cluster):
+    cluster.put(KSERVICE, template=template(), traffic=[pinned("model-00001", 50)] * 2)
+    cluster.settle()
+    cluster.report(ROUTE, traffic=[pinned("model-00001")])
+    cluster.settle()
+    assert cluster.get_condition(KSERVICE) == ("True", "")
+
+
+def test_a_service_becomes_private_while_its_revision_name_is_taken(cluster):
+    traffic, private = cluster.get(ROUTE)["spec"], {keys.VISIBILITY: "cluster-local"}
+    cluster.put(
+        KSERVICE,
+        metadata={"labels": private},
+        template=template("app:2", "model-00001"),
+        traffic=[pinned("model-00001")],
+    )
+    for resource in (KSERVICE, CONFIGURATION, KSERVICE):
+        cluster.reconcile(resource)
+    assert cluster.get_condition(KSERVICE, "RoutesReady") == ("False", "RevisionNameTaken")
+    assert private.items() <= cluster.get(ROUTE)["metadata"]["labels"].items()
+    assert cluster.get(ROUTE)["spec"] == traffic
+
+
 def test_a_failed_revision_leaves_the_latest_ready_one_and_is_reported_once(cluster):
     cluster.put(KSERVICE, template=template("broken"))
     cluster.settle()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
@@ -53,14 +53,20 @@ def inherit_annotations(owner: Raw) -> dict[str, str]:
     return {key: text for key, text in annotations_of(owner).items() if key not in _NOT_INHERITED}
 
 
-def select_class(owner: Raw, reads: Reads) -> str:
-    """Return the annotated class, the configured one, the only served one, or else Istio's."""
-    served = reads.settings.ingress_classes or ()
+def select_class(owner: Raw, stored: Raw | None, reads: Reads) -> str:
+    """Return the annotated class, the configured one, or else a default."""
     return (
         get_annotation(owner, _CLASS)
         or knative_hosts.load_network_config(reads).ingress_class
-        or (next(iter(served)) if len(served) == 1 else _DEFAULT_CLASS)
+        or _select_default_class(ingresses.get_class(stored or {}), reads.settings.ingress_classes)
     )
+
+
+def _select_default_class(current: str, served: Collection[str] | None) -> str:
+    """Keep the current class, so that enabling another one moves no traffic."""
+    if current and (not served or current in served):
+        return current
+    return next(iter(served)) if served and len(served) == 1 else _DEFAULT_CLASS
 
 
 def build_spec(owner: Raw, rules: list[Raw], tls: Tls, reads: Reads) -> Raw:
@@ -117,7 +123,7 @@ def declare(
     annotations = {
         **inherit_annotations(state.obj),
         **annotations,
-        ingresses.CLASS_ANNOTATION: select_class(state.obj, state.reads),
+        ingresses.CLASS_ANNOTATION: select_class(state.obj, stored, state.reads),
     }
     state.add_child(KINGRESS, name, labels, annotations, is_pinned=is_pinned, spec=spec)
     current = stored if stored and is_observed(stored) and _has_spec(stored, spec) else {}

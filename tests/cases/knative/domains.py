@@ -74,7 +74,7 @@ def _parse_network(case: Case):
         "enableMeshPodAddressability": config.pod_addressability,
         "externalDomainTLS": config.tls,
         "httpProtocol": config.http_protocol,
-        "ingressClass": child_ingress.select_class({}, case.reads()),
+        "ingressClass": child_ingress.select_class({}, None, case.reads()),
         "meshCompatibilityMode": config.mesh_mode,
         "rolloutDurationSecs": config.rollout_seconds,
         "systemInternalTLS": "enabled" if config.internal_tls else "disabled",

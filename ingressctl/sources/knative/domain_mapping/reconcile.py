@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.knative import names
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core import knative_hosts
 from ingressctl.core.outcome import Fault, Outcome
 from ingressctl.core.serving.resources import CERTIFICATE
@@ -26,7 +26,7 @@ DEPENDENTS = (claims.DOMAIN_CLAIMED, REFERENCE_RESOLVED, INGRESS_READY, PROVISIO
 
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return the children and status of a DomainMapping."""
-    if obj["metadata"].get("deletionTimestamp"):
+    if is_terminating(obj):
         return _finalize(obj, reads)
     state = Reconciliation(obj, DEPENDENTS, reads, now)
     state.finalizers = Finalizers(add=(FINALIZER,))

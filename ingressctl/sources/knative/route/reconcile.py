@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 from ingressctl.api.formats import go_values
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of
 from ingressctl.core import knative_hosts, naming
 from ingressctl.core.conditions import Status
 from ingressctl.core.outcome import Fault, Outcome
@@ -48,7 +48,7 @@ _PLACEHOLDER_KINDS = {SERVICE.identity: "Service", ENDPOINTS.identity: "Endpoint
 def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Return the children and status of a Route."""
     state = Reconciliation(obj, DEPENDENTS, reads, now)
-    if obj["metadata"].get("deletionTimestamp"):
+    if is_terminating(obj):
         return Outcome(objects=(), finalizers=Finalizers(remove=(labeler.ROUTE_FINALIZER,)))
     if not is_observed(obj):
         child_ingress.mark_not_configured(state)
@@ -88,8 +88,21 @@ def _serve(state: Reconciliation) -> None:
     elif not resolved.targets:
         message = "spec.traffic has no target with a revisionName or configurationName."
         state.conditions.set(TRAFFIC_ASSIGNED, "False", "TrafficMissing", message)
+    elif problem := next(_find_traffic_errors(resolved.targets), ""):
+        state.conditions.set(TRAFFIC_ASSIGNED, "False", "InvalidTraffic", problem)
     else:
         _assign_traffic(state, resolved.targets)
+
+
+def _find_traffic_errors(targets: Sequence[TrafficTarget]) -> Iterator[str]:
+    """Yield what no gateway could serve. The webhook refuses it too, but may be disabled."""
+    for tag, group in resolution.group_by_tag(targets).items():
+        percents = [target.percent for target in group]
+        if "." in tag:
+            yield f'spec.traffic: tag "{tag}" contains a dot; use a single DNS label.'
+        if sum(percents) != 100 or min(percents) < 0:
+            subject = f'tag "{tag}"' if tag else "the Route"
+            yield f"spec.traffic: {subject} has the percentages {percents}; split exactly 100."
 
 
 def _assign_traffic(state: Reconciliation, targets: Sequence[TrafficTarget]) -> None:

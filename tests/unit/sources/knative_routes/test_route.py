@@ -1,3 +1,5 @@
+from dataclasses import replace
+
 import pytest
 
 from ingressctl.core.serving.resources import ENDPOINTS, KINGRESS, REVISION, ROUTE, SERVICE
@@ -111,6 +113,35 @@ def test_ingress_class(served, configured, annotated, expected):
     cluster = Cluster({"ingress-class": configured}, ingress_classes=served and frozenset(served))
     cluster.route(annotations={"networking.knative.dev/ingress-class": annotated})
     assert cluster.get(KINGRESS)["metadata"]["annotations"][CLASS] == expected
+
+
+@pytest.mark.parametrize(
+    ("served", "configured", "expected"),
+    [("ab", "", "a"), ("", "", "a"), ("b", "", "b"), ("ab", "b", "b")],
+)
+def test_an_existing_ingress_keeps_its_class_while_it_is_served(served, configured, expected):
+    cluster = Cluster(ingress_classes=frozenset("a"))
+    cluster.route()
+    cluster.settings = replace(cluster.settings, ingress_classes=frozenset(served))
+    cluster.configure("config-network", {"ingress-class": configured})
+    assert cluster.get(KINGRESS)["metadata"]["annotations"][CLASS] == expected
+
+
+@pytest.mark.parametrize(
+    "traffic",
+    [
+        [{**LATEST, "percent": 0}, {"revisionName": "iris-1"}],
+        [LATEST, {"revisionName": "iris-1", "percent": 10}],
+        [{**LATEST, "percent": 110}, {"revisionName": "iris-1", "percent": -10}],
+        [{**LATEST, "tag": "a"}, {"revisionName": "iris-1", "tag": "b.c"}],
+    ],
+)
+def test_traffic_that_bypassed_the_webhook_does_not_replace_a_working_ingress(cluster, traffic):
+    cluster.release("iris-2")
+    before = cluster.get(KINGRESS)
+    cluster.route(*traffic)
+    assert cluster.get(KINGRESS) == before
+    assert cluster.get_condition() == ("False", "InvalidTraffic")
 
 
 def test_a_reconcile_lists_nothing(cluster):

@@ -361,8 +361,54 @@ class RevisionTemplate(_Shape):
     spec: RevisionSpec | None = None
 
 
+class ProbeHandler(_Shape):
+    httpHeaders: list[JsonObject] | None = None
+
+
+class Probe(_Shape):
+    httpGet: ProbeHandler | None = None
+    tcpSocket: ProbeHandler | None = None
+    grpc: ProbeHandler | None = None
+
+
+class DeployedContainer(RevisionContainer):
+    name: Text = None
+    image: Text = None
+    env: list[JsonObject] | None = None
+    resources: Resources | None = None
+    volumeMounts: list[JsonObject] | None = None
+    startupProbe: Probe | None = None
+    livenessProbe: Probe | None = None
+    readinessProbe: Probe | None = None
+
+
+class NamedItem(_Shape):
+    name: Text = None
+
+
+class DeployedRevisionSpec(_Shape):
+    """Stricter than a template, whose containers are only copied."""
+
+    containers: list[DeployedContainer] | None = None
+    initContainers: list[DeployedContainer] | None = None
+    imagePullSecrets: list[NamedItem] | None = None
+    volumes: list[JsonObject] | None = None
+    serviceAccountName: Text = None
+    timeoutSeconds: Number = None
+
+
+class PinnedImage(NamedItem):
+    imageDigest: Text = None
+
+
+class RevisionStatus(_Shape):
+    containerStatuses: list[PinnedImage] | None = None
+    initContainerStatuses: list[PinnedImage] | None = None
+
+
 class Revision(_Object):
-    spec: RevisionSpec | None = None
+    spec: DeployedRevisionSpec | None = None
+    status: RevisionStatus | None = None
 
 
 class KServiceSpec(_Shape):
@@ -958,8 +1004,17 @@ class HTTPProxy(_Object):
     status: HTTPProxyStatus | None = None
 
 
-class KIngressStatus(_Shape):
+class KnativeStatus(_Shape):
     conditions: list[Condition] | None = None
+
+
+class LoadBalancer(_Shape):
+    ingress: list[JsonObject] | None = None
+
+
+class KIngressStatus(KnativeStatus):
+    privateLoadBalancer: LoadBalancer | None = None
+    publicLoadBalancer: LoadBalancer | None = None
 
 
 class KIngress(_Object):
@@ -968,10 +1023,98 @@ class KIngress(_Object):
     status: KIngressStatus | None = None
 
 
+class ObjectReference(NamedItem):
+    apiVersion: Text = None
+    kind: Text = None
+    namespace: Text = None
+
+
+class SecretReference(_Shape):
+    secretName: Text = None
+
+
+class DomainMappingSpec(_Shape):
+    ref: ObjectReference | None = None
+    tls: SecretReference | None = None
+
+
+class DomainMapping(_Object):
+    spec: DomainMappingSpec | None = None
+
+
+class DomainClaim(_Object):
+    spec: JsonObject | None = None
+
+
+class CertificateSpec(SecretReference):
+    dnsNames: list[str] | None = None
+
+
+class Challenge(_Shape):
+    url: Text = None
+
+
+class CertificateStatus(KnativeStatus):
+    http01Challenges: list[Challenge] | None = None
+
+
+class Certificate(_Object):
+    spec: CertificateSpec | None = None
+    status: CertificateStatus | None = None
+
+
+class PodAutoscalerSpec(_Shape):
+    scaleTargetRef: ObjectReference | None = None
+    containerConcurrency: Number = None
+    protocolType: Text = None
+
+
+class PodAutoscalerStatus(KnativeStatus):
+    actualScale: Number = None
+    desiredScale: Number = None
+
+
+class PodAutoscaler(_Object):
+    spec: PodAutoscalerSpec | None = None
+    status: PodAutoscalerStatus | None = None
+
+
+class KnativeMetric(_Object):
+    spec: JsonObject | None = None
+    status: KnativeStatus | None = None
+
+
+class ServerlessServiceSpec(_Shape):
+    objectRef: ObjectReference | None = None
+    numActivators: Number = None
+    protocolType: Text = None
+
+
+class ServerlessService(_Object):
+    spec: ServerlessServiceSpec | None = None
+    status: KnativeStatus | None = None
+
+
+class EndpointAddress(_Shape):
+    ip: str
+
+
+class EndpointSubset(_Shape):
+    addresses: list[EndpointAddress] | None = None
+    ports: list[ServicePort] | None = None
+
+
+class Endpoints(_Object):
+    subsets: list[EndpointSubset] | None = None
+
+
 SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("", "ConfigMap"): ConfigMap,
+    ("", "Endpoints"): Endpoints,
     ("", "Service"): Service,
     ("apps", "Deployment"): Deployment,
+    ("autoscaling.internal.knative.dev", "Metric"): KnativeMetric,
+    ("autoscaling.internal.knative.dev", "PodAutoscaler"): PodAutoscaler,
     ("discovery.k8s.io", "EndpointSlice"): EndpointSlice,
     ("gateway.networking.k8s.io", "Gateway"): Gateway,
     ("gateway.networking.k8s.io", "GatewayClass"): GatewayClass,
@@ -980,13 +1123,17 @@ SHAPES: Mapping[tuple[str, str], type[_Object]] = {
     ("gateway.networking.k8s.io", "ListenerSet"): ListenerSet,
     ("gateway.networking.x-k8s.io", "XListenerSet"): ListenerSet,
     ("gateway.networking.k8s.io", "ReferenceGrant"): ReferenceGrant,
+    ("networking.internal.knative.dev", "Certificate"): Certificate,
+    ("networking.internal.knative.dev", "ClusterDomainClaim"): DomainClaim,
     ("networking.internal.knative.dev", "Ingress"): KIngress,
+    ("networking.internal.knative.dev", "ServerlessService"): ServerlessService,
     ("networking.istio.io", "Gateway"): IstioGateway,
     ("networking.istio.io", "VirtualService"): VirtualService,
     ("networking.k8s.io", "Ingress"): Ingress,
     ("projectcontour.io", "HTTPProxy"): HTTPProxy,
     ("security.istio.io", "AuthorizationPolicy"): AuthorizationPolicy,
     ("serving.knative.dev", "Configuration"): KService,
+    ("serving.knative.dev", "DomainMapping"): DomainMapping,
     ("serving.knative.dev", "Revision"): Revision,
     ("serving.knative.dev", "Route"): KService,
     ("serving.knative.dev", "Service"): KService,

@@ -31,12 +31,12 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
     """Return the domain for these labels, or the cluster domain if cluster-local.
 
     The most specific selector wins, and ties are broken by domain name. Without config-domain,
-    KServe's default domain is assumed, except by a controller that reconciles the Routes itself.
+    KServe's default domain is assumed, except for a cluster where ingressctl replaces Serving.
     Raises ConfigError.
     """
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
         return f"svc.{reads.settings.cluster_domain}"
-    if _get_configmap("config-domain", reads) is None and not _is_serving_controller(reads):
+    if _get_configmap("config-domain", reads) is None and not _is_serving_cluster(reads):
         return ASSUMED_DOMAIN
     matching = [entry for entry in list_domains(reads) if set(entry.selector) <= labels.items()]
     return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
@@ -141,9 +141,10 @@ def load_valid_network_config(reads: Reads) -> NetworkConfig:
     return network_config.parse_valid_network(_read_data("config-network", reads))
 
 
-def _is_serving_controller(reads: Reads) -> bool:
-    """Such a controller must not publish every Route just because config-domain was deleted."""
-    return "serving" in reads.settings.write and reads.world.probes is not None
+def _is_serving_cluster(reads: Reads) -> bool:
+    """Deleting config-domain must not publish every Route, and previews must predict that."""
+    is_controller = "serving" in reads.settings.write and reads.world.probes is not None
+    return is_controller or reads.settings.has_serving_config
 
 
 def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:

@@ -46,3 +46,5 @@ class Settings:
     """The Knative ingress classes to serve, or None for every class that has a provider."""
     activator_service: str = "knative-serving/activator-service"
     """The Service (``namespace/name``) whose pods hold requests for revisions without capacity."""
+    has_serving_config: bool = False
+    """Whether the snapshot has all ConfigMaps of a cluster where ingressctl replaces Serving."""

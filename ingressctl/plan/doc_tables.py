@@ -69,6 +69,7 @@ SCOPES: Mapping[rbac.RoleScope, str] = {
     "knative": "`knative-serving`",
     "own": "the controller's namespace",
     "tls": "namespaces of the gateway's certificates",
+    "activator": "namespace of the activator",
 }
 
 

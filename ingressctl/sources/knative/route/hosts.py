@@ -54,7 +54,7 @@ def is_private(route: Raw, tag: str, reads: Reads) -> bool:
     if knative_hosts.is_local(labels_of(route), reads=reads):
         return True
     name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reads=reads)
-    return is_placeholder_private(route, name, reads)
+    return is_placeholder_private(route, name.partition(".")[0], reads)
 
 
 def is_placeholder_private(route: Raw, name: str, reads: Reads) -> bool:

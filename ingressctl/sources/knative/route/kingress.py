@@ -6,8 +6,10 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
+import msgspec
+
 from ingressctl.api.knative import ingresses, keys, serving_config
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import knative_hosts
 from ingressctl.core.outcome import Finding
@@ -76,6 +78,15 @@ def build_annotations(traffic: Traffic) -> dict[str, str]:
     if tag_hosts:
         annotations[_TAG_TO_HOST] = json.dumps(tag_hosts, separators=(",", ":"))
     return annotations
+
+
+def read_tag_hosts(ingress: Raw) -> Mapping[str, list[str]]:
+    """Return the hosts at which a stored KIngress serves each tag."""
+    text = annotations_of(ingress).get(_TAG_TO_HOST, "")
+    try:
+        return msgspec.json.decode(text, type=dict[str, list[str]])
+    except msgspec.DecodeError:
+        return {}
 
 
 def find_exposed_tags(route: Raw, traffic: Traffic, reads: Reads) -> Iterator[Finding]:

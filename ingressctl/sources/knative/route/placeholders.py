@@ -9,9 +9,10 @@ from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
 from ingressctl.sources.knative.reconciliation import Reconciliation
-from ingressctl.sources.knative.route import hosts
+from ingressctl.sources.knative.route import hosts, kingress
 from ingressctl.sources.knative.route.hosts import Hosts
 
+_PRIVATE = {keys.VISIBILITY: CLUSTER_LOCAL}
 _PORT = {"name": "http2", "appProtocol": "kubernetes.io/h2c", "port": 80}
 _PORTS = [{**_PORT, "targetPort": 80}]
 
@@ -35,9 +36,36 @@ def declare(state: Reconciliation, tag_hosts: Mapping[str, Hosts], ingress: Raw 
     )
 
 
-def _declare_one(state: Reconciliation, tag: str, name: str, ingress_status: Raw) -> None:
+def carry_over_visibility(
+    state: Reconciliation, tag_hosts: Mapping[str, Hosts], ingress: Raw
+) -> bool:
+    """Label the new placeholder of each private tag that a change of tag-template has renamed.
+
+    Returns whether there is any. The KIngress must then wait until the labels are stored.
+    """
+    previous = kingress.read_tag_hosts(ingress)
+    renamed = [
+        (tag, names.service)
+        for tag, names in tag_hosts.items()
+        if names.public and any(_is_private_host(state, host) for host in previous.get(tag, ()))
+    ]
+    for tag, name in renamed:
+        _declare_one(state, tag, name, ingress.get("status") or {}, make_private=True)
+    return bool(renamed)
+
+
+def _is_private_host(state: Reconciliation, host: str) -> bool:
+    name, _, domain = host.partition(".")
+    is_local = domain == f"{state.namespace}.svc.{state.reads.settings.cluster_domain}"
+    return is_local and hosts.is_placeholder_private(state.obj, name, state.reads)
+
+
+def _declare_one(
+    state: Reconciliation, tag: str, name: str, ingress_status: Raw, *, make_private: bool = False
+) -> None:
     stored = state.get(SERVICE, name) or {}
-    visibility = labels_of(stored).get(keys.VISIBILITY)
+    stored_labels = {**labels_of(stored), **(_PRIVATE if make_private else {})}
+    visibility = stored_labels.get(keys.VISIBILITY)
     balancer = _select_load_balancer(ingress_status, is_private=visibility == CLUSTER_LOCAL)
     spec = _build_spec(balancer)
     if stored and spec is None:
@@ -46,7 +74,7 @@ def _declare_one(state: Reconciliation, tag: str, name: str, ingress_status: Raw
     inherited = {key: text for key, text in labels_of(state.obj).items() if key != keys.VISIBILITY}
     labels, annotations = {**inherited, keys.ROUTE: state.name}, annotations_of(state.obj)
     # Users label a placeholder to make its tag private, so stored metadata is never removed.
-    merged = ({**labels_of(stored), **labels}, {**annotations_of(stored), **annotations})
+    merged = ({**stored_labels, **labels}, {**annotations_of(stored), **annotations})
     state.add_child(SERVICE, name, *merged, is_pinned=True, spec=spec)
     if ip := balancer.get("ip"):
         subsets = [{"addresses": [{"ip": ip}], "ports": [_PORT]}]

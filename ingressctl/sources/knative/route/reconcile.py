@@ -111,6 +111,9 @@ def _assign_traffic(state: Reconciliation, targets: Sequence[TrafficTarget]) -> 
     state.conditions.set(TRAFFIC_ASSIGNED, "True")
     placeholders.check_ownership(state, traffic.hosts)
     stored = state.get_child(KINGRESS, child_ingress.get_name(state.obj))
+    if stored and placeholders.carry_over_visibility(state, traffic.hosts, stored):
+        child_ingress.mark_not_configured(state)
+        return
     placeholders.declare(state, traffic.hosts, stored)
     issued = tls.declare(state, traffic.hosts)
     traffic = replace(traffic, rollout=_roll_out(state, traffic.rollout, stored))

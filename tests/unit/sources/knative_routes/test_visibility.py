@@ -75,6 +75,22 @@ def test_a_tag_stays_private_when_its_placeholder_changes_type():
         assert f"a-{HOST}" not in cluster.list_public_rules()
 
 
+def test_a_tag_stays_private_when_the_tag_template_renames_its_placeholder():
+    cluster = build_cluster()
+    cluster.apply(SERVICE, "a-iris", metadata={"labels": PRIVATE})
+    cluster.configure("config-network", {"tag-template": "{{.Name}}-{{.Tag}}"})
+    assert list(cluster.list_public_rules()) == [HOST, "iris-b.ml.example.com"]
+    assert cluster.get(SERVICE, "a-iris") is None
+    cluster.apply(SERVICE, "iris-a", metadata={"labels": dict.fromkeys(PRIVATE)})
+    assert "iris-a.ml.example.com" in cluster.list_public_rules()
+
+
+def test_a_tag_can_be_private_if_the_tag_template_has_a_dot():
+    cluster = build_cluster(network={"tag-template": "{{.Tag}}.{{.Name}}"})
+    cluster.apply(SERVICE, "a", metadata={"labels": PRIVATE})
+    assert list(cluster.list_public_rules()) == [HOST, f"b.{HOST}"]
+
+
 def test_the_controller_publishes_nothing_without_config_domain():
     cluster = build_cluster()
     config = ref_of(cluster.get(CONFIG_MAP, "config-domain", "knative-serving"))

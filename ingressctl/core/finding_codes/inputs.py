@@ -48,7 +48,7 @@ DEFINITIONS = (
         "IC1110",
         "error",
         "unrecognized visibility label",
-        "{key} is {value!r}, which is not a recognized visibility setting; the object is public",
+        "{key} is {value!r}, which has no effect; the object is public",
         "set the label {right}: cluster-local",
         ("F23",),
     ),

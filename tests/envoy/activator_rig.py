@@ -15,7 +15,7 @@ from ingressctl.api.knative import keys
 from ingressctl.cluster.activator.revision_cache import RevisionCache
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.serving import activator, activator_stats
+from ingressctl.core.serving.activator import sidecar, stats_stream
 from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
 from ingressctl.dataplane.activator.in_cluster.service import ActivatorService, ServiceSettings
 from ingressctl.providers.envoy.activator_bootstrap import BootstrapOptions, build_bootstrap
@@ -133,7 +133,7 @@ async def run_pod(handler=None):
 async def run_envoy(directory, port, edit=lambda _: None):
     bootstrap = build_bootstrap(BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048))
     edit(bootstrap)
-    path = directory / activator.ENVOY_CONFIG
+    path = directory / sidecar.ENVOY_CONFIG
     path.write_text(json.dumps(bootstrap))
     process = await asyncio.create_subprocess_exec(
         *(find_binary(), "--config-path", str(path), "--disable-hot-restart"),
@@ -201,10 +201,10 @@ class Activator:
     @contextlib.asynccontextmanager
     async def watch_stats(self):
         """Yield a function that returns the next report."""
-        async with self.get("stats", activator_stats.PATH) as response:
+        async with self.get("stats", stats_stream.PATH) as response:
 
             async def read():
-                return activator_stats.decode(await response.content.readline())
+                return stats_stream.decode(await response.content.readline())
 
             yield read
 

@@ -10,7 +10,7 @@ import grpc
 import pytest
 from aiohttp import web
 
-from ingressctl.core.serving.activator_stats import Report, Stat
+from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from ingressctl.providers.envoy.service_discovery import Address
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (

@@ -16,7 +16,7 @@ import typer
 from ingressctl.api.switches import Switch
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core.serving import activator, activator_stats
+from ingressctl.core.serving.activator import sidecar, stats_stream
 
 if TYPE_CHECKING:
     from ingressctl.cluster.activator.revision_cache import RevisionCache
@@ -107,7 +107,7 @@ class ServerFlags:
     ] = 15.0
     health_port: Annotated[int, _port("--health-port", "/healthz and /wait-for-drain")] = 8081
     metrics_port: Annotated[int, _port("--metrics-port", "/metrics")] = 9090
-    stats_port: Annotated[int, _port("--stats-port", "the autoscaler")] = activator_stats.PORT
+    stats_port: Annotated[int, _port("--stats-port", "the autoscaler")] = stats_stream.PORT
     compat: Annotated[
         str,
         typer.Option(
@@ -161,7 +161,7 @@ def _write_envoy_config(directory: Path, max_heap_mib: int) -> None:
 
     address = "::" if socket.has_dualstack_ipv6() else "0.0.0.0"
     bootstrap = build_bootstrap(BootstrapOptions(directory, address, max_heap_mib=max_heap_mib))
-    path = directory / activator.ENVOY_CONFIG
+    path = directory / sidecar.ENVOY_CONFIG
     try:
         path.write_text(json.dumps(bootstrap, indent=1))
     except OSError as error:

@@ -12,8 +12,9 @@ from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving import activator_objects, resources
-from ingressctl.core.serving.activator import (
+from ingressctl.core.serving import resources
+from ingressctl.core.serving.activator import parsing
+from ingressctl.core.serving.activator.state import (
     MeshConfig,
     Position,
     PrivateService,
@@ -95,7 +96,7 @@ def _find_revision(obj: Raw) -> RevisionKey:
 
 def _parse_config_map(obj: Raw) -> MeshConfig | None:
     is_relevant = ref_of(obj).name == _NETWORK_CONFIG
-    return activator_objects.parse_mesh_config(obj) if is_relevant else None
+    return parsing.parse_mesh_config(obj) if is_relevant else None
 
 
 class RevisionCache:
@@ -107,12 +108,12 @@ class RevisionCache:
         self._subscribers: list[Callable[[RevisionKey], None]] = []
         self._informers: list[Informer] = []
         self._is_synced = False
-        self._specs = _Index(activator_objects.parse_revision, self._notify)
-        self._slices = _Index(activator_objects.parse_endpoint_slice, self._notify)
-        self._services = _Index(activator_objects.parse_private_service, self._notify)
+        self._specs = _Index(parsing.parse_revision, self._notify)
+        self._slices = _Index(parsing.parse_endpoint_slice, self._notify)
+        self._services = _Index(parsing.parse_private_service, self._notify)
         # An activator that leaves the Endpoints keeps its share for the requests that it holds.
         self._positions = _Index(
-            lambda endpoints: activator_objects.find_position(endpoints, own_ip), self._notify
+            lambda endpoints: parsing.find_position(endpoints, own_ip), self._notify
         )
         self._configs = _Index(_parse_config_map, self._handle_config_change)
 
@@ -129,7 +130,7 @@ class RevisionCache:
             return None
         return RevisionState(
             spec,
-            activator_objects.merge_pods(self._slices.values.get(key, {}).values()),
+            parsing.merge_pods(self._slices.values.get(key, {}).values()),
             self._services.find(key) or PrivateService(),
             self._positions.find(key) or Position(),
             self._configs.find(self._config_key) or MeshConfig(),

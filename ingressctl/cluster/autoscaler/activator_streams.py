@@ -11,8 +11,9 @@ from yarl import URL
 
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.backoff import Backoff
-from ingressctl.core.serving import activator_stats, resources
-from ingressctl.core.serving.activator_stats import Report
+from ingressctl.core.serving import resources
+from ingressctl.core.serving.activator import stats_stream
+from ingressctl.core.serving.activator.stats_stream import Report
 from ingressctl.core.world import World
 
 LOG = logging.getLogger("ingressctl.autoscaler")
@@ -82,13 +83,13 @@ class ActivatorStreams:
         del self._tasks[address]
 
     async def _read(self, address: str) -> None:
-        port, path = activator_stats.PORT, activator_stats.PATH
+        port, path = stats_stream.PORT, stats_stream.PATH
         url = URL.build(scheme="http", host=address, port=port, path=path)
         request = self._session.get(url, timeout=_TIMEOUT, allow_redirects=False)
         async with request as response:
             response.raise_for_status()
             async for line in codec.read_lines(response.content):
-                report = activator_stats.decode(line)
+                report = stats_stream.decode(line)
                 self.connected.add(address)
                 self._on_report(address, report)
 

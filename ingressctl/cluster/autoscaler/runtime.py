@@ -20,8 +20,9 @@ from ingressctl.cluster.autoscaler.metrics import AutoscalerMetrics
 from ingressctl.cluster.autoscaler.revision_scaler import Callbacks, RevisionScaler
 from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.autoscaling.runtime import ScalingRequest, ScalingState, ScrapeFailure
-from ingressctl.core.serving import activator_stats, resources
-from ingressctl.core.serving.activator_stats import Report
+from ingressctl.core.serving import resources
+from ingressctl.core.serving.activator import stats_stream
+from ingressctl.core.serving.activator.stats_stream import Report
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 
@@ -123,7 +124,7 @@ class AutoscalerRuntime:
         return {"connected": len(self._streams.connected), "missing": self._streams.missing}
 
     def _handle_report(self, activator: str, report: Report) -> None:
-        seconds = report.seconds or activator_stats.PERIOD_SECONDS
+        seconds = report.seconds or stats_stream.PERIOD_SECONDS
         for stat in report.stats:
             if (scaler := self._find(stat.namespace, stat.name)) is not None:
                 usage = Usage(stat.concurrency, stat.requests / seconds)

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import Literal
 
-from ingressctl.core.serving.activator import Timeouts
+from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler, UnavailableError
 

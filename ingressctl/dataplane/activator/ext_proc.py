@@ -19,7 +19,7 @@ from envoy.service.ext_proc.v3.external_processor_pb2 import (
 )
 
 from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving import activator
+from ingressctl.core.serving.activator import sidecar
 from ingressctl.dataplane.activator.grpc_server import Call
 
 _GRPC_UNAVAILABLE, _GRPC_DEADLINE_EXCEEDED = 14, 4
@@ -67,7 +67,7 @@ class Request:
         _add_headers(response.request_headers.response.header_mutation, target.headers)
         response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = {
             interface.ENDPOINT_KEY: target.endpoint,
-            activator.H2C_KEY: target.is_h2c,
+            sidecar.H2C_KEY: target.is_h2c,
         }
         if reports_start:
             mode = response.mode_override

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from ingressctl.core.autoscaling.autoscaler import Autoscaler
 from ingressctl.core.autoscaling.interface import ScaleHandler
 from ingressctl.core.autoscaling.spec import ScalingSpec
-from ingressctl.core.serving.activator import Timeouts
+from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler

@@ -18,7 +18,7 @@ from google.protobuf.json_format import MessageToDict
 
 from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving import activator, activator_headers
+from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.providers.envoy import activator as shared
 from ingressctl.providers.envoy import clusters, listeners, routes
 
@@ -50,12 +50,12 @@ class BootstrapOptions:
 
 def build_bootstrap(options: BootstrapOptions) -> Json:
     """Return the bootstrap configuration."""
-    processor = shared.build_processor_cluster(str(options.directory / activator.PROCESSOR_SOCKET))
+    processor = shared.build_processor_cluster(str(options.directory / sidecar.PROCESSOR_SOCKET))
     upstreams = [processor, *_build_pod_clusters(), _build_retry_cluster()]
     inbound = [_build_port_listener(options.address, port) for port in options.listen_ports]
     internal = {"@type": f"{_TYPES}bootstrap.internal_listener.v3.InternalListener"}
     return {
-        "admin": {"address": {"pipe": {"path": str(options.directory / activator.ADMIN_SOCKET)}}},
+        "admin": {"address": {"pipe": {"path": str(options.directory / sidecar.ADMIN_SOCKET)}}},
         "overload_manager": _build_overload_manager(options.max_heap_mib << 20),
         "stats_flush_on_admin": True,
         # By default, the memory of a burst is never returned to the system.
@@ -118,8 +118,8 @@ def _build_retry_listener() -> listener_pb2.Listener:
 
 
 def _build_listener(name: str, *, is_retry: bool) -> listener_pb2.Listener:
-    metadata = {activator.RETRY_METADATA: "true"} if is_retry else {}
-    processor = shared.build_processor(metadata, activator_headers.INSPECTED)
+    metadata = {sidecar.RETRY_METADATA: "true"} if is_retry else {}
+    processor = shared.build_processor(metadata, header_protocol.INSPECTED)
     processor.allow_mode_override = True
     processor.mutation_rules.allow_all_routing.value = True
     if is_retry:  # the request's first stream reports its end
@@ -144,7 +144,7 @@ def _build_route(protocol: str) -> route_components_pb2.Route:
     route.request_body_buffer_limit.value = _RETRY_BUFFER_BYTES
     route.match.dynamic_metadata.add(
         filter=interface.ENDPOINT_NAMESPACE,
-        path=[{"key": activator.H2C_KEY}],
+        path=[{"key": sidecar.H2C_KEY}],
         value={"bool_match": protocol == _H2C},
     )
     return route

@@ -12,7 +12,7 @@ import selectors
 import pytest
 from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingRequest, ProcessingResponse
 
-from ingressctl.core.serving import activator_objects
+from ingressctl.core.serving.activator import parsing
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler
@@ -116,7 +116,7 @@ async def run_timeout_steps(case):
         "idleTimeoutSeconds": config["idle_timeout_s"],
     }
     throttler.configure(["pod"], 0)
-    admission = Admission(throttler, activator_objects.parse_revision({"spec": spec}).timeouts)
+    admission = Admission(throttler, parsing.parse_revision({"spec": spec}).timeouts)
     handler = asyncio.create_task(admission.serve(Request(call, {}), "revision", Target))
     result = {"status": 200, "body": ""}
     for step in case["series"]:

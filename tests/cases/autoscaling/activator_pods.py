@@ -6,8 +6,15 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.core.serving import activator_objects
-from ingressctl.core.serving.activator import (
+from ingressctl.core.serving.activator import parsing
+from ingressctl.core.serving.activator.backends import (
+    Backends,
+    ProbeOutcome,
+    assign_pods,
+    assign_service,
+)
+from ingressctl.core.serving.activator.load import LoadTracker
+from ingressctl.core.serving.activator.state import (
     MeshConfig,
     Pods,
     Position,
@@ -17,13 +24,6 @@ from ingressctl.core.serving.activator import (
     RevisionState,
     Timeouts,
 )
-from ingressctl.core.serving.activator_backends import (
-    Backends,
-    ProbeOutcome,
-    assign_pods,
-    assign_service,
-)
-from ingressctl.core.serving.activator_load import LoadTracker
 
 MAX_INT32 = 2**31 - 1
 OUTCOMES = {
@@ -98,7 +98,7 @@ def run_capacity(case):
 def run_infer_index(case):
     def apply(step):
         endpoints = {"subsets": [{"addresses": [{"ip": ip} for ip in step["addresses"]]}]}
-        position = activator_objects.find_position(endpoints, case["config"]["self"])
+        position = parsing.find_position(endpoints, case["config"]["self"])
         return position.number if position else -1
 
     return [apply(step) for step in case["series"]]

@@ -7,8 +7,8 @@ from collections import Counter
 
 import pytest
 
-from ingressctl.core.serving import activator_backends
-from ingressctl.core.serving.activator import Position
+from ingressctl.core.serving.activator import backends
+from ingressctl.core.serving.activator.state import Position
 from ingressctl.dataplane.activator import load_balancer
 from ingressctl.dataplane.activator.load_balancer import LoadBalancer, Policy
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler
@@ -97,9 +97,9 @@ def run_destinations(case):
             return {"used": sorted(set(filter(None, used)))}
         pods = step["dests"]
         if address := step.get("cluster_ip"):
-            share = activator_backends.assign_service(address, len(pods), concurrency, Position())
+            share = backends.assign_service(address, len(pods), concurrency, Position())
         else:
-            share = activator_backends.assign_pods(pods, concurrency, position)
+            share = backends.assign_pods(pods, concurrency, position)
         throttler.configure(*share)
         return None
 

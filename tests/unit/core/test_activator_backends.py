@@ -8,8 +8,10 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.core.serving import activator_objects
-from ingressctl.core.serving.activator import (
+from ingressctl.core.serving.activator import parsing
+from ingressctl.core.serving.activator.backends import Backends, ProbeOutcome, assign_pods
+from ingressctl.core.serving.activator.load import LoadTracker
+from ingressctl.core.serving.activator.state import (
     MeshConfig,
     Pods,
     Position,
@@ -19,8 +21,6 @@ from ingressctl.core.serving.activator import (
     RevisionState,
     Timeouts,
 )
-from ingressctl.core.serving.activator_backends import Backends, ProbeOutcome, assign_pods
-from ingressctl.core.serving.activator_load import LoadTracker
 
 STATE = RevisionState(RevisionSpec(Timeouts(300)), service=PrivateService("private", "service"))
 
@@ -44,9 +44,7 @@ def test_every_activator_gets_a_pod_and_no_pod_gets_too_much(concurrency):
 
 
 def test_a_pod_with_a_startup_probe_waits_for_the_kubelet():
-    spec = activator_objects.parse_revision(
-        {"spec": {"containers": [{}, {"startupProbe": {"a": 1}}]}}
-    )
+    spec = parsing.parse_revision({"spec": {"containers": [{}, {"startupProbe": {"a": 1}}]}})
     backends = Backends(with_pods(ready="a", not_ready="b", spec=spec))
     assert backends.list_probe_targets() == {"a"}
 
@@ -80,7 +78,7 @@ def test_a_starting_or_crashed_pod_is_not_mistaken_for_a_mesh():
 def test_ipv6_addresses_are_bracketed():
     endpoints = [{"addresses": ["fd00::1"]}]
     found = {"ports": [{"name": "http2", "port": 8013}], "endpoints": endpoints}
-    assert activator_objects.parse_endpoint_slice(found).ready == {"[fd00::1]:8013"}
+    assert parsing.parse_endpoint_slice(found).ready == {"[fd00::1]:8013"}
 
 
 def test_a_revision_is_forgotten_after_a_period_without_load():

@@ -8,9 +8,9 @@ import time
 
 from aiohttp import web
 
-from ingressctl.core.serving import activator_stats
-from ingressctl.core.serving.activator import RevisionKey
-from ingressctl.core.serving.activator_load import LoadTracker
+from ingressctl.core.serving.activator import stats_stream
+from ingressctl.core.serving.activator.load import LoadTracker
+from ingressctl.core.serving.activator.state import RevisionKey
 
 _MAX_UNSENT_REPORTS = 2000
 
@@ -33,7 +33,7 @@ class LoadReporter:
 
     async def run(self) -> None:
         """Publish a report each period, until cancelled."""
-        period = activator_stats.PERIOD_SECONDS
+        period = stats_stream.PERIOD_SECONDS
         while True:
             # Mid-second, so that jitter cannot move a report to the autoscaler's next bucket.
             await asyncio.sleep(period / 2)
@@ -46,7 +46,7 @@ class LoadReporter:
         if request.transport is None:
             return response
         lines: asyncio.Queue[bytes] = asyncio.Queue(_MAX_UNSENT_REPORTS)
-        lines.put_nowait(activator_stats.encode(self._tracker.take_snapshot()))
+        lines.put_nowait(stats_stream.encode(self._tracker.take_snapshot()))
         self.clients[lines] = request.transport
         try:
             with contextlib.suppress(ConnectionError):
@@ -57,8 +57,8 @@ class LoadReporter:
             del self.clients[lines]
         return response
 
-    def _publish(self, report: activator_stats.Report) -> None:
-        line = activator_stats.encode(report)
+    def _publish(self, report: stats_stream.Report) -> None:
+        line = stats_stream.encode(report)
         for lines, transport in self.clients.items():
             if lines.full():
                 transport.abort()

@@ -13,7 +13,7 @@ from prometheus_client import (
     generate_latest,
 )
 
-from ingressctl.core.serving.activator import RevisionKey
+from ingressctl.core.serving.activator.state import RevisionKey
 from ingressctl.dataplane.activator.throttler import Throttler
 
 _PREFIX = "ingressctl_activator"

@@ -6,9 +6,9 @@ from http import HTTPStatus
 
 import aiohttp
 
-from ingressctl.core.serving import activator_headers
-from ingressctl.core.serving.activator import RevisionState
-from ingressctl.core.serving.activator_backends import ProbeOutcome
+from ingressctl.core.serving.activator import header_protocol
+from ingressctl.core.serving.activator.backends import ProbeOutcome
+from ingressctl.core.serving.activator.state import RevisionState
 
 _TIMEOUT = aiohttp.ClientTimeout(total=11, sock_connect=0.3)
 """A queue-proxy holds a probe for up to 10 s, and answers as soon as its container is ready."""
@@ -26,9 +26,9 @@ class ProbeClient:
 
     async def probe(self, address: str, state: RevisionState) -> ProbeOutcome:
         """Probe an address of the revision."""
-        headers = {"User-Agent": "Knative-Activator-Probe", activator_headers.PROBE: _NAME}
+        headers = {"User-Agent": "Knative-Activator-Probe", header_protocol.PROBE: _NAME}
         if state.mesh.is_passthrough and state.service.host:
-            headers |= {"Host": state.service.host, activator_headers.PASSTHROUGH: "true"}
+            headers |= {"Host": state.service.host, header_protocol.PASSTHROUGH: "true"}
         url = f"http://{address}/healthz"
         try:
             async with self._session.get(url, headers=headers, allow_redirects=False) as response:

@@ -7,9 +7,9 @@ import time
 from dataclasses import dataclass
 from http import HTTPStatus
 
-from ingressctl.core.serving import activator, activator_headers
-from ingressctl.core.serving.activator import RevisionKey, RevisionSource, RevisionState
-from ingressctl.core.serving.activator_headers import REQUEST_ID, Headers, Reply
+from ingressctl.core.serving.activator import header_protocol, sidecar
+from ingressctl.core.serving.activator.header_protocol import REQUEST_ID, Headers, Reply
+from ingressctl.core.serving.activator.state import RevisionKey, RevisionSource, RevisionState
 from ingressctl.dataplane.activator import load_balancer
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
@@ -59,10 +59,10 @@ class RequestHandler:
     async def handle(self, call: Call) -> None:
         """Serve a request until its response ends."""
         request = await Request.receive(call)
-        if activator.RETRY_METADATA in call.metadata:
+        if sidecar.RETRY_METADATA in call.metadata:
             await self._retry(request)
             return
-        found = activator_headers.answer_probe(request.headers, self._explain_unready())
+        found = header_protocol.answer_probe(request.headers, self._explain_unready())
         route = found or self._find_revision(request.headers)
         if isinstance(route, Reply):
             request.respond(*route)
@@ -76,8 +76,8 @@ class RequestHandler:
 
     def _find_revision(self, headers: Headers) -> tuple[RevisionKey, RevisionPods] | Reply:
         """A gateway that routes to a revision's Service may pass on a client's revision headers."""
-        by_host = activator_headers.read_revision_host(headers)
-        key = activator_headers.read_revision_headers(headers) or by_host
+        by_host = header_protocol.read_revision_host(headers)
+        key = header_protocol.read_revision_headers(headers) or by_host
         if by_host and by_host != key and self._source.get(by_host):
             reply = Reply(HTTPStatus.BAD_REQUEST, "the Host and headers name different revisions")
         elif key and (pods := self._revisions.get(key) or self._add_revision(key)):
@@ -85,7 +85,7 @@ class RequestHandler:
         elif not self._source.is_synced:
             reply = Reply(HTTPStatus.SERVICE_UNAVAILABLE, _NOT_SYNCED)
         else:
-            reply = activator_headers.build_not_found(key)
+            reply = header_protocol.build_not_found(key)
         self.metrics.unrouted.inc()
         return reply
 
@@ -155,6 +155,6 @@ class RequestHandler:
 
 def _build_target(headers: Headers, request_id: str, endpoint: str, state: RevisionState) -> Target:
     """An upgrade always uses HTTP/1, because the queue-proxy has no WebSocket over HTTP/2."""
-    changes = activator_headers.build_forwarded_headers(headers, endpoint, state)
-    is_h2c = state.spec.is_h2c and activator_headers.UPGRADE not in headers
+    changes = header_protocol.build_forwarded_headers(headers, endpoint, state)
+    is_h2c = state.spec.is_h2c and header_protocol.UPGRADE not in headers
     return Target(endpoint, is_h2c, {**changes, REQUEST_ID: request_id})

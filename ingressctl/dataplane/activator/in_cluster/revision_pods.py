@@ -6,8 +6,8 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable
 
-from ingressctl.core.serving.activator import RevisionState
-from ingressctl.core.serving.activator_backends import Backends, ProbeOutcome
+from ingressctl.core.serving.activator.backends import Backends, ProbeOutcome
+from ingressctl.core.serving.activator.state import RevisionState
 from ingressctl.dataplane.activator.throttler import Throttler
 
 Probe = Callable[[str, RevisionState], Awaitable[ProbeOutcome]]

@@ -11,7 +11,8 @@ from pathlib import Path
 
 from aiohttp import web
 
-from ingressctl.core.serving import activator, activator_stats
+from ingressctl.core.serving.activator import sidecar, stats_stream
+from ingressctl.core.serving.activator.state import RevisionSource
 from ingressctl.dataplane.activator.grpc_server import GrpcServer
 from ingressctl.dataplane.activator.in_cluster import drain
 from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
@@ -39,9 +40,9 @@ class ServiceSettings:
 class ActivatorService:
     """Serves the revisions of a source."""
 
-    def __init__(self, source: activator.RevisionSource, settings: ServiceSettings) -> None:
+    def __init__(self, source: RevisionSource, settings: ServiceSettings) -> None:
         self._settings = settings
-        self._admin = settings.directory / activator.ADMIN_SOCKET
+        self._admin = settings.directory / sidecar.ADMIN_SOCKET
         self._probes = ProbeClient()
         self._handler = RequestHandler(source, self._probes.probe, settings.queue)
         self._drained = asyncio.Event()
@@ -59,7 +60,7 @@ class ActivatorService:
             stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
             await drain.undo(self._admin)
             processor = GrpcServer(self._handler.handle)
-            await processor.start(self._settings.directory / activator.PROCESSOR_SOCKET)
+            await processor.start(self._settings.directory / sidecar.PROCESSOR_SOCKET)
             stack.push_async_callback(processor.stop)
             yield
 
@@ -77,7 +78,7 @@ class ActivatorService:
         return [
             (settings.health_port, health),
             (settings.metrics_port, [web.get("/metrics", self._render_metrics)]),
-            (settings.stats_port, [web.get(activator_stats.PATH, stats, allow_head=False)]),
+            (settings.stats_port, [web.get(stats_stream.PATH, stats, allow_head=False)]),
         ]
 
     async def _wait(self, request: web.Request) -> web.Response:

@@ -7,7 +7,7 @@ import pytest
 from aiohttp import web
 
 from ingressctl.cluster.autoscaler import pod_stats
-from ingressctl.core.serving import activator_stats
+from ingressctl.core.serving.activator import stats_stream
 
 
 def encode_stat(pod="pod", concurrency=0.0, proxied=0.0):
@@ -39,9 +39,9 @@ class Peers:
             raise web.HTTPServiceUnavailable
         response = web.StreamResponse()
         await response.prepare(request)
-        await response.write(activator_stats.encode(activator_stats.Report("snapshot")))
+        await response.write(stats_stream.encode(stats_stream.Report("snapshot")))
         while report := await self.reports.get():
-            await response.write(activator_stats.encode(report))
+            await response.write(stats_stream.encode(report))
         return response
 
 
@@ -49,11 +49,11 @@ class Peers:
 async def peers(monkeypatch):
     result, app = Peers(), web.Application()
     app.router.add_get(pod_stats.PATH, result.handle_scrape)
-    app.router.add_get(activator_stats.PATH, result.handle_stream)
+    app.router.add_get(stats_stream.PATH, result.handle_stream)
     runner = web.AppRunner(app, handler_cancellation=True, shutdown_timeout=0.1)
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", 0).start()
-    for module in (pod_stats, activator_stats):
+    for module in (pod_stats, stats_stream):
         monkeypatch.setattr(module, "PORT", runner.addresses[0][1])
     yield result
     await runner.cleanup()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.core.serving.activator_stats import Report, Stat
+from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
 from tests.serving.cluster import (

@@ -14,7 +14,7 @@ from ingressctl.cluster.autoscaler.activator_streams import list_activators
 from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.runtime import Pod, ScalingRequest, ScrapeTarget
-from ingressctl.core.serving.activator_stats import Report, Stat
+from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from tests.unit.cluster.autoscaler.conftest import encode_stat

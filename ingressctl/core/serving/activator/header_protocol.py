@@ -8,7 +8,7 @@ from http import HTTPStatus
 from types import MappingProxyType
 from typing import NamedTuple
 
-from ingressctl.core.serving.activator import RevisionKey, RevisionState
+from ingressctl.core.serving.activator.state import RevisionKey, RevisionState
 
 Headers = Mapping[str, str]
 

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from enum import Enum, auto
 from typing import NamedTuple
 
-from ingressctl.core.serving.activator import Position, RevisionState
+from ingressctl.core.serving.activator.state import Position, RevisionState
 
 _QUEUE_PROXY_SLOTS = 11
 """The requests that a queue-proxy accepts, running or queued, per unit of containerConcurrency."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.core.autoscaling.load import RequestMeter
-from ingressctl.core.serving.activator import RevisionKey
-from ingressctl.core.serving.activator_stats import Report, Stat
+from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.core.serving.activator.stats_stream import Report, Stat
 
 
 class LoadTracker:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.autoscaling.spec import DEFAULT_TIMEOUT_SECONDS
-from ingressctl.core.serving.activator import (
+from ingressctl.core.serving.activator.state import (
     MeshConfig,
     Pods,
     Position,

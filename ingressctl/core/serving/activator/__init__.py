@@ -1,0 +1,1 @@
+"""The decisions and protocols of the in-cluster activator, without I/O."""

@@ -20,6 +20,7 @@ from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, Revis
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler, UnavailableError
 
 _NOT_SYNCED = "the activator has not listed the cluster's revisions yet"
+_DELETED = "the revision was deleted"
 _MAX_RETRIES = 5
 
 
@@ -117,6 +118,9 @@ class RequestHandler:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, "the request has ended")
             return
         key, pods, admission = original.key, original.pods, original.admission
+        if self._revisions.get(key) is not pods:
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {_DELETED}")
+            return
         pods.report_connect_failure(admission.endpoint)
         self.metrics.retries.labels(*key).inc()
         original.retries += 1
@@ -149,7 +153,7 @@ class RequestHandler:
         if state := self._source.get(key):
             self._revisions[key].update(state)
         else:
-            self._revisions.pop(key).close("the revision was deleted")
+            self._revisions.pop(key).close(_DELETED)
             self.metrics.remove_revision(key)
 
 

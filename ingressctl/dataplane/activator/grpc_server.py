@@ -1,6 +1,6 @@
 """A minimal server for one bidirectional gRPC method, on a Unix socket that only Envoy uses.
 
-Every held request is an open call, and grpcio needs about 20 KB more for each than this does.
+See "Dependencies" in docs/architecture.md for why this is not grpcio.
 """
 
 from __future__ import annotations
@@ -134,6 +134,8 @@ class _Connection(asyncio.Protocol):
                 self._calls[event.stream_id][0].feed(event.data)
         elif isinstance(event, events.StreamEnded | events.StreamReset):
             self._cancel(event.stream_id)
+        elif isinstance(event, events.ConnectionTerminated):  # h2 sends nothing after a GOAWAY
+            self.close()
 
     def _start(self, stream_id: int, headers: list[tuple[str, str]]) -> None:
         try:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 import subprocess
+import sys
 
 import pytest
 
 from ingressctl.proxy.local.envoy import find_binary
+from tests.apiserver.server import ApiServer
 from tests.cli.cli_runner import run
 
 
@@ -30,3 +33,19 @@ def test_bad_flags_are_refused(flags, message):
     result = run("activator", *flags)
     assert result.code == 2
     assert message in result.err
+
+
+async def test_a_directory_that_cannot_hold_the_socket_is_refused(tmp_path):
+    directory = tmp_path / ("long" * 30)
+    directory.mkdir()
+    async with ApiServer() as api:
+        api.kubeconfig(tmp_path / "kubeconfig")
+        process = await asyncio.create_subprocess_exec(
+            *(sys.executable, "-m", "ingressctl", "activator", f"--run-dir={directory}"),
+            f"--kubeconfig={tmp_path / 'kubeconfig'}",
+            *(f"--{name}-port=0" for name in ("health", "metrics", "stats")),
+            stderr=subprocess.PIPE,
+        )
+        _, err = await process.communicate()
+    assert process.returncode == 2, err
+    assert b"choose another --run-dir" in err

@@ -195,6 +195,7 @@ def _run(
     from ingressctl.cluster.activator.revision_cache import RevisionCache
     from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions
     from ingressctl.cluster.telemetry import health, logs
+    from ingressctl.dataplane.activator.in_cluster.service import SocketError
 
     logs.configure(server.log_format, server.log_level)
     cache = RevisionCache(watch.pod_ip, watch.knative_namespace, watch.namespace)
@@ -214,6 +215,8 @@ def _run(
         raise CommandError.of(str(error), "pass --kubeconfig, or run in a pod") from None
     except health.ListenError as error:
         raise CommandError.of(str(error), "choose another port, or 0 to disable it") from None
+    except SocketError as error:
+        raise CommandError.of(str(error), "choose another --run-dir") from None
 
 
 async def _serve(settings: ServiceSettings, cache: RevisionCache, kube: KubeOptions) -> None:

@@ -25,6 +25,10 @@ _SHUTDOWN_SECONDS = 0.2
 _log = logging.getLogger(__name__)
 
 
+class SocketError(Exception):
+    """The socket for Envoy cannot be created. The message is user-facing."""
+
+
 @dataclass(frozen=True, slots=True)
 class ServiceSettings:
     """The settings of an activator. A port of 0 is not opened."""
@@ -59,8 +63,7 @@ class ActivatorService:
                     await listen(runner, port)
             stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
             await drain.undo(self._admin)
-            processor = GrpcServer(self._handler.handle)
-            await processor.start(self._settings.directory / sidecar.PROCESSOR_SOCKET)
+            processor = await self._start_processor()
             stack.push_async_callback(processor.stop)
             yield
 
@@ -71,6 +74,15 @@ class ActivatorService:
         await drain.drain(self._admin, self._handler.is_idle_for, self._settings.drain_seconds)
         self._drained.set()
         _log.info("drained")
+
+    async def _start_processor(self) -> GrpcServer:
+        path = self._settings.directory / sidecar.PROCESSOR_SOCKET
+        processor = GrpcServer(self._handler.handle)
+        try:
+            await processor.start(path)
+        except OSError as error:
+            raise SocketError(f"cannot listen on {path}: {error.strerror or error}") from None
+        return processor
 
     def _list_routes(self) -> list[tuple[int, list[web.RouteDef]]]:
         settings, stats = self._settings, self._handler.reporter.handle_stats

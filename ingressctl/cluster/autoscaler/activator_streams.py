@@ -69,6 +69,9 @@ class ActivatorStreams:
                 cause = "the stream ended"
             except (aiohttp.ClientError, OSError, ValueError) as error:
                 cause = str(error) or type(error).__name__
+            except Exception as error:  # without its stream, an activator would wake no revision
+                LOG.exception("internal error in the autoscaler")
+                cause = repr(error)
             finally:
                 if address in self.connected:
                     self.connected.remove(address)

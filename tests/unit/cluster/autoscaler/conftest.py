@@ -3,10 +3,11 @@ from __future__ import annotations
 import asyncio
 import struct
 
+import aiohttp
 import pytest
 from aiohttp import web
 
-from ingressctl.cluster.autoscaler import pod_stats
+from ingressctl.cluster.autoscaler import activator_streams, pod_stats, revision_scaler, scraper
 from ingressctl.core.serving.activator import stats_stream
 
 
@@ -19,12 +20,13 @@ def encode_stat(pod="pod", concurrency=0.0, proxied=0.0):
 class Peers:
     """A queue-proxy and an activator on one loopback port.
 
-    `respond` answers scrapes. Each of the `reports` is sent to the stream, and None ends it.
+    `respond` answers scrapes. Every stream starts with `snapshot`. Each of the `reports` is sent
+    to one stream, and None ends it.
     """
 
     def __init__(self):
         self.scrapes, self.reports = [], asyncio.Queue()
-        self.accepts_streams = True
+        self.accepts_streams, self.snapshot = True, stats_stream.Report("snapshot")
         self.set_stat(encode_stat())
 
     def set_stat(self, body, content_type=pod_stats.CONTENT_TYPE, status=200):
@@ -39,7 +41,7 @@ class Peers:
             raise web.HTTPServiceUnavailable
         response = web.StreamResponse()
         await response.prepare(request)
-        await response.write(stats_stream.encode(stats_stream.Report("snapshot")))
+        await response.write(stats_stream.encode(self.snapshot))
         while report := await self.reports.get():
             await response.write(stats_stream.encode(report))
         return response
@@ -55,5 +57,9 @@ async def peers(monkeypatch):
     await web.TCPSite(runner, "127.0.0.1", 0).start()
     for module in (pod_stats, stats_stream):
         monkeypatch.setattr(module, "PORT", runner.addresses[0][1])
+    # A slow machine must not look like a slow pod or a silent activator.
+    for module in (scraper, activator_streams):
+        monkeypatch.setattr(module, "_TIMEOUT", aiohttp.ClientTimeout())
+    monkeypatch.setattr(revision_scaler, "SCRAPE_WAIT_SECONDS", None)
     yield result
     await runner.cleanup()

@@ -39,6 +39,6 @@ async def test_a_request_that_was_held_without_a_leader_wakes_the_revision(tmp_p
             await cluster.deploy(service)
         assert get_replicas() == 0
 
-        peers.reports.put_nowait(Report("period", (Stat("team-a", "hello-00001", 1, 0, 1),), 1))
+        peers.snapshot = Report("snapshot", (Stat("team-a", "hello-00001", 1, 0, 1),))
         async with cluster.run():
             await eventually("the revision is woken", lambda: get_replicas() == 2)

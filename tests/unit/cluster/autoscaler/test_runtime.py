@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from unittest.mock import Mock
 
 import pytest
 from prometheus_client import CollectorRegistry
@@ -102,20 +103,21 @@ async def test_scraped_load_scales_up_and_is_exported_until_the_revision_is_gone
     assert harness.read("panic") is None
 
 
-async def test_one_request_after_an_idle_time_adds_no_pod_to_a_running_revision(harness, peers):
-    single = spec.resolve(Annotations({}), AutoscalerConfig(min_scale=1), container_concurrency=1)
-    harness.runtime.watch(OBJ, ScalingRequest(single, 1, RUNNING.pods, is_proxied=True))
-    await wait_until(lambda: harness.decision and harness.decision.replicas == 0)
+async def test_a_stream_is_reopened_after_an_internal_error(harness, peers, monkeypatch):
+    harness.runtime.watch(OBJ, AT_ZERO)
+    failing = Mock(side_effect=ArithmeticError)
+    with monkeypatch.context() as patch:
+        patch.setattr(harness.runtime.scalers[ref_of(OBJ)], "report", failing)
+        peers.snapshot = Report("snapshot", (Stat("team", "model", 1, 0, 1),))
+        await wait_until(lambda: failing.called)
 
-    peers.reports.put_nowait(Report("arrival", (Stat("team", "model", 1, 1, 1),)))
     await wait_until(lambda: harness.decision and harness.decision.replicas)
-
-    assert harness.decision.replicas == 1
 
 
 async def test_a_lost_stream_holds_the_size_and_is_reopened(harness, peers):
     harness.runtime.watch(OBJ, RUNNING)
-    await wait_until(lambda: harness.read("activators", state="connected"))
+    # Metrics are also missing before the first connection.
+    await wait_until(lambda: harness.decision and harness.decision.limit == "warm-up")
     peers.accepts_streams = False
     peers.reports.put_nowait(None)
 

@@ -99,12 +99,15 @@ async def post(gateway):
 
 @contextlib.asynccontextmanager
 async def keep_busy(post, name):
-    """Keep WORKERS requests open, and yield the list of their responses."""
+    """Keep WORKERS requests open, and yield the list of their responses.
+
+    The load drops while the event loop is blocked, so run kubectl in a thread meanwhile.
+    """
     responses, stopped = [], asyncio.Event()
 
     async def work():
         while not stopped.is_set():
-            responses.append(await post(name, 0.5))
+            responses.append(await post(name, 2))
 
     async with asyncio.TaskGroup() as group:
         for _ in range(WORKERS):
@@ -155,19 +158,26 @@ async def test_a_burst_at_zero_is_served_within_the_concurrency_limit(bed, post,
 
 async def test_the_activator_leaves_the_path_and_a_killed_controller_loses_no_request(bed, post):
     busy = "busy-predictor-00001"
+
+    def has_two_pods():
+        status = client.get(bed, "podautoscaler", busy)["status"]
+        reason = status["annotations"]["ingressctl.dev/scale-reason"]
+        sizes = status["desiredScale"], status["actualScale"]
+        return sizes == (2, 2) and "target 3.2 per replica" in reason
+
+    def get_generation():
+        return client.get(bed, "deployment", f"{busy}-deployment")["metadata"]["generation"]
+
     client.wait_for_zero_pods(bed, busy)
     async with keep_busy(post, "busy") as responses:
         await wait_until(
             "the activator has left the path",
-            lambda: responses and not any(map(is_proxied, responses[-4 * WORKERS :])),
+            lambda: responses and not any(map(is_proxied, responses[-2 * WORKERS :])),
         )
         assert is_proxied(responses[0])
-        status = client.get(bed, "podautoscaler", busy)["status"]
-        assert (status["desiredScale"], status["actualScale"]) == (2, 2)
-        assert "target 3.2 per replica" in status["annotations"]["ingressctl.dev/scale-reason"]
+        await wait_until("two pods are ready for the load", has_two_pods)
         await asyncio.to_thread(client.wait_for_zero_pods, bed, "model-predictor-00001")
-        generation = client.get(bed, "deployment", f"{busy}-deployment")["metadata"]["generation"]
-        served = len(responses)
+        generation, served = await asyncio.to_thread(get_generation), len(responses)
 
         # The replacement cannot lead until the Lease has expired, so the request has to wait.
         kill = ("delete", "pod", *CONTROLLER, "--force", "--grace-period=0")
@@ -177,7 +187,6 @@ async def test_the_activator_leaves_the_path_and_a_killed_controller_loses_no_re
             "the new controller scrapes the pods",
             lambda: read_autoscaler_metrics(bed, busy).get("stable_load", 0) > WORKERS / 2,
         )
+        assert await asyncio.to_thread(get_generation) == generation
 
-    deployment = client.get(bed, "deployment", f"{busy}-deployment")
-    assert deployment["metadata"]["generation"] == generation
     assert not any(map(is_proxied, responses[served:]))

@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import json
 import shutil
+import socket
 import sys
 
 import aiohttp
@@ -129,6 +130,11 @@ async def run_pod(handler=None):
         yield pod
 
 
+def is_listening(port):
+    with socket.socket() as client:
+        return client.connect_ex((LOOPBACK, port)) == 0
+
+
 @contextlib.asynccontextmanager
 async def run_envoy(directory, port, edit=lambda _: None):
     bootstrap = build_bootstrap(BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048))
@@ -140,6 +146,8 @@ async def run_envoy(directory, port, edit=lambda _: None):
         *("--concurrency", "1", "--log-level", "error"),
     )
     try:
+        # Until Envoy listens, the next server that starts could be given its port.
+        await eventually("Envoy listens", lambda: is_listening(port))
         yield process
     finally:
         with contextlib.suppress(ProcessLookupError):
@@ -174,6 +182,12 @@ class Activator:
             self.cache.subscribe(changed.append)
             self.api.put(obj)
             await eventually("the activator sees the change", changed.copy)
+
+    async def send_until_probed(self, pods):
+        """Pods are probed only while there are requests, and a probe can time out."""
+        async with asyncio.timeout(TIMEOUT_SECONDS):
+            while await self.read_metric("pods") != pods:
+                await self.send()
 
     async def wait_until_ready(self):
         async with asyncio.timeout(TIMEOUT_SECONDS):

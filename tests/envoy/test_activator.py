@@ -136,15 +136,24 @@ async def stream_tokens(request):
 
 
 async def test_a_response_must_start_and_finish_in_time():
-    patient = build_revision(responseStartTimeoutSeconds=2)
-    async with run_pod(stream_tokens) as pod, run_activator(patient) as rig:
-        await rig.put(build_slice(pod.address))
-        late, long = await asyncio.gather(rig.send("/?delay=60"), rig.send("/?tokens=25"))
-        assert late == (504, f"{REVISION}: request timeout (2s): the response did not start")
-        assert long == (200, "token\n" * 25)
-        await rig.put(build_revision(timeoutSeconds=2))  # which this queue-proxy fails to enforce
+    strict = name_revision("strict")
+    async with (
+        run_pod(stream_tokens) as pod,
+        run_pod(stream_tokens) as strict_pod,
+        run_activator(build_revision(), build_revision("strict")) as rig,
+    ):
+        await rig.put(build_slice(pod.address), build_slice(strict_pod.address, "strict"))
+        for headers in (name_revision(), strict):  # the pods are probed before timeouts apply
+            await rig.send("/?tokens=0", headers)
+        await rig.put(
+            build_revision(responseStartTimeoutSeconds=5),
+            build_revision("strict", timeoutSeconds=5),  # which its queue-proxy fails to enforce
+        )
+        late, long = rig.start("/?delay=60"), rig.start("/?tokens=55")
         with pytest.raises(aiohttp.ClientPayloadError):
-            await rig.send()
+            await rig.send(headers=strict)
+        assert await late == (504, f"{REVISION}: request timeout (5s): the response did not start")
+        assert await long == (200, "token\n" * 55)
 
 
 async def echo_websocket(request):
@@ -216,8 +225,7 @@ async def test_a_request_that_cannot_connect_moves_to_another_pod_with_its_body(
     async with run_activator(build_revision(containerConcurrency=1)) as rig, run_pod() as spare:
         async with run_pod() as first, run_pod() as second:
             await rig.put(build_slice(first.address), build_slice(second.address))
-            await rig.send()
-            await rig.wait_for_metric("pods", 2)
+            await rig.send_until_probed(2)
         task = rig.start(method="POST", data=b"x" * 500_000, headers=name_revision())
         await rig.wait_for_metric("retries_total", 2)
         await rig.wait_for_metric("held_requests", 1)
@@ -257,9 +265,9 @@ async def test_activators_divide_the_pods_and_skip_terminating_ones():
         other, mine = sorted((one, two), key=lambda pod: str(pod.address.port))
         endpoints = build_public_endpoints("10.0.0.1", "10.0.0.2")
         await rig.put(endpoints, build_slice(one.address), build_slice(two.address))
-        await rig.send()
-        await eventually("both pods are probed", lambda: one.probes and two.probes)
-        await rig.send()
+        async with asyncio.timeout(TIMEOUT_SECONDS):  # pods are probed only during requests
+            while (await rig.send())[1]["port"] != mine.address.port or not other.probes:
+                pass
 
         mine.gate.clear()
         running, moved = rig.start("/running"), rig.start("/moved")

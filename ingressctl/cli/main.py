@@ -29,7 +29,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
         "describe": "Show why an object is not ready.",
         "get": "List routes or the objects of a kind.",
         "wait": "Wait until an object is ready.",
-        "canary": "Show or change the traffic split of an InferenceService.",
+        "canary": "Show or change the traffic split of a model or Knative Service.",
         "graph": "Draw an InferenceGraph, or an object and its dependents.",
         "render": "Print the generated routing objects.",
         "up": "Serve the routes in files with a local Envoy.",

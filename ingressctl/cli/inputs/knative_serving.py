@@ -42,33 +42,50 @@ def enable(settings: Settings) -> Settings:
 
 def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer) -> Settings:
     """Simulate Serving if the manifests are a complete Knative application and nothing else."""
-    known = []
-    for obj in objects:
-        if kinds.is_known(ref_of(obj)[:2]):
-            if not _is_plain_manifest(obj):
-                return settings
-            known.append(obj)
-    if not _is_complete(known):
+    known = [obj for obj in objects if kinds.is_known(ref_of(obj)[:2])]
+    if not any(map(_is_new_workload, known)):
+        return settings
+    if obstacle := next(_find_obstacles(known), ""):
+        printer.info(
+            f"notice: not simulating Knative Serving, because {obstacle}; "
+            "use --knative-serving to see Revisions, Deployments and KIngresses"
+        )
         return settings
     printer.info("notice: simulating Knative Serving; use --no-knative-serving to disable")
     return enable(settings)
 
 
-def _is_plain_manifest(obj: Raw) -> bool:
-    if ref_of(obj)[:2] not in _COMPANIONS or shapes.find_type_error(obj):
+def _is_new_workload(obj: Raw) -> bool:
+    """Return whether an object is a user's manifest from which Serving would create a revision."""
+    if ref_of(obj)[:2] not in _TEMPLATES or _describe_foreign(obj):
         return False
-    return not (overlay.is_live(obj) or controller_of(obj))
+    return bool(get_spec(obj).get("template"))
 
 
-def _is_complete(objects: list[Raw]) -> bool:
-    """Return whether there are workloads, and nothing depends on an object that is elsewhere."""
-    workloads = (obj for obj in objects if ref_of(obj)[:2] in _TEMPLATES)
-    templates: list[Raw] = [get_spec(obj).get("template") or {} for obj in workloads]
-    if not templates or not all(templates):
-        return False
+def _find_obstacles(objects: list[Raw]) -> Iterator[str]:
+    """Yield why the objects are not a complete Knative application. Read only the first."""
+    yield from (f"{ref_of(obj)} {text}" for obj in objects if (text := _describe_foreign(obj)))
     present = {(obj["kind"], ref_of(obj).name) for obj in objects}
-    present |= {("Revision", ref_of(template).name) for template in templates}
-    return all(item in present for obj in objects for item in _iter_references(obj))
+    for obj in objects:
+        if ref_of(obj)[:2] in _TEMPLATES:
+            if not (template := get_spec(obj).get("template")):
+                yield f"{ref_of(obj)} has no spec.template"
+            present.add(("Revision", ref_of(template or {}).name))
+    for obj in objects:
+        for kind, name in _iter_references(obj):
+            if (kind, name) not in present:
+                yield f"{ref_of(obj)} needs {kind} {name}, which is not in the input"
+
+
+def _describe_foreign(obj: Raw) -> str:
+    """Return why an object is not a manifest of a plain Knative application, or ""."""
+    if ref_of(obj)[:2] not in _COMPANIONS:
+        return "is not part of a plain Knative application"
+    if shapes.find_type_error(obj):
+        return "has a field of the wrong type"
+    if overlay.is_live(obj) or controller_of(obj):
+        return "was exported from a cluster"
+    return ""
 
 
 def _iter_references(obj: Raw) -> Iterator[tuple[str, str]]:

@@ -45,8 +45,8 @@ def admit(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Adm
 
 
 def check_config_maps(context: CheckContext) -> Iterator[Finding]:
-    """Report the ConfigMaps that Knative's webhook would reject."""
-    for name in config_maps.VALIDATORS:
+    """Report the ConfigMaps that Knative's webhook would reject, and ineffective keys."""
+    for name in config_maps.NAMES:
         if obj := config_maps.find(name, context.world, context.settings):
             yield from config_maps.check(obj)
 
@@ -63,7 +63,10 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     if obj["kind"] == "Service" and "template" not in get_spec(obj):
         # Such a manifest describes only the routing of a Service that is defined elsewhere.
         return Admitted(obj, tuple(one for one in refusals if "spec.template" not in one.path))
-    return Admitted(stored, refusals, tuple(warnings.find_mistakes(stored)), warnings.CODE)
+    mistakes = list(warnings.find_mistakes(stored))
+    if config.autoscaler is UNKNOWN_AUTOSCALER and not refusals:
+        mistakes += warnings.find_default_violations(stored)
+    return Admitted(stored, refusals, tuple(mistakes), warnings.CODE)
 
 
 def _is_stored(obj: Raw, old: Raw | None) -> bool:

@@ -6,12 +6,14 @@ from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.knative import (
     autoscaler_config,
+    config_mistakes,
     deployment_config,
     gc_config,
     network_config,
     observability_config,
     serving_config,
 )
+from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -30,6 +32,15 @@ VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     "config-domain": lambda data: network_config.parse_domains(network_config.to_pairs(data)),
 }
 """A function for each ConfigMap that raises ConfigError if its data is invalid."""
+NAMES = (*VALIDATORS, serving_config.FEATURES)
+
+_EXPECTED_VALUES = {
+    "strconv.ParseBool": '"true" or "false"',
+    "strconv.ParseInt": 'a whole number such as "10"',
+    "strconv.ParseFloat": 'a number such as "1.5"',
+    ": time: ": "a duration with a unit, such as 60s",
+}
+"""What a value should be, by the Go parser that Knative's message names."""
 
 
 def find(name: str, world: World, settings: Settings) -> Raw | None:
@@ -44,8 +55,10 @@ def read_data(name: str, world: World, settings: Settings) -> Mapping[str, str] 
 
 
 def check(obj: Raw) -> Iterator[Finding]:
-    """Report the first invalid key. ConfigMaps that ingressctl does not read have none."""
+    """Report the ineffective keys and the first invalid one, if ingressctl reads the ConfigMap."""
     ref, data = ref_of(obj), obj.get("data") or {}
+    for one in config_mistakes.find(ref.name, data):
+        yield Finding.of(warnings.CODE, ref, path=one.path, text=one.message, remedy=one.remedy)
     try:
         if validate := VALIDATORS.get(ref.name):
             validate(data)
@@ -55,11 +68,16 @@ def check(obj: Raw) -> Iterator[Finding]:
             "IC1102",
             ref,
             path=f"data.{key}",
-            text=str(error),
+            text=_add_expected_value(str(error)),
             key=key,
             name=ref.name,
             namespace=ref.namespace,
         )
+
+
+def _add_expected_value(message: str) -> str:
+    expected = next((text for parser, text in _EXPECTED_VALUES.items() if parser in message), "")
+    return f"{message}; use {expected}" if expected else message
 
 
 def _find_key(data: Mapping[str, str], message: str) -> str:

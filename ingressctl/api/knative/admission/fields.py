@@ -23,6 +23,13 @@ _TYPE_NAMES = {
     int: "an integer",
     bool: "true or false",
 }
+_TYPE_REMEDIES = {
+    dict: "write key: value pairs below the field",
+    list: 'start each item with "- "',
+    str: "write a single value in quotes",
+    int: "write a whole number without quotes or a unit",
+    bool: "write true or false without quotes",
+}
 
 
 class WrongTypeError(ValueError):
@@ -30,7 +37,7 @@ class WrongTypeError(ValueError):
 
     def __init__(self, path: str, expected: type) -> None:
         super().__init__(f"{path} must be {_TYPE_NAMES[expected]}")
-        self.refusal = Refusal(str(self), path, "correct the field")
+        self.refusal = Refusal(str(self), path, _TYPE_REMEDIES[expected])
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,11 +152,13 @@ def check_choice(node: Node, key: str, *choices: str) -> Iterator[Refusal]:
         yield node.refuse_value(key, f"use {' or '.join(choices)}")
 
 
-def check_fields(node: Node, allowed: Collection[str]) -> Iterator[Refusal]:
-    """Refuse every other field that has a value."""
+def check_fields(
+    node: Node, allowed: Collection[str], synonyms: Mapping[str, str] | None = None
+) -> Iterator[Refusal]:
+    """Refuse every other field that has a value. `synonyms` maps other APIs' names to these."""
     for key in node.data:
         if key not in allowed and _is_set(node, key):
-            closest = spelling.suggest(str(key), allowed)
+            closest = (synonyms or {}).get(key) or spelling.suggest(str(key), allowed)
             remedy = (
                 f"did you mean {closest}?" if closest else "remove it; Knative does not allow it"
             )

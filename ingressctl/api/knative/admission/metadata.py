@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from ingressctl.api import dns
 from ingressctl.api.admission.refusals import Refusal
 from ingressctl.api.formats import go_values, quantities
-from ingressctl.api.knative import autoscaling
+from ingressctl.api.knative import autoscaling, autoscaling_hints
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 
@@ -92,9 +92,8 @@ def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> It
         for key in keys:
             name, _, _ = key.partition("=")  # Knative appends some explanations to the key
             text = message if name == key else f"{message}: {key}"
-            yield meta.get_child("annotations").refuse(
-                name, text, "correct the value, or remove the annotation"
-            )
+            remedy = autoscaling_hints.suggest_value(name.partition(" ")[0])
+            yield meta.get_child("annotations").refuse(name, text, remedy)
 
 
 def validate_networking_annotations(meta: Node) -> Iterator[Refusal]:

@@ -11,6 +11,11 @@ from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
 
 _FIELDS = ("configurationName", "latestRevision", "percent", "revisionName", "tag")
+_SYNONYMS = {
+    **dict.fromkeys(("weight", "trafficPercent", "canaryTrafficPercent"), "percent"),
+    "latest": "latestRevision",
+    "name": "tag or revisionName",
+}
 _QUALIFIED_NAME = re.compile(r"([a-z0-9.-]{1,253}/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?")
 _TOTAL_PERCENT = 100
 
@@ -20,7 +25,7 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[Refusal]:
     targets = spec.list_children("traffic")
     tags = Counter(target.get_text("tag") for target in targets)
     for target in targets:
-        yield from fields.check_fields(target, _FIELDS)
+        yield from fields.check_fields(target, _FIELDS, _SYNONYMS)
         yield from fields.check_range(target, "percent", 0, _TOTAL_PERCENT)
         yield from _validate_latest(target)
         yield from _validate_reference(target, is_service=is_service)

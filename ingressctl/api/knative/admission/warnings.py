@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 
 from ingressctl.api.admission.refusals import Refusal
-from ingressctl.api.knative.admission import metadata
+from ingressctl.api.knative import autoscaling, autoscaling_hints
+from ingressctl.api.knative.admission import metadata, probes
 from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.knative.autoscaler_config import HPA, KPA, AutoscalerConfig
 from ingressctl.api.knative.serving_config import FEATURES, Features
 from ingressctl.api.refs import Raw
 
@@ -27,6 +30,27 @@ def find_mistakes(obj: Raw) -> Iterator[Refusal]:
         capabilities = context.get_child("capabilities")
         if capabilities.data.get("drop") == ["all"]:
             yield capabilities.refuse("drop", '"all" drops no capability', "write ALL")
+    yield from _check_autoscaling(annotations)
+    for path, value in _iter_string_fields(template.get_child("spec")):
+        if isinstance(value, int | float):
+            text = json.dumps(value)
+            message = f"must be a string; the API server rejects the unquoted value {text}"
+            yield Refusal(message, path, f'write "{text}" in quotes')
+
+
+def find_default_violations(obj: Raw) -> Iterator[Refusal]:
+    """Yield the annotations that the default config-autoscaler forbids. Raises WrongTypeError."""
+    meta = _get_template(obj).get_child("metadata")
+    for refusal in metadata.validate_autoscaling_annotations(meta, AutoscalerConfig()):
+        message = f"rejected unless config-autoscaler allows it: {refusal.message}"
+        yield Refusal(message, refusal.path, refusal.remedy)
+
+
+def describe_unknown_class(name: str) -> str:
+    """Return the consequence of an autoscaler class that is not built in, or ""."""
+    if name in (KPA, HPA):
+        return ""
+    return f"no built-in autoscaler has the class {name!r}, so its revisions get no Service"
 
 
 def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[Refusal]:
@@ -41,10 +65,38 @@ def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[Refusal]:
             yield context.refuse("", message, f"set them, or secure-pod-defaults in {FEATURES}")
 
 
+def _check_autoscaling(annotations: Node) -> Iterator[Refusal]:
+    for key in map(str, annotations.data):
+        if closest := autoscaling_hints.suggest_key(key):
+            yield annotations.refuse(key, "the annotation is ignored", f"did you mean {closest}?")
+    key = f"{autoscaling.PREFIX}class"
+    name = annotations.get_text(key)
+    if annotations.has(key) and (problem := describe_unknown_class(name)):
+        yield annotations.refuse(key, problem, autoscaling_hints.suggest_class(name))
+
+
+def _iter_string_fields(pod: Node) -> Iterator[tuple[str, object]]:
+    """Yield the path and value of the free-form strings, which YAML may read as another type."""
+    selector = pod.get_child("nodeSelector")
+    yield from ((selector.locate(str(key)), value) for key, value in selector.data.items())
+    for container in _list_containers(pod):
+        requests = (container.get_child(key).get_child("httpGet") for key in probes.PROBES)
+        headers = (item for request in requests for item in request.list_children("httpHeaders"))
+        for item in (*container.list_children("env"), *headers):
+            yield item.locate("value"), item.data.get("value")
+        for key in ("command", "args"):
+            if isinstance(words := container.data.get(key), list):
+                for index, word in enumerate(words):
+                    yield f"{container.locate(key)}[{index}]", word
+
+
 def _get_template(obj: Raw) -> Node:
     return Node(dict(obj)).get_child("spec").get_child("template")
 
 
 def _list_security_contexts(pod: Node) -> list[Node]:
-    containers = (*pod.list_children("containers"), *pod.list_children("initContainers"))
-    return [container.get_child("securityContext") for container in containers]
+    return [container.get_child("securityContext") for container in _list_containers(pod)]
+
+
+def _list_containers(pod: Node) -> list[Node]:
+    return [*pod.list_children("containers"), *pod.list_children("initContainers")]

@@ -117,7 +117,10 @@ def _check_labels(subject: LabeledObject) -> Iterator[Finding]:
             yield _report_ignored(subject, _format_label_path(key), key, value)
     for key in ALL_KEYS:
         if key in subject.annotations:
-            path, name = f'metadata.annotations["{key}"]', f"{key} (as an annotation)"
+            path, name = (
+                f'metadata.annotations["{key}"]',
+                f"{key} (an annotation, but it must be a label)",
+            )
             yield _report_ignored(subject, path, name, subject.annotations[key])
 
 

@@ -393,12 +393,34 @@ def _validate_kind_fields(value: Raw) -> Iterator[_Violation]:
             return
     checked = {**value, "spec": None} if value["kind"] == "InferenceService" else value
     error = shapes.find_type_error(checked)
-    if error is not None:
-        yield _Violation(
-            parse_path(error.path), _reword_type_error(error.text), "correct the field's type"
-        )
+    if error is None:
+        return
+    path = parse_path(error.path.removesuffix(_ANY_KEY))
+    unquoted = list(_find_unquoted(value, error.path)) if _EXPECTED_TEXT.match(error.text) else []
+    yield from unquoted or (
+        _Violation(path, _reword_type_error(error.text), "correct the field's type"),
+    )
 
 
+def _find_unquoted(obj: Raw, error_path: str) -> Iterator[_Violation]:
+    """Yield the numbers and Booleans at the path of a string, or of a map of strings."""
+    path = parse_path(error_path.removesuffix(_ANY_KEY))
+    found: Any = obj
+    try:
+        for step in path:
+            found = found[step]
+    except (LookupError, TypeError):  # the path leads through another map
+        return
+    is_map = error_path.endswith(_ANY_KEY) and isinstance(found, dict)
+    values = {(*path, key): item for key, item in found.items()} if is_map else {path: found}
+    for field_path, item in values.items():
+        if isinstance(item, int | float):
+            yield _build_type_violation(field_path, item, "a string")
+
+
+_ANY_KEY = "[...]"
+"""What msgspec writes in a path in place of a map's key."""
+_EXPECTED_TEXT = re.compile(r"Expected `str( \| null)?`")
 _EXPECTED = re.compile(r"Expected `([^`]+)`, got `([^`]+)`")
 _TYPES: Mapping[str, str] = {
     "array": "a list",

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli.output import printer_columns
+from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.plan.describe import (
     load_failures,
     ready_state,
@@ -28,6 +29,12 @@ MARKS = {"True": "++", "False": "!!", "Unknown": "??", "": "  "}
 """Condition markers as printed by `kn`. Blank if the object reports no readiness."""
 INFO = " i"
 """Marker for an informational condition that is not True."""
+SHARE_MARKS = {
+    "%": "ready with traffic",
+    "+": "ready without traffic",
+    "!": "failed",
+    "?": "readiness unknown",
+}
 
 
 def format_lines(description: Description, *, now: datetime, origin: str = "") -> Iterator[str]:
@@ -38,9 +45,7 @@ def format_lines(description: Description, *, now: datetime, origin: str = "") -
     yield from _format_unready_owner(description)
     yield ""
     yield from _format_summary(description, now, origin)
-    yield from _format_section(
-        "URLs", (_format_url(item.text, item.note) for item in description.urls)
-    )
+    yield from _format_section("URLs", _format_urls(description))
     for item in description.splits:
         yield from _format_section(_format_split_title(item, description), _format_shares(item))
     yield from _format_section("Replicas (desired, actual)", map(_format_scale, description.scales))
@@ -107,8 +112,14 @@ def _format_section(title: str, body: Iterable[str]) -> Iterator[str]:
         yield from ("", f"{title}:", *inner)
 
 
-def _format_url(text: str, note: str) -> str:
-    return f"{text} ({note})" if note else text
+def _format_urls(description: Description) -> Iterator[str]:
+    """Yield the URLs. That of a cluster-local object is also its address, and is listed once."""
+    local = {item.text for item in description.urls if item.note == "in the cluster"}
+    for item in description.urls:
+        if item.note:
+            yield f"{item.text} ({item.note})"
+        elif item.text not in local:
+            yield item.text
 
 
 def _format_split_title(item: TrafficSplit, description: Description) -> str:
@@ -123,6 +134,9 @@ def _format_shares(item: TrafficSplit) -> Iterator[str]:
         yield f"{desired} {served} {share.marker} {_format_share_name(share)}"
         if share.state.status == "False":
             yield f"{'':<14}Error: {share.state.text}"
+    if item.owner.group == KSERVICE.group and item.shares:
+        used = dict.fromkeys(share.marker for share in item.shares)
+        yield f"Markers: {', '.join(f'{marker} {SHARE_MARKS[marker]}' for marker in used)}"
 
 
 def _format_percent(value: float | None) -> str:

@@ -128,7 +128,7 @@ def group_findings(findings: Iterable[Finding]) -> tuple[FindingGroup, ...]:
 
 def _build_group(group: list[Finding]) -> FindingGroup:
     first = next((item for item in group if _is_about_config_map(item)), group[0])
-    others = (ref for item in group if item is not first for ref in item.refs[:1])
+    others = (ref for item in group for ref in item.refs[:1] if ref not in first.refs[:1])
     return FindingGroup(first, tuple(dict.fromkeys(others)))
 
 

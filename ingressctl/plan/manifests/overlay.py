@@ -22,6 +22,9 @@ from ingressctl.sources import registry
 SET_FLAG_ORIGIN = Origin("--set")
 """The origin of a ConfigMap changed by --set, which does not count as a duplicate."""
 
+_MAX_KIND_NOTICES = 3
+"""More ignored kinds than this, as in a rendered chart, share one notice."""
+
 REPLACED_METADATA = ("labels", "annotations")
 """Metadata fields that a manifest replaces even if it omits them."""
 
@@ -183,9 +186,19 @@ def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnosti
         ref = ref_of(document.obj)
         if not kinds.is_known(ref[:2]) and ref[:2] not in registry.ADMISSION:
             unknown.setdefault((ref.group, ref.kind), []).append(document)
-    for (group, kind), found in unknown.items():
-        if kinds.suggest_kind(group, kind) or (group, kind) in kinds.ROUTELESS:
-            continue  # reported in more detail by checks.inputs
+    ignored = {
+        identity: found
+        for identity, found in unknown.items()
+        # checks.inputs reports the others in more detail.
+        if not (kinds.suggest_kind(*identity) or identity in kinds.ROUTELESS)
+    }
+    if len(ignored) > _MAX_KIND_NOTICES:
+        found = [document for group in ignored.values() for document in group]
+        names = ", ".join(kind for _, kind in ignored)
+        text = f"{len(found)} objects are not used for routing and are ignored: {names}"
+        yield Diagnostic(text, "", found[0].origin)
+        return
+    for (group, kind), found in ignored.items():
         kind_name = f"{kind} ({group})" if group else kind
         text = f"{_summarize_names(found)}: kind {kind_name} is not used for routing and is ignored"
         yield Diagnostic(text, "", found[0].origin)

@@ -17,7 +17,9 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reads) -> Edit:
     _require_no_owner(stored)
     if request.component:
         raise CanaryError("a Knative Service has no components", "omit --component")
-    variants = Variants(stored, Revisions(stored, request.deployed, reads), request.command)
+    variants = Variants(
+        stored, Revisions(stored, request.deployed, reads), request.command, request.words
+    )
     existing = variants.weights
     weights = _ACTIONS[request.action](variants, request)
     problems = _find_problems(variants, weights)

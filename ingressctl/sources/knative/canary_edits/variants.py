@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
+
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.source.canary_edits import CanaryError
 from ingressctl.sources.knative.canary_edits.revisions import Revisions
@@ -9,12 +12,17 @@ from ingressctl.sources.knative.canary_edits.revisions import Revisions
 LATEST, PREVIOUS = "latest", "prev"
 FULL = 100
 
+_WEIGHT = re.compile(r"(?:@?([^=, ]+)=)?(100|[0-9]{1,2})%?")
+_EXAMPLE_PERCENT = 20
+
 
 class Variants:
     """A Service's traffic targets, each named by its tag, else its revision, else "latest"."""
 
-    def __init__(self, service: Raw, revisions: Revisions, command: str) -> None:
-        self.revisions = revisions
+    def __init__(
+        self, service: Raw, revisions: Revisions, command: str, words: Sequence[str] = ()
+    ) -> None:
+        self.revisions, self._words = revisions, words
         self._service, self._command = ref_of(service).name, command
         self.targets: dict[str, Raw] = {}
         default = ({"latestRevision": True, "percent": FULL},)
@@ -78,9 +86,11 @@ class Variants:
             return self.stable
         if previous := self.revisions.find_previous():
             return self._find_or_add(previous)
+        percent = _find_latest_percent(self._words)
+        example = f"{self._service}-00001={FULL - percent} {LATEST}={percent}"
         raise CanaryError(
             "no previous revision is known",
-            f"name the revision, as in: {self._command} {self._service}-00001=80 latest=20; "
+            f"name the revision, as in: {self._command} {example}; "
             "with -f, add --against cluster to read the revisions",
         )
 
@@ -119,3 +129,11 @@ class Variants:
         """Return a key that sorts targets from the oldest revision to the latest."""
         revision = self.get_pinned(name)
         return not revision, self.revisions.get_generation(revision)
+
+
+def _find_latest_percent(words: Sequence[str]) -> int:
+    """Return the share that the arguments give the latest revision, for use in an example."""
+    for word in ",".join(words).split(","):
+        if match := _WEIGHT.fullmatch(word):
+            return FULL - int(match[2]) if match[1] in (PREVIOUS, "stable") else int(match[2])
+    return _EXAMPLE_PERCENT

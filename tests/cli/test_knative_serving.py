@@ -167,7 +167,50 @@ def test_revisions_that_are_not_in_the_files_are_predicted(files):
     result = run("explain", URL, *files(SPLIT + MAPPING))
     assert "90 %  hello-00001.demo" in result.out
     assert "10 %  hello-00002.demo" in result.out
-    assert "simulating" not in result.err
+    assert "notice: simulating" not in result.err
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        (SPLIT, "KService demo/hello needs Revision hello-00001, which is not in the input"),
+        (HELLO + MAPPING, "DomainMapping demo/hello.org needs ClusterDomainClaim hello.org"),
+        (f"{HELLO}---\n{MODEL}", "InferenceService demo/iris is not part of"),
+    ],
+)
+def test_a_notice_says_why_serving_is_not_simulated(files, text, reason):
+    notice = run("get", "revisions", *files(text)).err
+    assert f"not simulating Knative Serving, because {reason}" in notice
+    assert "use --knative-serving" in notice
+
+
+def test_there_is_no_notice_without_a_knative_workload_or_with_a_flag(files):
+    assert "simulating" not in run("render", *files(MODEL)).err
+    assert "simulating" not in run("render", *files(SPLIT), "--no-knative-serving").err
+
+
+@pytest.mark.parametrize("command", ["check", "preview"])
+def test_a_simulated_route_to_a_missing_revision_is_reported(files, command):
+    result = run(command, *files(SPLIT.replace("hello-00001", "hello-v1")), "--knative-serving")
+    output = result.out + result.err
+    assert "[IC2508] (KService demo/hello " in output
+    assert 'Revision "hello-v1" referenced in traffic not found' in output
+
+
+def test_describe_explains_its_markers_and_lists_a_private_url_once(files):
+    service = yaml.safe_load(HELLO)
+    service["metadata"]["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
+    described = run("describe", "ksvc/hello", *files(yaml.safe_dump(service))).out
+    assert described.count("http://hello.demo.svc.cluster.local") == 1
+    assert "Markers: % ready with traffic\n" in described
+
+
+def test_describe_names_an_autoscaler_class_that_nothing_handles(files):
+    service = yaml.safe_load(HELLO)
+    annotations = {"autoscaling.knative.dev/class": "hpa"}
+    service["spec"]["template"]["metadata"] = {"annotations": annotations}
+    described = run("describe", "ksvc/hello", *files(yaml.safe_dump(service))).out
+    assert "did you mean hpa.autoscaling.knative.dev?" in described
 
 
 @pytest.mark.parametrize("provider", ["istio", "envoy"])

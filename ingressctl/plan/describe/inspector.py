@@ -12,6 +12,7 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.admission import warnings
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
@@ -50,6 +51,9 @@ from ingressctl.plan.simulate.engine import ReconcileResult
 from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 STATUS = "status"
+
+_ADMISSION_CODES = admission_review.REJECTION_CODES | {warnings.CODE}
+"""The admission findings that can explain an object's state."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,10 +227,8 @@ def _collect_findings(
     concerned = frozenset(item.ref for item in node.walk() if not _is_shared(item.ref, node))
     reported = tuple(finding for step in simulation.steps for finding in step.findings)
     if ref_of(root) == node.ref:
-        reported = (
-            *reported,
-            *admission_review.find_rejections(root, world=world, settings=settings),
-        )
+        reviewed = admission_review.collect_findings(root, world=world, settings=settings)
+        reported += tuple(item for item in reviewed if item.code in _ADMISSION_CODES)
     else:
         reported = tuple(item for item in reported if any(ref in concerned for ref in item.refs))
     checked = runner.check_objects(concerned, simulation, base=world, settings=settings)

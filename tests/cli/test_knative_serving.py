@@ -78,6 +78,14 @@ spec: {template: {spec: {containers: [{name: controller, args: [run, --knative-s
 """)
 
 
+DOMAINS = {
+    "apiVersion": "v1",
+    "kind": "ConfigMap",
+    "metadata": {"name": "config-domain", "namespace": "knative-serving"},
+    "data": {"example.com": ""},
+}
+
+
 @pytest.fixture
 def files(tmp_path):
     def write(text, base=None):
@@ -114,7 +122,7 @@ def with_uids(obj):
 
 @pytest.fixture
 def cluster(api, tmp_path):
-    api.objects = copy.deepcopy(deploy())
+    api.objects = copy.deepcopy([*deploy(), DOMAINS])
     api.groups = tuple({obj["apiVersion"].rpartition("/")[0] for obj in api.objects} - {""})
     return ("--kubeconfig", api.kubeconfig(tmp_path / "kubeconfig", namespace="demo"))
 
@@ -265,6 +273,16 @@ def test_installed_controller_turns_the_simulation_on(api, cluster, files):
         "created Revision"
         not in run("preview", *files(HELLO.replace("current", "new")), *cluster).out
     )
+
+
+def test_a_cluster_without_config_domain_has_no_public_hosts(api, cluster, files):
+    api.objects.append(CONTROLLER)
+    arguments = ("preview", *files(HELLO.replace("hello", "other")), *cluster)
+    assert "other.demo.example.com" in run(*arguments).out
+    api.objects.remove(DOMAINS)
+    preview = run(*arguments).out
+    assert "other.demo.svc.cluster.local" in preview
+    assert "other.demo.example.com" not in preview
 
 
 def test_missing_permissions_are_no_error(api, cluster, files):

@@ -167,8 +167,14 @@ class _Loader:
             )
 
     def build_context(self, *, whole: bool) -> CommandContext:
+        has_cluster_config = self.on_cluster and CONFIG_MAPS not in self.baseline.forbidden
         base_settings = config_location.select(
-            replace(self.settings, absent=self.baseline.absent, listed=self.baseline.listed),
+            replace(
+                self.settings,
+                absent=self.baseline.absent,
+                listed=self.baseline.listed,
+                has_serving_config=has_cluster_config and "serving" in self.settings.write,
+            ),
             self.baseline.world.list(CONFIG_MAPS),
             flag=self.reconcile_flags.config_namespace,
         )

@@ -12,7 +12,6 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.knative.admission import warnings
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
@@ -21,6 +20,7 @@ from ingressctl.core import route_status
 from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.outcome import Fault, Finding
 from ingressctl.core.ports import Provider
+from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
@@ -51,9 +51,6 @@ from ingressctl.plan.simulate.engine import ReconcileResult
 from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 STATUS = "status"
-
-_ADMISSION_CODES = admission_review.REJECTION_CODES | {warnings.CODE}
-"""The admission findings that can explain an object's state."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -227,13 +224,21 @@ def _collect_findings(
     concerned = frozenset(item.ref for item in node.walk() if not _is_shared(item.ref, node))
     reported = tuple(finding for step in simulation.steps for finding in step.findings)
     if ref_of(root) == node.ref:
-        reviewed = admission_review.collect_findings(root, world=world, settings=settings)
-        reported += tuple(item for item in reviewed if item.code in _ADMISSION_CODES)
+        reported += admission_review.find_rejections(root, world=world, settings=settings)
+        reported += _find_template_mistakes(root, world, settings)
     else:
         reported = tuple(item for item in reported if any(ref in concerned for ref in item.refs))
     checked = runner.check_objects(concerned, simulation, base=world, settings=settings)
     holds = approval.report_holds(world, settings)
     return tuple(sorted(dict.fromkeys((*reported, *checked, *holds)), key=runner.get_sort_key))
+
+
+def _find_template_mistakes(obj: Raw, world: World, settings: Settings) -> tuple[Finding, ...]:
+    """Return the warnings that creating a Knative object prints. A stored one is not reviewed."""
+    if ref_of(obj).group != KSERVICE.group:
+        return ()
+    manifest = {**obj, "metadata": {**obj["metadata"], "uid": ""}, "status": {}}
+    return admission_review.review(manifest, old=None, world=world, settings=settings).warnings
 
 
 def _has_forbidden_runtimes(result: ReconcileResult, forbidden: frozenset[Kind]) -> bool:

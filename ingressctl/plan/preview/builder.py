@@ -16,6 +16,7 @@ from ingressctl.api.refs import Raw, Ref, controller_of, ref_of, uid_of
 from ingressctl.core.differences import Compat
 from ingressctl.core.outcome import Fault, Finding, Origin
 from ingressctl.core.ports import Provider
+from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
@@ -276,7 +277,16 @@ class _PreviewRun:
             concerned, self.after, base=self.as_written, settings=self.settings
         )
         orphaned = runner.check_deletions(self.overlay.deleted, self.after, self.settings)
-        return tuple(dict.fromkeys((*reported, *checked, *orphaned)))
+        mistakes = self._find_template_mistakes()
+        return tuple(dict.fromkeys((*reported, *checked, *orphaned, *mistakes)))
+
+    def _find_template_mistakes(self) -> Iterator[Finding]:
+        """Yield the warnings that applying Knative manifests would print."""
+        for item in self.overlay.inputs:
+            if item.ref.group == KSERVICE.group and (obj := self.as_written.get(item.ref)):
+                yield from admission_review.review(
+                    obj, old=item.before, world=self.as_written, settings=self.settings
+                ).warnings
 
     def format_sample_requests(self, changed: frozenset[Ref]) -> tuple[str, ...]:
         """Return a working request for each changed service, unless there are too many inputs."""

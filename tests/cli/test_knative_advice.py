@@ -105,6 +105,16 @@ def test_each_unquoted_annotation_is_named():
         assert f'write "{number}" in quotes' in result.err
 
 
+def test_a_quoted_percentage_has_a_remedy():
+    result = run_on(build("Service", spec={"traffic": [{"percent": "100"}]}))
+    assert "write a whole number without quotes" in result.err
+
+
+def test_preview_shows_the_warnings_too():
+    result = run_on(scaled({"min-scal": "1"}), command=("preview",))
+    assert f"did you mean {PREFIX}min-scale?" in result.out + result.err
+
+
 def test_an_object_is_not_listed_again_under_its_own_finding():
     output = run_on(scaled({"min-scale": "5", "max-scale": "2"})).out
     assert "max-scale=2 is less than min-scale=5" in output

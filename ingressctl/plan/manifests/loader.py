@@ -398,7 +398,7 @@ def _validate_kind_fields(value: Raw) -> Iterator[_Violation]:
     path = parse_path(error.path.removesuffix(_ANY_KEY))
     unquoted = list(_find_unquoted(value, error.path)) if _EXPECTED_TEXT.match(error.text) else []
     yield from unquoted or (
-        _Violation(path, _reword_type_error(error.text), "correct the field's type"),
+        _Violation(path, _reword_type_error(error.text), _suggest_type_fix(error.text)),
     )
 
 
@@ -422,6 +422,10 @@ _ANY_KEY = "[...]"
 """What msgspec writes in a path in place of a map's key."""
 _EXPECTED_TEXT = re.compile(r"Expected `str( \| null)?`")
 _EXPECTED = re.compile(r"Expected `([^`]+)`, got `([^`]+)`")
+_TYPE_REMEDIES: Mapping[str, str] = {
+    "bool": "write true or false without quotes",
+    "int": "write a whole number without quotes or a unit",
+}
 _TYPES: Mapping[str, str] = {
     "array": "a list",
     "bool": "a boolean",
@@ -440,6 +444,12 @@ def _reword_type_error(text: str) -> str:
         return text
     expected = [_TYPES.get(name, name) for name in match[1].split(" | ") if name != "null"]
     return f"must be {' or '.join(expected)}, not {_TYPES.get(match[2], match[2])}"
+
+
+def _suggest_type_fix(text: str) -> str:
+    match = _EXPECTED.fullmatch(text)
+    expected = match[1].removesuffix(" | null") if match else ""
+    return _TYPE_REMEDIES.get(expected, "correct the field's type")
 
 
 def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violation:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.knative import keys
+from ingressctl.api.knative.admission.normalization import normalize
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core import conditions
 from ingressctl.core.serving.resources import REVISION
@@ -73,17 +74,8 @@ class Revisions:
             settings=self._reads.settings,
         )
         new = _get_template(admitted.stored if admitted else self._service)
-        return _normalize(new) != _normalize(_get_template(self._deployed))
+        return normalize(new) != normalize(_get_template(self._deployed))
 
 
 def _get_template(service: Raw) -> Raw:
     return (service.get("spec") or {}).get("template") or {}
-
-
-def _normalize(value: object) -> object:
-    """Drop the empty values that Knative's webhook adds, such as ``resources: {}``."""
-    if isinstance(value, list):
-        return list(map(_normalize, value))
-    if not isinstance(value, dict):
-        return value
-    return {key: kept for key, item in value.items() if (kept := _normalize(item))}

@@ -22,6 +22,7 @@ from ingressctl.sources.knative.pod_autoscaler.state import (
 
 MIN_ACTIVATORS = 2
 _NANOSECONDS = 10**9
+_STARTING = "waiting for ready pods until the progress deadline"
 _QUEUED = ("Queued", "Requests to the target are being buffered as resources are provisioned.")
 _NO_TRAFFIC = ("NoTraffic", "The target is not receiving traffic.")
 _TIMED_OUT = ("TimedOut", "The target could not be activated.")
@@ -89,13 +90,11 @@ def report_scale(state: AutoscalerReconciliation, desired: Decision | None, *, r
         state.status.setdefault("desiredScale", -1)
     else:
         state.status["desiredScale"] = desired.replicas
-        if state.reads.world.autoscaler is not None:
-            others = state.status.get("annotations") or {}
-            state.status["annotations"] = {**others, SCALE_REASON: desired.reason}
     threshold = state.ready_threshold
     if ready >= threshold and state.status.get("serviceName"):
         state.conditions.set(INITIALIZED, "True")
     _report_activity(state, desired, ready, threshold)
+    _report_reason(state, desired)
 
 
 def count_activators(spec: ScalingSpec, config: AutoscalerConfig, ready: int) -> int:
@@ -137,6 +136,15 @@ def _select_mode(
     elif needs_activator is None:
         needs_activator = decider.estimate_excess_capacity(state.scaling) < 0
     return "Proxy" if needs_activator else "Serve"
+
+
+def _report_reason(state: AutoscalerReconciliation, desired: Decision | None) -> None:
+    """Without a decision, the last reason still applies, unless the pods are starting."""
+    is_starting = state.conditions.status(ACTIVE) == "Unknown"
+    reason = desired.reason if desired else _STARTING if is_starting else ""
+    if reason and state.reads.world.autoscaler is not None:
+        others = state.status.get("annotations") or {}
+        state.status["annotations"] = {**others, SCALE_REASON: reason}
 
 
 def _report_activity(

@@ -56,6 +56,14 @@ def test_a_decision_is_bounded_applied_and_explained(cluster):
     assert get_mode(outcome) == "Serve"
 
 
+def test_a_revision_whose_pods_do_not_start_says_what_it_waits_for(cluster):
+    cluster.set_activity("Unknown", age=120)
+    cluster.set_ready_pods(0)
+    cluster.decide(0)
+
+    assert "progress deadline" in get_reason(cluster.reconcile())
+
+
 def test_an_idle_revision_moves_behind_the_activator_before_it_loses_its_pod(cluster):
     cluster.set_activity(True, age=300)
     cluster.decide(0)

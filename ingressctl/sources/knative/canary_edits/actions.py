@@ -76,11 +76,24 @@ def _promote(variants: Variants, request: Request) -> dict[str, int]:
     promoted = variants.resolve(request.words[0]) if request.words else variants.find_canary()
     if not promoted:
         raise CanaryError("there is no canary", "name the tag or revision to promote")
+    if not variants.get_pinned(promoted):
+        _require_newest_ready(variants.revisions, request.command)
     return {
         name: FULL if name == promoted else 0
         for name in variants.targets
         if name == promoted or variants.is_tagged(name)
     }
+
+
+def _require_newest_ready(revisions: Revisions, set_command: str) -> None:
+    """Refuse to promote "latest" while it stands for an earlier revision than the user deployed."""
+    if lag := revisions.explain_lag():
+        command = f"{set_command.removesuffix(' set')} promote"
+        raise CanaryError(
+            f"cannot promote the latest revision: {lag}",
+            f"wait for it or fix it, or name a revision: {command} "
+            f"{revisions.latest_ready or 'REVISION'}",
+        )
 
 
 def _abort(variants: Variants, request: Request) -> dict[str, int]:

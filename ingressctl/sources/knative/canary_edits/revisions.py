@@ -26,6 +26,14 @@ class Revisions:
         """The revision that `latestRevision: true` refers to, or "" if it is unknown."""
         return str(self._status.get("latestReadyRevisionName") or "")
 
+    def explain_lag(self) -> str:
+        """Return why `latestRevision: true` does not refer to the newest revision, or ""."""
+        newest = str(self._status.get("latestCreatedRevisionName") or "")
+        if newest in ("", self.latest_ready):
+            return ""
+        state = "has failed" if self._get_readiness(newest) == "False" else "is not ready"
+        return f"the newest revision {newest} {state}"
+
     def may_exist(self, name: str) -> bool:
         """Return whether the Service has this revision, or might have it."""
         if not self._by_name:

@@ -52,7 +52,8 @@ def command(
 
     Each new reason is printed with the elapsed time. The wait ends early on a failure that needs
     your action: an admission rejection, a missing CRD, an invalid ConfigMap, a name or host
-    conflict, or an exceeded progress deadline. Files are checked only once.
+    conflict, a model or revision that fails at startup, or an exceeded progress deadline. Files
+    are checked only once.
 
     --for rollout waits until the routes of an InferenceService or a Knative Service have the
     desired weights and its rollout plan, if any, has succeeded. A rollback is a terminal failure.

@@ -20,7 +20,7 @@ from ingressctl.core import route_status
 from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.outcome import Fault, Finding
 from ingressctl.core.ports import Provider
-from ingressctl.core.serving.resources import KSERVICE
+from ingressctl.core.serving.resources import DOMAIN_MAPPING, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
@@ -51,6 +51,8 @@ from ingressctl.plan.simulate.engine import ReconcileResult
 from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 STATUS = "status"
+DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
+"""Knative gives this reason, and blames another DomainMapping, even if there is no claim at all."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -283,6 +285,9 @@ def _find_cause(
     if load_failure := load_failures.find_load_failure(node.obj or {}):
         hint = _suggest_next_step(found) if found else ""
         return RootCause(node.ref, load_failure.reason, load_failure.message, hint)
+    claim = next((item for item in reported if item.code == "IC3322"), None)
+    if claim is not None and node.state.reason == DOMAIN_NOT_CLAIMED:
+        return RootCause.from_finding(claim, node.ref)
     failed = found is not None and found.state.status == "False" and found.ref != node.ref
     if found is not None and (failed or is_partial):
         return _to_cause(found)
@@ -327,7 +332,7 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
     if status.get("url"):
         yield ObjectUrl(str(status["url"]))
     internal_url = (status.get("address") or {}).get("url")
-    if internal_url:
+    if internal_url and ref[:2] != DOMAIN_MAPPING.identity:  # whose address is its public URL
         yield ObjectUrl(str(internal_url), "in the cluster")
     components = status.get("components") if ref[:2] == INFERENCE_SERVICE else None
     tables: list[tuple[str, Mapping[str, Any]]] = [("", status)]

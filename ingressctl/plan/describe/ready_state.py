@@ -140,9 +140,11 @@ def _read_serverless_service(obj: Raw) -> ReadyState:
     """A ServerlessService without pods is not Ready, although the activator serves it."""
     state = _read_required_summary(obj)
     is_proxied = get_condition(obj, "ActivatorEndpointsPopulated").status == "True"
-    return (
-        state._replace(status="") if is_proxied and state.reason == "NoHealthyBackends" else state
-    )
+    if is_proxied and state.reason == "NoHealthyBackends":
+        return ReadyState(
+            "", "ActivatorInPath", "the activator holds requests until a pod is ready"
+        )
+    return state
 
 
 def _read_deployment(obj: Raw) -> ReadyState:
@@ -181,7 +183,7 @@ def _read_pod(obj: Raw) -> ReadyState:
     for kind in ("PodScheduled", "Ready"):
         found = get_condition(obj, kind)
         if found.status == "False":
-            return found
+            return found if found.text else found._replace(message=f"condition {kind} is False")
     return get_condition(obj, "Ready") if get_conditions(obj) else NO_STATUS
 
 

@@ -1,15 +1,16 @@
 """Decide whether a `wait` has succeeded, should continue, or can never succeed.
 
 A failure is terminal if it needs the user to act: an admission rejection, a missing CRD, an invalid
-ConfigMap, a name or host conflict, or an exceeded progress deadline. A missing image, node, runtime
-or gateway is not terminal, nor is a conflicting object that is being deleted.
+ConfigMap, a name or host conflict, a model or revision that fails at startup, or an exceeded
+progress deadline. A missing image, node, runtime or gateway is not terminal, nor is a conflicting
+object that is being deleted.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Ref, controller_ref, ref_of
@@ -17,7 +18,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan import kind_names
 from ingressctl.plan.describe import ready_state, rollout_state
-from ingressctl.plan.describe.inspector import Description, RootCause
+from ingressctl.plan.describe.inspector import DOMAIN_NOT_CLAIMED, Description, RootCause
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.simulate import admission_review
@@ -191,6 +192,7 @@ def _find_terminal_causes(description: Description, settings: Settings) -> Itera
             yield RootCause(description.ref, event.reason, event.message)
     yield from _find_missing_crds(description, settings)
     yield from _find_model_failure(description)
+    yield from _find_knative_failure(description)
     canaries = _list_canary_deployments(description)
     yield from (
         _to_cause(node)
@@ -225,6 +227,24 @@ def _find_model_failure(description: Description) -> Iterator[RootCause]:
         info = status.get("lastFailureInfo") or {}
         reason = str(info.get("reason") or status["transitionStatus"])
         yield RootCause(description.ref, reason, str(info.get("message") or ""))
+
+
+def _find_knative_failure(description: Description) -> Iterator[RootCause]:
+    """Yield why a Knative object has failed for its current generation, if it cannot recover."""
+    node, cause = description.node, description.cause
+    if node.ref.group != kind_names.KNATIVE or node.state.status != "False" or cause is None:
+        return
+    if node.state.reason == DOMAIN_NOT_CLAIMED:
+        yield cause
+    # A revision that has been ready before is likely to start again.
+    proven = (description.obj.get("status") or {}).get("latestReadyRevisionName")
+    for item in _walk_unready(node, frozenset()):
+        if item.state.reason.startswith("ExitCode") and item.ref.name != proven:
+            yield replace(_to_cause(item), help=cause.help)
+    # Until the Configuration is ready, a missing target may be the revision that it is creating.
+    if ready_state.get_condition(description.obj, "ConfigurationsReady").status == "True":
+        unroutable = (item for item in description.findings if item.code == "IC2508")
+        yield from (RootCause.from_finding(item, node.ref) for item in unroutable)
 
 
 def _list_canary_deployments(description: Description) -> frozenset[Ref]:

@@ -59,7 +59,7 @@ def _find_container_failure(container: Raw, *, is_user: bool) -> Failure | None:
 def _describe_exit(terminated: Raw) -> str:
     if terminated.get("reason") == "OOMKilled":
         return "out of memory; raise the container's memory limit"
-    if message := terminated.get("message"):
-        return str(message)[-MAX_MESSAGE_LENGTH:]
+    if message := str(terminated.get("message") or "").strip():
+        return message[-MAX_MESSAGE_LENGTH:]
     code = terminated.get("exitCode")
     return f"exit code {code}" if code else "container exited with no error"

@@ -53,6 +53,7 @@ def test_a_simulation_assumes_that_the_pods_start():
     ("terminated", "reason", "text"),
     [
         ({"exitCode": 5, "message": "no model"}, "ExitCode5", "Container failed with: no model"),
+        ({"exitCode": 5, "message": "\nno model\n"}, "ExitCode5", "failed with: no model"),
         ({"exitCode": 137, "reason": "OOMKilled"}, "ExitCode137", "out of memory"),
         ({"exitCode": 0}, "ExitCode0", "exited with no error"),
     ],

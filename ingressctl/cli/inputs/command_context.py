@@ -33,6 +33,7 @@ from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Assume, Part, Settings
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kinds
+from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
@@ -151,6 +152,9 @@ class _Loader:
             )
         if self.baseline.is_empty and not (flags.filename or flags.kustomize):
             raise _build_no_input_error(self.base)
+        if self.on_cluster:
+            installed = controllers.find(self.baseline.world)
+            self.settings = controllers.adopt_activator(self.settings, installed)
         has_config = config_location.has_config(self.sources.documents)
         if self.on_cluster and not (self.reconcile_flags.config_namespace or has_config):
             self.baseline, self.settings = installation_reader.use_controller_config(

@@ -39,6 +39,8 @@ class InstalledController:
     controllers: tuple[str, ...] = ()
     """The entries of --controllers, in lower case."""
     has_guard: bool = False
+    activator_service: str = ""
+    """The value of --activator-service, or "" for the default."""
 
     def is_enabled(self, controller: str) -> bool:
         """Return whether --controllers leaves a controller on."""

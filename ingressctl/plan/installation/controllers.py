@@ -69,6 +69,12 @@ def adopt_settings(
     return replace(settings, beside_kserve=controller.beside_kserve)
 
 
+def adopt_activator(settings: Settings, found: Iterable[InstalledController]) -> Settings:
+    """Return settings with the activator of the controller that runs Knative Serving."""
+    service = next((item.activator_service for item in found if item.activator_service), "")
+    return replace(settings, activator_service=service) if service else settings
+
+
 def parse(deployment: Raw) -> InstalledController:
     """Read a controller's settings from its Deployment."""
     ref = ref_of(deployment)
@@ -89,6 +95,7 @@ def parse(deployment: Raw) -> InstalledController:
         beside_kserve=bool(flags.get("beside")),
         controllers=tuple(map(str.lower, flags.split("controllers"))),
         has_guard=flags.has("mass-change-guard"),
+        activator_service=flags.get("activator-service"),
     )
 
 

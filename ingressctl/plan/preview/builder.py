@@ -24,7 +24,7 @@ from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.kind_names import REFERRING_KINDS
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
-from ingressctl.plan.preview import attribution, diff, families, sample_requests
+from ingressctl.plan.preview import attribution, diff, families, runtime_fields, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
 from ingressctl.plan.simulate import admission_review, dry_run, engine
@@ -259,7 +259,11 @@ class _PreviewRun:
     def _list_managed(self, owner: Raw, world: World) -> dict[Ref, Raw]:
         """Return the owner's managed children, and with Serving all its managed descendants."""
         generated = families.iter_generated(owner, world, self.raw, self.settings)
-        return {ref_of(obj): obj for parent, obj in generated if self._is_managed(obj, parent)}
+        return {
+            ref_of(obj): runtime_fields.keep_stored(obj, self.overlay.base.get(ref_of(obj)))
+            for parent, obj in generated
+            if self._is_managed(obj, parent)
+        }
 
     def _is_managed(self, obj: Raw, owner: Ref) -> bool:
         if source_registry.is_serving(owner[:2], self.settings):

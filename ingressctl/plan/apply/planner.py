@@ -425,6 +425,8 @@ def _build_warning_events(
         same = all(old.get(key) == item.get(key) for key in ("status", "reason"))
         if item.get("type") == "Ready" or item.get("status") != "False" or same:
             continue
+        if item.get("reason") == "ConfigurationMissing":
+            continue  # a new Knative Service reports this until its Configuration is cached
         if _REASON.fullmatch(str(item.get("reason") or "")) and not item.get("severity"):
             yield Event("Warning", str(item["reason"]), str(item.get("message") or ""))
 

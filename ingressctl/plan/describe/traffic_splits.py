@@ -82,7 +82,7 @@ def find(
         shares = tuple(_list_ingress_shares(node.obj, world))
         return (TrafficSplit(node.ref, shares),) if shares else ()
     knative_splits = tuple(
-        TrafficSplit(item.ref, tuple(_list_knative_shares(item.obj, world)))
+        TrafficSplit(item.ref, _list_revision_shares(item.obj, world))
         for item in node.walk()
         if item.obj is not None
         and (item.ref[:2] == KNATIVE_SERVICE or (item is node and item.ref[:2] == ROUTE))
@@ -191,6 +191,16 @@ def _list_status_shares(service: InferenceService, progress: Progress | None) ->
         latest = bool(entry.get("latestRevision"))
         desired = None if canary is None else canary if latest else FULL_PERCENT - canary
         yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)
+
+
+def _list_revision_shares(obj: Raw, world: World) -> tuple[Share, ...]:
+    """Return the traffic targets, and the newest revision if it is not ready to become one."""
+    shares = tuple(_list_knative_shares(obj, world))
+    newest = {"revisionName": (obj.get("status") or {}).get("latestCreatedRevisionName")}
+    state = _get_revision_state(obj, newest, world)
+    if not state.is_unready or any(item.backend == newest["revisionName"] for item in shares):
+        return shares
+    return (*shares, _build_share(newest, 0, 0, state))
 
 
 def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:

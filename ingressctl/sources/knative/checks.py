@@ -20,6 +20,9 @@ _PROVIDERS = ("istio", "gateway_api")
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report unclaimed domains, mismatched local gateways and missing Host rewrites."""
     for ref, _ in context.list_objects(domain_mappings.KIND):
+        step = context.steps.get(ref)
+        if step and any(error.path == "metadata.name" for error in step.errors):
+            continue  # the DomainMapping's reconciler has reported the claim
         if finding := domain_mappings.check_claim(ref, context.reads):
             yield finding
     if context.world.holds(KNATIVE_SERVICE):

@@ -56,5 +56,5 @@ def check_claim(ref: Ref, reads: Reads) -> Finding | None:
     is_automatic = knative_hosts.load_network_config(reads).creates_claims
     if holder == ref.namespace or (not holder and is_automatic):
         return None
-    why = f"it belongs to namespace {holder}" if holder else "none is in the input"
+    why = f"it belongs to namespace {holder}" if holder else "none was found"
     return Finding.of("IC3322", ref, host=ref.name, namespace=ref.namespace, why=why)

@@ -6,12 +6,15 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
+from ingressctl.core import conditions
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.world import World
 from ingressctl.sources.knative import resolution
 
 ROUTE: Kind = ("serving.knative.dev", "Route")
+_FIX_TARGET = "point the target at a ready Revision, or remove it"
+_FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -26,16 +29,34 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def _check_route(route: Raw, subject: Ref, world: World) -> Iterator[Finding]:
-    error = resolution.resolve(
-        get_spec(route).get("traffic") or (),
-        partial(_find, world, subject.namespace),
-        service=labels_of(route).get(resolution.SERVICE_LABEL),
-    ).error
-    if error is not None and error.is_failure:
-        problem = str(error).removesuffix(".")
+    find = partial(_find, world, subject.namespace)
+    is_served = bool((route.get("status") or {}).get("traffic"))
+    service = labels_of(route).get(resolution.SERVICE_LABEL)
+    for target in get_spec(route).get("traffic") or ():
+        error = resolution.resolve((target,), find, service=service).error
+        if error is None or not error.is_failure:
+            continue
+        failure = _describe_failure(target, find)
         yield Finding.of(
-            "IC2508", subject, path="spec.traffic", reason=error.reason, problem=problem
+            "IC2508",
+            subject,
+            path="spec.traffic",
+            effect="the previous traffic split is kept" if is_served else "no traffic is served",
+            reason=error.reason,
+            problem=": ".join(filter(None, (str(error).removesuffix("."), failure))),
+            remedy=_FIX_TEMPLATE if failure and not target.get("revisionName") else _FIX_TARGET,
         )
+
+
+def _describe_failure(target: Raw, find: resolution.Find) -> str:
+    """Return why the Revision or Configuration of a target has failed, or ""."""
+    if name := target.get("revisionName"):
+        obj = find(resolution.REVISION, str(name))
+    else:
+        obj = find(resolution.CONFIGURATION, str(target.get("configurationName")))
+    ready = conditions.get_condition((obj or {}).get("status") or {}, "Ready")
+    message = str(ready.get("message") or "") if ready.get("status") == "False" else ""
+    return " ".join(message.removesuffix(".").split())
 
 
 def _find(world: World, namespace: str, kind: Kind, name: str) -> Raw | None:

@@ -14,7 +14,7 @@ from functools import partial
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
-from ingressctl.core import model
+from ingressctl.core import conditions, model
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.knative import gateways, resolution
@@ -65,10 +65,11 @@ def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
     is_current = status.get("observedGeneration") == meta.get("generation", object())
+    is_refused = conditions.get_status(status, "RoutesReady") == "False"
     desired = defaulting.default_service_traffic(get_spec(obj))
     entries = (
         {**entry, "configurationName": ref_of(obj).name}
-        for entry in (served if is_current and served else desired)
+        for entry in (served if is_current and (served or is_refused) else desired)
     )
     return resolution.resolve(entries, partial(_predict_child, obj, reads)).targets
 

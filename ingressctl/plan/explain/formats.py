@@ -13,6 +13,11 @@ from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_lea
 from ingressctl.plan.routing import activator_path
 
 INDENT = "  "
+_ENVOY_GATEWAYS = {
+    "knative-ingress-gateway": "ingressctl's public gateway",
+    "knative-local-gateway": "ingressctl's cluster-local gateway",
+}
+"""The Envoy gateway has Knative's names in route tables, but no object is named so."""
 
 
 def render_text(explanation: Explanation, *, trace: bool = False) -> str:
@@ -30,8 +35,14 @@ def render_text(explanation: Explanation, *, trace: bool = False) -> str:
     return "\n".join(lines).rstrip() + "\n"
 
 
+def _format_gateway(entry: str, provider: str) -> str:
+    is_envoy = provider == "envoy"
+    return _ENVOY_GATEWAYS.get(entry.rpartition("/")[2], entry) if is_envoy else entry
+
+
 def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]:
-    gateways = ", ".join((attempt.entry or "any gateway", *attempt.also))
+    entries = (attempt.entry or "any gateway", *attempt.also)
+    gateways = ", ".join(_format_gateway(entry, attempt.provider) for entry in entries)
     yield f"{indent}at {gateways} ({attempt.provider})"
     inner = indent + INDENT
     answer = attempt.answer

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import difflib
 import re
 import shutil
 from collections.abc import Iterable
@@ -83,6 +84,12 @@ class CommandBackends:
         """Return the targets of the commands that match no Service."""
         used = {one for service in self._backends for one in self._list_commands(service)}
         return [one.target for one in self._commands if one not in used]
+
+    def suggest_name(self, target: str) -> str:
+        """Return the name of the Service that an unused target is a misspelling of, or ""."""
+        known = {*self._parents.values(), *(service.name for service in self._parents)}
+        name = target.partition(".")[0]
+        return "" if name in known else "".join(difflib.get_close_matches(name, known, n=1))
 
     async def serve(self, services: Iterable[Service], world: World, namespace: str) -> None:
         """Serve those of the Services that have a command. Any others scale to zero once idle.

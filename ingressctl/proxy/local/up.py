@@ -326,10 +326,11 @@ class UpRunner:
             self.resource_cache.upstreams, self.resource_cache.facts
         ):
             self.warn(f"warning: --backend {backend}: no route targets this Service")
-        for target in self.options.commands.list_unused() if self.options.commands else ():
-            self.warn(
-                f"warning: --run {target}: no route targets this Service, or --backend has it"
-            )
+        if commands := self.options.commands:
+            for target in commands.list_unused():
+                similar = commands.suggest_name(target)
+                hint = f"; did you mean {similar}?" if similar else ", or --backend has it"
+                self.warn(f"warning: --run {target}: no route targets this Service{hint}")
         for target in backends.list_unserved(
             self.resource_cache.upstreams, self.resource_cache.facts
         ):

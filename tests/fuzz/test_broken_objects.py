@@ -1,6 +1,6 @@
 """Objects that nobody checked: a cascade ends with findings or faults, never with an exception.
 
-What has not the shape of its kind never joins a world (api/shapes.py); all else is used.
+What has not the shape of its kind never joins a world (api/schemas/shapes); all else is used.
 
 Valid manifests are broken at random places with random JSON. INGRESSCTL_FUZZ=N runs N
 examples a test instead of the default.

@@ -1,7 +1,7 @@
 """Routes and policies of others, broken field by field: explain answers, or the shape refuses.
 
 Every field of rich objects is replaced by every sort of junk. What joins a world by its
-shape (api/schemas/shapes.py) must never end a question with an exception.
+shape (api/schemas/shapes) must never end a question with an exception.
 """
 
 from __future__ import annotations

@@ -16,6 +16,7 @@ import orjson
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, group_of, ref_of, uid_of, version_of
 from ingressctl.api.schemas import shapes, statuses
+from ingressctl.api.schemas.shapes.kubernetes import Metadata
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.values import Value
 
@@ -77,7 +78,7 @@ def get_identity(item: StoreItem) -> tuple[Ref, str, str]:
     return ref_of(item), version_of(item), uid_of(item)
 
 
-class _Metadata(shapes.Metadata):
+class _Metadata(Metadata):
     resourceVersion: str = ""
     managedFields: msgspec.Raw = msgspec.Raw()
 

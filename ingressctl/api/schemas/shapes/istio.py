@@ -1,0 +1,208 @@
+"""The shapes of Istio's kinds."""
+
+from __future__ import annotations
+
+import msgspec
+
+from ingressctl.api.schemas.shapes.gateway_api import Peer
+from ingressctl.api.schemas.shapes.kubernetes import (
+    JsonObject,
+    Number,
+    ObjectShape,
+    Selector,
+    Shape,
+    Text,
+)
+
+
+class IstioPort(Shape):
+    number: Number = None
+    name: Text = None
+    protocol: Text = None
+
+
+class IstioServer(Shape):
+    port: IstioPort | None = None
+    hosts: list[str] | None = None
+    name: Text = None
+    tls: JsonObject | None = None
+
+
+class IstioGatewaySpec(Shape):
+    servers: list[IstioServer] | None = None
+    selector: dict[str, str] | None = None
+
+
+class IstioGateway(ObjectShape):
+    spec: IstioGatewaySpec | None = None
+
+
+class StringMatch(Shape):
+    exact: Text = None
+    prefix: Text = None
+    regex: Text = None
+
+
+class HTTPMatch(Shape):
+    name: Text = None
+    uri: StringMatch | None = None
+    scheme: StringMatch | None = None
+    method: StringMatch | None = None
+    authority: StringMatch | None = None
+    headers: dict[str, StringMatch | None] | None = None
+    withoutHeaders: dict[str, StringMatch | None] | None = None
+    queryParams: dict[str, StringMatch | None] | None = None
+    gateways: list[str] | None = None
+    port: Number = None
+    ignoreUriCase: bool | None = None
+    sourceLabels: dict[str, str] | None = None
+    sourceNamespace: Text = None
+
+
+class HeaderOperations(Shape):
+    set: dict[str, str] | None = None
+    add: dict[str, str] | None = None
+    remove: list[str] | None = None
+
+
+class Headers(Shape):
+    request: HeaderOperations | None = None
+    response: HeaderOperations | None = None
+
+
+class Destination(Shape):
+    host: Text = None
+    subset: Text = None
+    port: IstioPort | None = None
+
+
+class HTTPDestination(Shape):
+    destination: Destination | None = None
+    weight: Number = None
+    headers: Headers | None = None
+
+
+class RegexRewrite(Shape):
+    match: Text = None
+    rewrite: Text = None
+
+
+class HTTPRewrite(Shape):
+    uri: Text = None
+    authority: Text = None
+    uriRegexRewrite: RegexRewrite | None = None
+
+
+class HTTPRedirect(Shape):
+    uri: Text = None
+    authority: Text = None
+    port: Number = None
+    scheme: Text = None
+    redirectCode: Number = None
+
+
+class HTTPRetry(Shape):
+    attempts: Number = None
+
+
+class DirectResponse(Shape):
+    status: Number = None
+
+
+class Percentage(Shape):
+    value: float | None = None
+
+
+class HTTPMirror(Shape):
+    destination: Destination | None = None
+    percentage: Percentage | None = None
+
+
+class HTTPRule(Shape):
+    name: Text = None
+    match: list[HTTPMatch] | None = None
+    route: list[HTTPDestination] | None = None
+    mirrors: list[HTTPMirror] | None = None
+    rewrite: HTTPRewrite | None = None
+    redirect: HTTPRedirect | None = None
+    directResponse: DirectResponse | None = None
+    delegate: JsonObject | None = None
+    headers: Headers | None = None
+    timeout: Text = None
+    retries: HTTPRetry | None = None
+
+
+class StreamMatch(HTTPMatch):
+    sniHosts: list[str] | None = None
+
+
+class StreamRule(Shape):
+    match: list[StreamMatch] | None = None
+    route: list[HTTPDestination] | None = None
+
+
+class VirtualServiceSpec(Shape):
+    hosts: list[str] | None = None
+    gateways: list[str] | None = None
+    http: list[HTTPRule] | None = None
+    exportTo: list[str] | None = None
+    tcp: list[StreamRule] | None = None
+    tls: list[StreamRule] | None = None
+
+
+class VirtualService(ObjectShape):
+    spec: VirtualServiceSpec | None = None
+
+
+class Operation(Shape):
+    hosts: list[str] | None = None
+    ports: list[str] | None = None
+    methods: list[str] | None = None
+    paths: list[str] | None = None
+    notPaths: list[str] | None = None
+    notHosts: list[str] | None = None
+    notMethods: list[str] | None = None
+
+
+class OperationHolder(Shape):
+    operation: Operation | None = None
+
+
+class Source(Shape):
+    namespaces: list[str] | None = None
+    notNamespaces: list[str] | None = None
+    principals: list[str] | None = None
+    requestPrincipals: list[str] | None = None
+
+
+class SourceHolder(Shape):
+    source: Source | None = None
+
+
+class When(Shape):
+    key: Text = None
+    values: list[str] | None = None
+    notValues: list[str] | None = None
+
+
+class PolicyRule(Shape):
+    to: list[OperationHolder] | None = None
+    when: list[When] | None = None
+    from_: list[SourceHolder] | None = msgspec.field(default=None, name="from")
+
+
+class PolicyProvider(Shape):
+    name: Text = None
+
+
+class PolicySpec(Shape):
+    action: Text = None
+    selector: Selector | None = None
+    provider: PolicyProvider | None = None
+    rules: list[PolicyRule | None] | None = None
+    targetRef: Peer | None = None
+    targetRefs: list[Peer] | None = None
+
+
+class AuthorizationPolicy(ObjectShape):
+    spec: PolicySpec | None = None

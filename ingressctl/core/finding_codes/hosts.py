@@ -165,8 +165,8 @@ DEFINITIONS = (
         "IC2508",
         "warning",
         "traffic target not routable",
-        "Knative keeps the previous traffic of this Route ({reason}): {problem}",
-        "point the target at a ready Revision, or remove it",
+        "{effect} ({reason}): {problem}",
+        "{remedy}",
     ),
     FindingDefinition(
         "IC2610",

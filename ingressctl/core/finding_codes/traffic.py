@@ -212,7 +212,8 @@ DEFINITIONS = (
         "warning",
         "domain not claimed",
         "Knative serves {host} only with a ClusterDomainClaim for namespace {namespace}, and {why}",
-        "create the claim, or map another domain",
+        "create a ClusterDomainClaim named {host} with spec.namespace {namespace}, or map another "
+        "domain",
     ),
     FindingDefinition(
         "IC3323",

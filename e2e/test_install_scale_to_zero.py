@@ -51,6 +51,8 @@ def test_the_first_service_wakes_from_zero_over_https(bed, shell, layer):
     assert echoed["host"] == "hello-default.example.com"
     assert "https://hello-default.example.com" in shell.run("kubectl get ksvc")
     assert shell.check() == []
+    preview = shell.run("ingressctl preview -f hello.yaml")
+    assert "0 to create, 0 to change, 0 to remove" in preview
 
 
 def test_a_model_with_a_storage_uri_is_served_outside_and_inside_the_cluster(bed, pods, shell):

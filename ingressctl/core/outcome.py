@@ -205,6 +205,8 @@ class Outcome(Value, frozen=True):
     finalizers: Finalizers = Finalizers()
     report_rejection: ReportRejection | None = None
     """Replaces the default report, in `answers_for`, of a write that the API server rejects."""
+    withdrawals: tuple[Patch, ...] = ()
+    """Patches that end public access. They are sent if a missing input blocks all other writes."""
 
 
 def unreadable(fault: FieldTypeError, keep: Keep) -> Outcome:

@@ -208,6 +208,25 @@ async def test_nothing_is_written_from_what_cannot_be_read(cluster, plural):
         await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
 
 
+async def test_a_service_becomes_private_while_config_maps_cannot_be_read(cluster):
+    server = cluster.server
+
+    def is_public(name):
+        rules = server.get(KINGRESS, name)["spec"]["rules"]
+        return any(rule["visibility"] == "ExternalIP" for rule in rules)
+
+    async with cluster.run():
+        await cluster.deploy(kservice())
+        await cluster.deploy(kservice("other"))
+    assert is_public("hello")
+    server.forbidden.add(("list", "configmaps"))
+    server.put(kservice(labels={"networking.knative.dev/visibility": "cluster-local"}))
+    async with cluster.run():
+        await eventually("private", lambda: not is_public("hello"))
+        await cluster.settle()
+    assert is_public("other")
+
+
 async def test_an_inference_service_waits_for_kserves_configuration(cluster, caplog):
     server = cluster.server
     caplog.set_level(logging.WARNING)

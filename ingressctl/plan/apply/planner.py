@@ -54,7 +54,9 @@ def build_plan(
     if is_paused(obj):
         return WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
     if registry.is_serving(step.ref[:2], settings) and shared_writes.lacks_input(step, context):
-        return WritePlan()  # a ConfigMap that cannot be read is not one with default values
+        # A ConfigMap that cannot be read is not one with default values.
+        patches = (one for one in step.outcome.withdrawals if not is_paused(world.get(one.ref)))
+        return WritePlan(patches=tuple(patches))
     if step.outcome.objects is not None:
         plan = _plan_translated(obj, step, world, settings, context=context, now=now)
     elif settings.beside_kserve:

@@ -6,9 +6,9 @@ module edits the stored KIngress and relies on neither the targets nor config-ne
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
 from ingressctl.core import knative_hosts
@@ -22,26 +22,38 @@ from ingressctl.sources.knative.route.kingress import TAG_HEADER
 
 def withdraw_private_hosts(state: Reconciliation) -> None:
     """Patch the KIngress if it has a public rule for a tag that is now cluster-local."""
+    state.patches += _build_patches(state, is_route_private=_is_route_private(state))
+
+
+def withdraw_labeled_hosts(state: Reconciliation) -> tuple[Patch, ...]:
+    """Return the patch that visibility labels call for, even if no ConfigMap can be read."""
+    is_labeled = labels_of(state.obj).get(keys.VISIBILITY) == knative_hosts.CLUSTER_LOCAL
+    return tuple(_build_patches(state, is_route_private=is_labeled))
+
+
+def _build_patches(state: Reconciliation, *, is_route_private: bool) -> Iterator[Patch]:
     stored = state.get(KINGRESS, child_ingress.get_name(state.obj))
     if stored is None or not state.owner.controls(stored):
         return
     spec = stored.get("spec") or {}
     rules = spec.get("rules") or ()
-    kept, withdrawn = _partition(state, rules)
+    kept, withdrawn = _partition(state, rules, is_route_private=is_route_private)
     if not withdrawn:
         return
     tags = {_get_tag(path) for rule in withdrawn for path in _list_paths(rule)}
     names = {host for rule in withdrawn for host in rule.get("hosts") or ()}
     tls = [one for one in spec.get("tls") or () if not names.issuperset(one.get("hosts") or ())]
     changes = {"rules": [_drop_header_paths(rule, tags) for rule in kept], "tls": tls or None}
-    state.patches.append(Patch(ref_of(stored), {"spec": changes}, version=version_of(stored)))
+    yield Patch(ref_of(stored), {"spec": changes}, version=version_of(stored))
 
 
-def _partition(state: Reconciliation, rules: Sequence[Raw]) -> tuple[list[Raw], list[Raw]]:
+def _partition(
+    state: Reconciliation, rules: Sequence[Raw], *, is_route_private: bool
+) -> tuple[list[Raw], list[Raw]]:
     """Return the rules to keep and to withdraw. A tag's public rule follows its local one."""
     kept: list[Raw] = []
     withdrawn: list[Raw] = []
-    is_private = is_route_private = _is_route_private(state)
+    is_private = is_route_private
     for rule in rules:
         if _is_local(rule):
             service = next(iter(rule.get("hosts") or ()), "").partition(".")[0]

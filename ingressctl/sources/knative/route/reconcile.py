@@ -10,7 +10,7 @@ from ingressctl.api.formats import go_values
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import knative_hosts, naming, values
 from ingressctl.core.conditions import Status
 from ingressctl.core.outcome import Fault, Outcome
 from ingressctl.core.serving.resources import CERTIFICATE, ENDPOINTS, KINGRESS, SERVICE
@@ -59,7 +59,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     if all(child.ref[:2] != KINGRESS.identity for child in state.children):
         exposure.withdraw_private_hosts(state)
     labeler.add_route(state)
-    return state.finish()
+    return values.replace(state.finish(), withdrawals=exposure.withdraw_labeled_hosts(state))
 
 
 def resolve_targets(route: Raw, reads: Reads) -> Resolution:

@@ -46,13 +46,21 @@ def sync_route(state: Reconciliation) -> Raw | None:
 
 def propagate_visibility(state: Reconciliation) -> None:
     """Make the Route cluster-local even while a problem holds back its other changes."""
-    is_declared = any(child.ref[:2] == ROUTE.identity for child in state.children)
-    if is_declared or labels_of(state.obj).get(keys.VISIBILITY) != CLUSTER_LOCAL:
-        return
+    if all(child.ref[:2] != ROUTE.identity for child in state.children):
+        state.patches += build_visibility_patches(state)
+
+
+def build_visibility_patches(state: Reconciliation) -> tuple[Patch, ...]:
+    """Return the patch that labels the Route of a cluster-local Service, if it lacks the label."""
+    if labels_of(state.obj).get(keys.VISIBILITY) != CLUSTER_LOCAL:
+        return ()
     route = state.get(ROUTE, state.name)
-    if route is not None and state.owner.controls(route):
-        body = {"metadata": {"labels": {keys.VISIBILITY: CLUSTER_LOCAL}}}
-        state.patches.append(Patch(ref_of(route), body, version=version_of(route)))
+    if route is None or not state.owner.controls(route):
+        return ()
+    if labels_of(route).get(keys.VISIBILITY) == CLUSTER_LOCAL:
+        return ()
+    body = {"metadata": {"labels": {keys.VISIBILITY: CLUSTER_LOCAL}}}
+    return (Patch(ref_of(route), body, version=version_of(route)),)
 
 
 def build_traffic(state: Reconciliation) -> list[dict[str, Any]]:

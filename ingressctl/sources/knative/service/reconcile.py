@@ -35,7 +35,8 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         state.conditions.set(_get_condition_type(error.ref), "False", "NotOwned", str(error))
     children.propagate_visibility(state)
     report = partial(_report_rejection, state)
-    return replace(state.finish(), report_rejection=report)
+    withdrawals = children.build_visibility_patches(state)
+    return replace(state.finish(), report_rejection=report, withdrawals=withdrawals)
 
 
 def _reconcile_configuration(state: Reconciliation) -> bool:

@@ -15,16 +15,18 @@ Result = Literal["canceled", "forwarded", "unavailable", "timeout"]
 
 _HOLD_MARGIN = 0.1
 _MAX_HOLD_MARGIN_SECONDS = 1
+_LONG_TIMEOUT_SECONDS = 60
+_NEGLIGIBLE_WAIT = 0.1
 
 
 class Admission:
     """A request's claim on a slot, from its arrival until its response ends."""
 
-    __slots__ = ("_has_ended", "_throttler", "_timeouts", "endpoint", "result")
+    __slots__ = ("_awaits_start", "_has_ended", "_throttler", "_timeouts", "endpoint", "result")
 
     def __init__(self, throttler: Throttler, timeouts: Timeouts) -> None:
         self._throttler, self._timeouts = throttler, timeouts
-        self._has_ended = False
+        self._awaits_start = self._has_ended = False
         self.endpoint = ""
         self.result: Result = "canceled"
 
@@ -39,11 +41,13 @@ class Admission:
             async with asyncio.timeout_at(end - _compute_margin(limit)) as deadline:
                 self.endpoint = await self._throttler.acquire()
                 self.result, forwarded = "forwarded", now()
-                deadline.reschedule(end)
-                request.forward(build_target(self.endpoint), reports_start=bool(once_started))
+                last = forwarded + once_started if once_started else end
+                self._awaits_start = bool(once_started) and _needs_own_timer(limit, end - forwarded)
+                request.forward(build_target(self.endpoint), reports_start=self._awaits_start)
                 while True:  # until the handler is cancelled
+                    deadline.reschedule(end if self._awaits_start else last)
                     await request.pass_response_event()
-                    deadline.reschedule(forwarded + once_started if once_started else end)
+                    self._awaits_start = False
         except UnavailableError as error:
             self.result = "unavailable"
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{revision}: {error}")
@@ -70,10 +74,18 @@ class Admission:
 
     def _explain_timeout(self) -> str:
         if self.endpoint:
-            return f"the response did not {'start' if self._timeouts.once_started else 'finish'}"
+            return f"the response did not {'start' if self._awaits_start else 'finish'}"
         if not self._throttler.endpoints:
             return "no replica became ready"
         return f"every replica was at its containerConcurrency of {self._throttler.limit}"
+
+
+def _needs_own_timer(limit: float, remaining: float) -> bool:
+    """Timing a response's start delays it by a round trip from Envoy to this process.
+
+    After a short wait, a long timeout is left to the queue-proxy, where it ends little later.
+    """
+    return limit < _LONG_TIMEOUT_SECONDS or remaining < limit * (1 - _NEGLIGIBLE_WAIT)
 
 
 def _compute_margin(limit: float) -> float:

@@ -22,6 +22,7 @@ from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.plan.apply.planner import WritePlan
+from ingressctl.sources import registry
 
 LOG = logging.getLogger("ingressctl.controller")
 
@@ -145,8 +146,10 @@ class ReconcileReporter:
         self.count_result(ref, "requeue_after" if plan.again is not None else "success")
         if write_result.writes:
             self._metrics.writes.labels(_get_controller_name(ref)).inc(write_result.writes)
+        # Serving's Normal Events announce writes, so they are wrong if one was rejected.
+        only_warnings = write_result.refused and ref[:2] in registry.SERVING_KINDS
         for event in plan.events:
-            if event.type == "Warning" or not write_result.refused:
+            if event.type == "Warning" or not only_warnings:
                 self._recorder.record(obj, event)
         before, now = self._reported.get(ref, frozenset()), frozenset(found)
         for finding in found:

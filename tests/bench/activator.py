@@ -24,8 +24,8 @@ from pathlib import Path
 import aiohttp
 import yaml
 
-from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy import activator_rig
+from tests.ports import allocate_port
 
 ROOT = Path(__file__).resolve().parents[2]
 REVISION_HOST = f"{activator_rig.NAME}.{activator_rig.NAMESPACE}.svc.cluster.local"
@@ -95,7 +95,7 @@ def replace_ext_proc(bootstrap):
 
 
 async def run_floor(count):
-    port = claim_port(0)
+    port = allocate_port()
     with tempfile.TemporaryDirectory() as directory:
         async with activator_rig.run_envoy(Path(directory), port, replace_ext_proc) as envoy:
             await asyncio.sleep(1)
@@ -104,7 +104,7 @@ async def run_floor(count):
 
 
 async def measure_up(count, directory, *flags, release=None):
-    port, manifest = claim_port(0), Path(directory, "model.yaml")
+    port, manifest = allocate_port(), Path(directory, "model.yaml")
     service = yaml.safe_load((ROOT / "examples/scale-to-zero.yaml").read_text())
     service["spec"]["predictor"].update(maxReplicas=1, containerConcurrency=50, timeout=300)
     manifest.write_text(yaml.safe_dump(service))

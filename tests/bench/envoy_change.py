@@ -16,9 +16,9 @@ import time
 from ingressctl.core.model import External, Group, Host, Route, Rule, Service, Split
 from ingressctl.providers.envoy import snapshot
 from ingressctl.providers.envoy.service_discovery import Address
-from ingressctl.proxy.local.envoy import claim_port
 from ingressctl.proxy.local.gateway import LocalGateway
 from tests.envoy import route_builders
+from tests.ports import allocate_port
 
 HOSTS = 10_000
 CHANGES = 300
@@ -85,7 +85,7 @@ def build_route(number: int, canary: int) -> Route:
 async def measure() -> dict[str, float]:
     stable, canary = await start_backend(b"a"), await start_backend(b"b")
     ports = [server.sockets[0].getsockname()[1] for server in (stable, canary)]
-    port = claim_port(0)
+    port = allocate_port()
     gateway = LocalGateway(lambda refusal: sys.exit(str(refusal)), concurrency=1)
     book = snapshot.SnapshotBuilder(TwoBackends(*ports), port)
     start = time.perf_counter()

@@ -61,7 +61,7 @@ def test_an_unknown_shell_is_a_usage_mistake() -> None:
         (["describe", "inf"], [f"{kind}/" for kind in INFERENCE_KINDS]),
         (["describe", "isvc/m"], []),
         (["describe", "nothing/m"], []),
-        (["get", "rou"], ["routes", "routes.route.openshift.io", "routes.serving.knative.dev"]),
+        (["get", "rou"], ["routes", "routes.serving.knative.dev", "routes.route.openshift.io"]),
         (["get", "infe"], INFERENCE_KINDS),
     ],
 )

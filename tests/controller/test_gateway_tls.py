@@ -8,11 +8,11 @@ from ingressctl.cli import xds_options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cluster.controller.manager_config import list_watches
 from ingressctl.plan import rbac
-from ingressctl.proxy.local.envoy import claim_port
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica
 from tests.envoy import fleet
 from tests.envoy.https_gateway import AUTHORITY, wait_for_certificate
+from tests.ports import allocate_port
 
 
 def configure(**flags):
@@ -43,7 +43,7 @@ def test_invalid_flags_are_named(flags, message):
 
 
 async def test_the_controller_follows_secrets_and_the_configmap(server, kubeconfig):
-    xds, http, https = (claim_port(0) for _ in range(3))
+    xds, http, https = (allocate_port() for _ in range(3))
     config, proxies = configure(
         xds_port=xds, gateway_port=http, gateway_https_port=https, gateway_tls_namespace=["gw"]
     )

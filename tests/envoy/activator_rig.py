@@ -20,10 +20,11 @@ from ingressctl.core.serving.activator import sidecar, stats_stream
 from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
 from ingressctl.dataplane.activator.in_cluster.service import ActivatorService, ServiceSettings
 from ingressctl.providers.envoy.activator_bootstrap import BootstrapOptions, build_bootstrap
-from ingressctl.proxy.local.envoy import claim_port, create_socket_directory, find_binary
+from ingressctl.proxy.local.envoy import create_socket_directory, find_binary
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.apiserver.server import ApiServer
 from tests.envoy import backends
+from tests.ports import allocate_port
 
 NAMESPACE = "team-a"
 NAME = "model-00001"
@@ -160,7 +161,7 @@ class Activator:
 
     def __init__(self, api, session, directory):
         self.api, self.session, self.directory = api, session, directory
-        self.port = claim_port(0)
+        self.port = allocate_port()
         self.url = f"http://{LOOPBACK}:{self.port}"
         self.ports = {}
         self.cache = self.service = None
@@ -275,7 +276,7 @@ async def run_activator(*objects, **queue):
 async def run_command(*objects, flags=()):
     """Run `ingressctl activator` as its own process, which is `rig.process`."""
     async with prepare(*objects) as rig:
-        rig.ports = {name: claim_port(0) for name in ("health", "metrics", "stats")}
+        rig.ports = {name: allocate_port() for name in ("health", "metrics", "stats")}
         rig.process = await asyncio.create_subprocess_exec(
             *(sys.executable, "-m", "ingressctl", "activator", "--run-dir", str(rig.directory)),
             *("--kubeconfig", str(rig.directory / "kubeconfig"), *flags),

@@ -12,9 +12,9 @@ import aiohttp
 from ingressctl.api.refs import ref_of
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.proxy.local import bootstrap
-from ingressctl.proxy.local.envoy import claim_port
 from tests import tls
 from tests.envoy import backends, fleet
+from tests.ports import allocate_port
 
 AUTHORITY = tls.Authority()
 
@@ -79,7 +79,7 @@ class Gateway:
     """The ports of an Envoy, and the replica that currently configures it."""
 
     def __init__(self, backend, **options):
-        self.xds_port, self.port, self.https_port = (claim_port(0) for _ in range(3))
+        self.xds_port, self.port, self.https_port = (allocate_port() for _ in range(3))
         self.credentials = fleet.issue_certificates()
         self._backend = backend
         self.options = GatewayOptions(https_port=self.https_port, **options)

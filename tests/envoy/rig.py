@@ -16,9 +16,9 @@ from ingressctl.providers.envoy import routes, snapshot, table_reader
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import Address
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
-from ingressctl.proxy.local.envoy import claim_port
 from ingressctl.proxy.local.gateway import LocalGateway
 from ingressctl.proxy.xds.resource_store import Nack
+from tests.ports import allocate_port
 
 GRPC_STATUS = {"12": 404, "14": 503}
 
@@ -50,7 +50,7 @@ class Rig:
         self, *, h2_ports: Iterable[int] = (8033,), options: GatewayOptions = DEFAULTS
     ) -> None:
         self.refusals: list[Nack] = []
-        self.port = claim_port(0)
+        self.port = allocate_port()
         self.stubs = EchoServers()
         self.gateway = LocalGateway(self.refusals.append, concurrency=1)
         self.facts = StubFacts(self.stubs, frozenset(h2_ports))

@@ -12,6 +12,7 @@ from ingressctl.proxy.local import envoy
 from tests.envoy.backends import Endpoints, TokenStream, serve
 from tests.envoy.rig import Rig
 from tests.envoy.test_streams import HOST, INNER, through_hop
+from tests.ports import allocate_port
 from tests.unit.chart.files import CHART
 
 
@@ -35,7 +36,7 @@ async def run_hook(rig, *, delay=0, limit=300):
 
 @pytest.fixture
 async def rig():
-    async with Rig(options=GatewayOptions(internal_port=envoy.claim_port(0))) as running:
+    async with Rig(options=GatewayOptions(internal_port=allocate_port())) as running:
         yield running
 
 

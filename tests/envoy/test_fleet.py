@@ -15,10 +15,10 @@ from envoy.service.discovery.v3 import discovery_pb2
 
 from ingressctl.core.outcome import Keep
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
-from ingressctl.proxy.local.envoy import claim_port
 from ingressctl.proxy.xds.server import METHOD, SERVICE
 from tests.envoy import route_builders
 from tests.envoy.fleet import HOST, Replica, issue_certificates, run_envoy, service, wait_until
+from tests.ports import allocate_port
 
 ONE, OTHER = (EchoIdentity(name, "ns", 80, h2=False) for name in ("one", "other"))
 
@@ -117,7 +117,7 @@ class Client:
 
 @pytest.fixture
 def gateway_port() -> int:
-    return claim_port(0)
+    return allocate_port()
 
 
 @pytest.fixture
@@ -128,7 +128,7 @@ async def client(gateway_port: int) -> AsyncIterator[Client]:
 
 @pytest.fixture
 def ports() -> list[int]:
-    return [claim_port(0), claim_port(0)]
+    return [allocate_port(), allocate_port()]
 
 
 async def test_before_it_is_served_no_route_counts_as_taken(
@@ -492,7 +492,7 @@ async def test_a_new_leader_holds_a_target_for_requests_at_others(
         await asyncio.sleep(0.3)
         other.set_routes(route("one", "other"))
         await wait_until(lambda: not other.proxies.has_unacked_routes(owner))
-        port = claim_port(0)
+        port = allocate_port()
         places = tuple(("127.0.0.1", one) for one in (port, ports[1]))
         leader = placed(Replica(port, gateway_port, peer_delay=600.0, replicas=places), stubs)
         leader.set_routes(route("one", "other"), route("other"))

@@ -4,8 +4,8 @@ import asyncio
 from collections import Counter
 
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy.rig import Rig
+from tests.ports import allocate_port
 from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import SPLIT, InCluster
 
 
@@ -15,7 +15,7 @@ async def count_backends(rig, host, requests, **headers):
 
 
 async def test_only_the_internal_port_serves_the_split():
-    cluster, port = InCluster("envoy"), claim_port(0)
+    cluster, port = InCluster("envoy"), allocate_port()
     cluster.annotate("true", "serving.kserve.io/enable-tag-routing")
     hosts = (cluster.status["address"]["url"].removeprefix("http://"), "iris-incluster.team-a")
     tag = {"knative-serving-tag": "c0"}

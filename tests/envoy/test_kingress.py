@@ -19,12 +19,12 @@ from ingressctl.api.knative import ingresses
 from ingressctl.core.model import ACME_PATH
 from ingressctl.providers.envoy.knative import trust
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
-from ingressctl.proxy.local.envoy import claim_port
 from tests import tls
 from tests.envoy import backends, fleet, https_gateway, test_up
 from tests.envoy import kingresses as build
 from tests.envoy.https_gateway import AUTHORITY
 from tests.envoy.kingresses import HOST, LOCAL_HOST, kingress, path, rule, split
+from tests.ports import allocate_port
 
 INTERNAL_HOST = "ingressctl-gateway-internal.ingressctl.svc.cluster.local"
 PROBE = {"K-Network-Probe": "probe", "K-Network-Hash": "override"}
@@ -65,7 +65,7 @@ class Knative:
 
 @pytest.fixture
 async def knative():
-    ports = {"internal_port": claim_port(0), "internal_https_port": claim_port(0)}
+    ports = {"internal_port": allocate_port(), "internal_https_port": allocate_port()}
     async with backends.serve(echo) as backend, https_gateway.run(routes=(), **ports) as gateway:
         gateway.replica.put(*fleet.service("m", backend))
         yield Knative(gateway)

@@ -9,11 +9,11 @@ import json
 import pytest
 
 from ingressctl.cli import xds_options
-from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 from tests.envoy.test_serving import SPOOFED
 from tests.envoy.test_streams import HOST, INNER, direct, through_hop
+from tests.ports import allocate_port
 
 FORWARDED = {"x-forwarded-proto": "https", "x-forwarded-for": "203.0.113.7"}
 
@@ -93,7 +93,7 @@ async def test_the_access_log_is_json_without_query_strings():
 
 
 async def test_cluster_local_hosts_are_served_only_on_the_internal_port():
-    port, advertised = claim_port(0), "m.ns.svc.cluster.local"
+    port, advertised = allocate_port(), "m.ns.svc.cluster.local"
     public, inner = through_hop()
     alias = route_builders.route(
         "alias",

@@ -4,9 +4,9 @@ from ingressctl.core.model import ACME_PATH, Cors, Host
 from ingressctl.core.table import Request
 from ingressctl.core.values import replace
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy import route_builders as build
 from tests.envoy.rig import Rig
+from tests.ports import allocate_port
 
 LONG_DOMAIN = f"{'a' * 60}.{'b' * 60}.example.org"
 POLICY = Cors(
@@ -91,7 +91,7 @@ async def test_cors_applies_to_the_allowed_origins(rig):
 
 async def test_the_internal_port_has_neither_redirects_nor_cors():
     route = build.route("m", build.group("m.ns.svc", build.to("m"), entry=build.LOCAL))
-    port = claim_port(0)
+    port = allocate_port()
     async with Rig(options=GatewayOptions(internal_port=port)) as rig:
         await rig.serve(replace(route, https_redirect=True, cors=Cors(("*",))))
         headers = {"Host": "m.ns.svc", "Origin": "https://app.example.org"}

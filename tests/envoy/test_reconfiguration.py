@@ -5,15 +5,15 @@ from __future__ import annotations
 import aiohttp
 
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.proxy.local.envoy import claim_port
 from tests.envoy.backends import TokenStream, serve
 from tests.envoy.fleet import Replica, service, wait_until
 from tests.envoy.test_fleet import Client, succeeding
 from tests.envoy.test_streams import HOST, INNER, through_hop
+from tests.ports import allocate_port
 
 
 async def test_a_controller_with_new_settings_takes_over_a_running_envoy(caplog):
-    public, internal, *xds = (claim_port(0) for _ in range(4))
+    public, internal, *xds = (allocate_port() for _ in range(4))
     options = GatewayOptions(
         internal_port=internal,
         buffer_mib=2,

@@ -23,9 +23,10 @@ from ingressctl.plan.manifests import loader, overlay
 from ingressctl.providers.envoy import config_dump, table_reader
 from ingressctl.proxy.local import backends
 from ingressctl.proxy.local.backend_manager import LoadedInput
-from ingressctl.proxy.local.envoy import EnvoyError, claim_port
+from ingressctl.proxy.local.envoy import EnvoyError
 from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
 from tests import worlds
+from tests.ports import allocate_port
 
 SEED = 3
 PATIENCE = 90
@@ -70,7 +71,7 @@ class Running:
     def __init__(self, path: Path, *, settings: Settings = OBSERVED, **options: object) -> None:
         self.path, self.settings = path, settings
         self.lines: list[str] = []
-        self.port = claim_port(0)
+        self.port = allocate_port()
         chosen = {"stub": True, "port": self.port, **options}
         self.up = UpRunner(
             UpOptions(

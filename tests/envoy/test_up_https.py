@@ -5,10 +5,10 @@ import json
 import aiohttp
 import yaml
 
-from ingressctl.proxy.local.envoy import claim_port
 from tests import tls
 from tests.envoy import test_command, test_up
 from tests.envoy.https_gateway import AUTHORITY, wait_for_certificate
+from tests.ports import allocate_port
 
 HOST = "m-ns.example.com"
 SECRET = AUTHORITY.issue_secret("gw", "cert", "*.example.com")
@@ -24,7 +24,7 @@ def write(path, *secrets):
 
 
 async def test_https_follows_the_files(tmp_path):
-    path, port = write(tmp_path / "model.yaml", SECRET), claim_port(0)
+    path, port = write(tmp_path / "model.yaml", SECRET), allocate_port()
     async with test_up.running(path, https_port=port) as run:
         await run.says(f"serving HTTPS at https://127.0.0.1:{port}")
         await wait_for_certificate(port, HOST, SECRET)
@@ -56,7 +56,7 @@ async def test_a_redirect_without_a_certificate_is_reported(tmp_path):
 
 async def test_https_is_announced_only_once_there_is_a_certificate(tmp_path):
     path = write(tmp_path / "model.yaml")
-    async with test_up.running(path, https_port=claim_port(0)) as run:
+    async with test_up.running(path, https_port=allocate_port()) as run:
         await run.says("warning: requests are redirected to HTTPS, but there is no certificate")
         assert not any("serving HTTPS" in line for line in run.lines)
         write(path, SECRET)

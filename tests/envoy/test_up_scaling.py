@@ -20,11 +20,11 @@ from ingressctl.dataplane.activator import revision
 from ingressctl.dataplane.activator.server import ActivatorServer
 from ingressctl.proxy.local import replica_set
 from ingressctl.proxy.local.command_backends import Command, CommandBackends
-from ingressctl.proxy.local.envoy import claim_port
 from ingressctl.proxy.local.replica_set import Reporter
 from ingressctl.proxy.local.up import InvalidInputError
 from tests.envoy import backends
 from tests.envoy.test_up import PATIENCE, manifest, running
+from tests.ports import allocate_port
 
 HOST = "m-ns.example.com"
 BACKEND = shlex.join([sys.executable, str(Path(__file__).with_name("scaled_backend.py"))])
@@ -193,7 +193,7 @@ async def test_invalid_settings_prevent_the_start(tmp_path):
 
 
 async def test_no_process_survives_when_up_is_killed(tmp_path):
-    port, child = claim_port(0), tmp_path / "child"
+    port, child = allocate_port(), tmp_path / "child"
     command = f"sleepy-predictor=sleep 600 & echo $! >{child}; {BACKEND}"
     up = await asyncio.create_subprocess_exec(
         *(sys.executable, "-m", "ingressctl", "up", "--port", str(port), "--run", command),

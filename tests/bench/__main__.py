@@ -225,7 +225,7 @@ BENCHMARKS = (
             ("ingressctl_serve_extra_hops", "Serve mode: extra hops per request", "", "0"),
         ),
         runs=1,
-        seconds=3600,
+        seconds=7200,
     ),
     Benchmark(
         "admission",

@@ -19,7 +19,8 @@ from ingressctl.core.serving.resources import KSERVICE
 
 IMAGES = {"timed-model": (sys.executable, "-I", "-S", str(Path(__file__).with_name("model.py")))}
 IDLE = {"initial-scale": "0"}
-READY_SECONDS = 1800
+READY_SECONDS = 3600
+"""On two busy cores, Knative needs more than half an hour for 1,000 Services."""
 
 
 def build(

@@ -79,7 +79,9 @@ def _validate_port_count(pod: Node, containers: Sequence[Node]) -> Iterator[Refu
 def _validate_serving(container: Node) -> Iterator[Refusal]:
     port = next(iter(container.list_children("ports")), Node({}))
     yield from fields.check_choice(port, "protocol", "TCP")
-    yield from fields.check_choice(port, "name", "http1", "h2c")
+    if (name := port.get_text("name")) not in ("", "http1", "h2c"):
+        remedy = "use h2c for gRPC and HTTP/2, or http1 or no name for HTTP/1"
+        yield port.refuse("name", f"Port name {name} is not allowed", remedy)
     yield from probes.validate(container, port_name=port.get_text("name") or "http")
     for variable in container.list_children("env"):
         if variable.get_text("name") == "PORT":

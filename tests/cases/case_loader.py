@@ -26,6 +26,7 @@ SUITES_FOLDER = Path(__file__).parent / "suites"
 BETTER = Path(__file__).parent / "better"
 INTERFERING = Path(__file__).parent / "interfering.yaml"
 NEEDING = Path(__file__).parent / "needing.yaml"
+LEFT_OUT = Path(__file__).parent / "left_out.yaml"
 
 SWITCH_IDS = {switch.label: switch.value for switch in Switch}
 """Test IDs use switch IDs, which are short and never change."""
@@ -184,14 +185,19 @@ def load_cluster_runs(folder: Path | None = None) -> Iterator[CaseRun]:
 
 def select_runner(entry: CaseEntry) -> str | None:
     """Return `local`, `process` or `cluster`, or None if no runner supports the case."""
-    if entry.suite not in SUITES:
+    if entry.suite not in SUITES or get_exclusion_reason(entry):
         return None
     if re.search(r"^  (stop|rest):", entry.case.get("assert") or "", re.MULTILINE):
         return "process"
     needs = set(entry.case.get("needs") or ())
-    if needs <= FIELD_NEEDS | {"kingress"}:
+    if needs <= FIELD_NEEDS | {"kingress", "knative"}:
         return "local"
     return "cluster" if needs & CLUSTER_NEEDS and needs <= CLUSTER_MET else None
+
+
+def get_exclusion_reason(entry: CaseEntry) -> str:
+    """Return why left_out.yaml excludes the case, or ""."""
+    return str(_read_yaml(LEFT_OUT).get(entry.name, ""))
 
 
 def is_uncorrected(entry: CaseEntry) -> bool:

@@ -22,6 +22,7 @@ import orjson
 import yaml
 
 from ingressctl.api.refs import Raw
+from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from tests.cases import (
@@ -37,6 +38,8 @@ from tests.cases import (
 from tests.cases.case_loader import CaseRun
 from tests.cases.field_state import State
 from tests.cases.kingress import field as kingress_field
+from tests.cases.knative import field as knative_field
+from tests.cases.knative.field import Excerpt
 from tests.cases.router import field as router_field
 
 BLOCK = re.compile(r"```yaml\n(?P<body>.*?)```", re.DOTALL)
@@ -85,18 +88,25 @@ def evaluate(run: CaseRun) -> list[str]:
 
 def _evaluate_provider(run: CaseRun, block: Mapping[str, Any], settings: Settings) -> list[str]:
     asserts = WORKLOADS.search(run.expect.get("assert") or "") is not None
-    named = "workloads" in (run.case.get("needs") or ())
-    workloads = asserts or named or "error" in run.expect  # an error may come from any step
+    needs = run.case.get("needs") or ()
+    workloads = asserts or "workloads" in needs or "error" in run.expect  # any step may fail
     settle = functools.partial(field_state.converge, workloads=workloads)
     world = World.of(load_input(run, block))
-    if "kingress" in (run.case.get("needs") or ()):
-        world, settings = kingress_field.prepare(world, settings), replace(settings, assume="ready")
-    state = settle("input", world, settings)
+    excerpt = (
+        Excerpt(knative_field.select_observed(world), knative_field.omits_claims(run.case))
+        if "knative" in needs
+        else None
+    )
+    if "kingress" in needs:
+        world = kingress_field.prepare(world, settings)
+        settings = settings if excerpt else replace(settings, assume="ready")
+    state = settle("input", world, settings, excerpt)
     failures = _check_initial_state(run, block, state)
     failures += _check_state(block, state)
     for entry in block.get("variants") or ():
         changed = field_state.apply_changes(world, entry, keep_status=False)
-        variant = settle(entry["name"], changed, field_state.override_settings(settings, entry))
+        overridden = field_state.override_settings(settings, entry)
+        variant = settle(entry["name"], changed, overridden, excerpt and excerpt.after(entry))
         failures += [
             f"{entry['name']}: {failure}"
             for failure in (*_check_converged(variant), *_check_state(entry, variant))
@@ -105,7 +115,10 @@ def _evaluate_provider(run: CaseRun, block: Mapping[str, Any], settings: Setting
     if "router" in block:
         failures += router_field.evaluate(block["router"], state, settings.compat)
     if "runs" in block:
-        failures += check_determinism(load_input(run, block), run.compat, int(block["runs"]))
+        knative = excerpt and {"omitsClaims": excerpt.omits_claims, "provider": settings.provider}
+        failures += check_determinism(
+            load_input(run, block), run.compat, int(block["runs"]), knative
+        )
     return failures
 
 
@@ -114,6 +127,8 @@ def load_input(run: CaseRun, block: Mapping[str, Any]) -> list[dict[str, Any]]:
     objects = comparison.parse_documents(run.case["input"])
     if "copies" in block:
         objects = list(_expand_copies(objects, block["copies"]))
+    if "knative" in (run.case.get("needs") or ()):
+        objects += knative_field.list_omitted_configurations(objects)
     return stages.shuffle_objects(graph_stage.adopt(objects), run)
 
 
@@ -135,15 +150,17 @@ def _run_steps(block: Mapping[str, Any], state: State, settle: Any) -> list[str]
     failures: list[str] = []
     if block.get("start", "input") == "empty":
         maps = [obj for obj in state.before if obj.get("kind") == "ConfigMap"]
-        state = settle("empty", World.of(maps), state.settings)
+        excerpt = state.excerpt and replace(state.excerpt, observed=frozenset())
+        state = settle("empty", World.of(maps), state.settings, excerpt)
     elif block.get("start", "input") != "input":
         failures.append(f"start: {block['start']!r} is neither input nor empty")
     for number, entry in enumerate(block.get("steps") or ()):
         title = entry.get("name") or f"step {number}"
         world = field_state.apply_changes(state.after, entry, keep_status=True)
-        state = settle(title, world, field_state.override_settings(state.settings, entry))
+        excerpt = state.excerpt and state.excerpt.after(entry)
+        state = settle(title, world, field_state.override_settings(state.settings, entry), excerpt)
         for _ in range(int(entry.get("reconcile") or 0)):
-            again = settle(title, state.after, state.settings)
+            again = settle(title, state.after, state.settings, excerpt)
             state.writes += again.writes
             state.after = again.after
         failures += [
@@ -162,12 +179,16 @@ def _check_initial_state(run: CaseRun, block: Mapping[str, Any], state: State) -
     failures = _check_errors(run, block, state)
     if run.expect.get("expected") is not None:
         expected = comparison.parse_documents(run.expect["expected"])
-        actual = stages.routing_objects(state.after)
+        actual = (
+            knative_field.select_compared(state.after, expected)
+            if state.excerpt
+            else stages.routing_objects(state.after)
+        )
         failures += comparison.compare_objects(actual, expected)
     if run.expect.get("status"):
         expectation = yaml.load(run.expect["status"], yaml.CSafeLoader)
-        services = state.after.list(field_state.ISVC) or state.after.list(field_state.GRAPH)
-        failures += comparison.check_subset(services[0].get("status") or {}, expectation, "status")
+        subject = state.after.get(state.list_subjects(field_state.ISVC, field_state.GRAPH)[0]) or {}
+        failures += comparison.check_subset(subject.get("status") or {}, expectation, "status")
     return failures
 
 
@@ -178,7 +199,8 @@ def _check_errors(run: CaseRun, block: Mapping[str, Any], state: State) -> list[
     if unknown:
         return [f"error: unknown keys {sorted(unknown)}"]
     if error is None:
-        return [f"unexpected error: {error}" for error in state.faults]
+        expected = _list_asserted_errors(run, state)
+        return [f"unexpected error: {error}" for error in state.faults if error not in expected]
     expectation = (error if isinstance(error, dict) else yaml.safe_load(error))["match"]
     failures: list[str] = []
     for title, texts in input_errors.collect_errors(state).items():
@@ -188,6 +210,19 @@ def _check_errors(run: CaseRun, block: Mapping[str, Any], state: State) -> list[
             if not any(text in found for found in texts)
         ]
     return failures
+
+
+def _list_asserted_errors(run: CaseRun, state: State) -> list[str]:
+    """Return the errors of Routes and DomainMappings whose failure reason the case asserts."""
+    asserted = f"{run.expect.get('status')} {run.expect.get('assert')}"
+    return [
+        error.message
+        for step in state.cascade.steps
+        if step.ref[:2] in knative_field.ROUTING_KINDS
+        and (reason := conditions.get_reason(step.status or {}, "Ready"))
+        and reason in asserted
+        for error in step.errors
+    ]
 
 
 def _check_state(entry: Mapping[str, Any], state: State) -> list[str]:
@@ -217,14 +252,18 @@ def _check_state(entry: Mapping[str, Any], state: State) -> list[str]:
 
 def _iter_used_providers(state: State) -> Iterator[str]:
     names = {step.outcome.provider for step in state.cascade.steps}
+    if state.excerpt:
+        names.add(state.settings.provider)  # its checks must fail if no KIngress reaches it
     return (alias for alias, name in PROVIDERS.items() if name in names)
 
 
-def check_determinism(objects: list[dict[str, Any]], compat: str, count: int) -> list[str]:
+def check_determinism(
+    objects: list[dict[str, Any]], compat: str, count: int, knative: Mapping[str, Any] | None = None
+) -> list[str]:
     """Require identical output from `count` processes with different hash seeds."""
     if os.environ.get("INGRESSCTL_SOAK") != "1":
         count = min(count, QUICK_RENDERS)
-    payload = orjson.dumps({"objects": objects, "compat": compat})
+    payload = orjson.dumps({"objects": objects, "compat": compat, "knative": knative})
     with ThreadPoolExecutor(2) as pool:
         outputs = set(pool.map(lambda seed: _render(payload, seed), range(count)))
     return [] if len(outputs) == 1 else [f"{len(outputs)} different outputs in {count} runs"]

@@ -30,6 +30,8 @@ from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import comparison, select_stage
+from tests.cases.knative import field as knative_field
+from tests.cases.knative.field import Excerpt
 
 ISVC: Kind = ("serving.kserve.io", "InferenceService")
 GRAPH: Kind = ("serving.kserve.io", "InferenceGraph")
@@ -63,6 +65,15 @@ class State:
     events: list[str] = field(default_factory=list)
     writes: list[Ref] = field(default_factory=list)
     seconds: float = 0.0
+    excerpt: Excerpt | None = None
+    """Set if Knative Serving's reconcilers ran."""
+
+    def list_subjects(self, *kinds: Kind) -> list[Ref]:
+        """Return the input's objects of the first kind that it has, or else Knative's."""
+        found = next(filter(None, map(self.before.list, kinds)), ())
+        if not found and self.excerpt:
+            found = self.excerpt.list_subjects(self.before)
+        return [ref_of(obj) for obj in found]
 
     @property
     def generated(self) -> tuple[Raw, ...]:
@@ -105,7 +116,9 @@ class State:
         return measures[word]
 
 
-def converge(name: str, world: World, settings: Settings, *, workloads: bool) -> State:
+def converge(
+    name: str, world: World, settings: Settings, excerpt: Excerpt | None = None, *, workloads: bool
+) -> State:
     """Reconcile until a pass writes nothing. Record an error if none does."""
     sources = {
         ISVC: reconcile_with_workloads if workloads else kserve.reconcile_routes,
@@ -114,11 +127,19 @@ def converge(name: str, world: World, settings: Settings, *, workloads: bool) ->
     }
     if workloads:
         settings = replace(settings, write=frozenset({"routes", "workloads"}))
+    if excerpt:
+        sources.update(excerpt.list_sources())
+        world = excerpt.complete(world, settings)
     start = time.process_time()
     before = world
     steps: dict[Ref, engine.ReconcileResult] = {}
-    state = State(name, settings, before, world, engine.Simulation(world, (), 0, world))
-    for number in range(1, MAX_PASSES + 1):
+    state = State(
+        name, settings, before, world, engine.Simulation(world, (), 0, world), excerpt=excerpt
+    )
+    for number in range(1, (engine.MAX_PASSES if excerpt else MAX_PASSES) + 1):
+        if excerpt:
+            world = knative_field.report_certificates(world)
+            state.settings = settings = knative_field.assume_infrastructure(world, settings)
         passed: dict[Ref, engine.ReconcileResult] = {}
         after = engine.run_one_pass(
             world, settings, now=_now(number), sources=sources, steps=passed

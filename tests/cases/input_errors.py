@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw
 from ingressctl.core import findings as table
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import admission_review
@@ -24,13 +24,10 @@ def collect_errors(state: State) -> dict[str, list[str]]:
     """Return error messages by object.
 
     If the input has graphs, only they are under test; its services are their step targets. An input
-    with neither is reported under the key "input".
+    with no subject is reported under the key "input".
     """
     found = runner.collect_findings(state.cascade, base=state.before, settings=state.settings)
-    before = state.before
-    subjects = [
-        ref_of(obj) for obj in before.list(field_state.GRAPH) or before.list(field_state.ISVC)
-    ]
+    subjects = state.list_subjects(field_state.GRAPH, field_state.ISVC)
     texts: dict[str, list[str]] = {str(ref): [] for ref in subjects or ["input"]}
     for finding in found:
         if table.get_level(finding) != "error":

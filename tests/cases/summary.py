@@ -35,6 +35,9 @@ def describe(folders: Sequence[Path | None]) -> Iterator[str]:
         yield f"Left out: {count} cases that need a cluster or a router process (run `make e2e`)."
     if count := runners[None]:
         yield f"Left out: {count} cases for features that ingressctl or the case runner lacks."
+    for entry in entries:
+        if reason := case_loader.get_exclusion_reason(entry):
+            yield f"  {entry.name}: {reason}"
     uncorrected = sorted(
         entry.name
         for entry in entries
@@ -48,8 +51,8 @@ def describe(folders: Sequence[Path | None]) -> Iterator[str]:
 def _describe_upstream_cases() -> str:
     if folder := case_loader.get_upstream_folder():
         count = len(case_loader.read_upstream_cases())
-        return f"Included: {count} cases derived from KServe's test files, from {folder}."
+        return f"Included: {count} cases derived from upstream test files, from {folder}."
     return (
-        "Left out: the cases derived from KServe's test files, which are not in this repository. "
+        "Left out: the cases derived from upstream test files, which are not in this repository. "
         f"Set {case_loader.UPSTREAM_VARIABLE}=DIR to include them."
     )

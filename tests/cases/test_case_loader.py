@@ -56,7 +56,7 @@ def test_missing_or_empty_folder_is_an_error(tmp_path, monkeypatch, name, error)
 
 def test_empty_variable_leaves_upstream_cases_out(monkeypatch):
     monkeypatch.setenv("INGRESSCTL_CASES", "")
-    assert next(summary.describe([None])).startswith("Left out: the cases derived from KServe")
+    assert next(summary.describe([None])).startswith("Left out: the cases derived from upstream")
 
 
 def test_unknown_key_fails_only_its_case(tmp_path):

@@ -1,0 +1,3 @@
+# Cases that are not run because they contradict a deliberate behaviour. Format: SUITE/NAME: reason.
+field/visibility label under a key that nobody reads: >-
+  it expects errors for the other deployment mode's label, which ingressctl honours (IC1112)

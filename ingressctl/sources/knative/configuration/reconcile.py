@@ -49,8 +49,9 @@ def _sync_revision(state: Reconciliation, name: str) -> Raw | None:
     """Return the current Revision, or None if another Revision has its name."""
     revision = state.get(REVISION, name)
     if revision is None:
+        revision = revisions.create(state, name)
         state.events.append(Event("Normal", "Created", f'Created Revision "{name}"'))
-        return revisions.create(state, name)
+        return revision
     is_owned = state.owner.controls(revision)
     if is_owned and revisions.is_reusable(state, state.obj, revision):
         return revision

@@ -43,6 +43,7 @@ def is_reusable(state: Reconciliation, configuration: Raw, revision: Raw) -> boo
 def create(state: Reconciliation, name: str) -> Raw:
     """Declare and return a new Revision. Raises TemplateError."""
     template = templates.apply_defaults(state, templates.get_template(state.obj))
+    templates.check_field_types(template)
     return state.add_child(
         REVISION,
         name,

@@ -7,13 +7,15 @@ from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.knative.admission.fields import WrongTypeError
 from ingressctl.api.knative.serving_config import ConfigKeyError, Defaults, Features
 from ingressctl.api.refs import Raw
+from ingressctl.api.schemas import shapes
 from ingressctl.core.outcome import Fault
+from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map
 
 
 class TemplateError(Exception):
-    """The template cannot be defaulted. `reason` is for the condition that reports it."""
+    """The template cannot become a Revision. `reason` is for the condition that reports it."""
 
     def __init__(self, reason: str, fault: Fault) -> None:
         super().__init__(fault.message)
@@ -44,6 +46,15 @@ def apply_defaults(state: Reconciliation, template: Raw) -> Raw:
     except WrongTypeError as error:
         fault = Fault(str(error), "admission", error.refusal.path)
         raise TemplateError("InvalidSpec", fault) from None
+
+
+def check_field_types(template: Raw) -> None:
+    """Raise TemplateError if the template's Revision would be ignored as malformed."""
+    version = REVISION.api_version(REVISION.versions[0])
+    revision = {"apiVersion": version, "kind": REVISION.kind, "metadata": {"name": "template"}}
+    if error := shapes.find_type_error({**revision, "spec": template["spec"]}):
+        path = f"spec.template.{error.path}"
+        raise TemplateError("InvalidSpec", Fault(f"{path}: {error.text}", "admission", path))
 
 
 def is_equivalent(state: Reconciliation, first: Raw, second: Raw) -> bool:

@@ -73,6 +73,25 @@ def test_a_failed_revision_leaves_the_latest_ready_one_and_is_reported_once(clus
     assert get_latest(cluster) == ("model-00002", "model-00001")
 
 
+@pytest.mark.parametrize(
+    ("fields", "path"),
+    [
+        ({"readinessProbe": {"httpGet": "/ready"}}, "readinessProbe.httpGet"),
+        ({"livenessProbe": {"httpGet": {"httpHeaders": "a"}}}, "livenessProbe.httpGet.httpHeaders"),
+        ({"env": {"A": "b"}}, "env"),
+    ],
+)
+def test_a_malformed_template_is_reported_and_creates_no_revision(cluster, fields, path):
+    cluster.put(KSERVICE, template={"spec": {"containers": [{"image": "app:2", **fields}]}})
+    cluster.settle()
+    status = cluster.get(KSERVICE)["status"]
+    ready = next(item for item in status["conditions"] if item["type"] == "Ready")
+    assert ready["status"] == "False"
+    assert f"spec.template.spec.containers[0].{path}" in ready["message"]
+    assert cluster.list_names(REVISION) == ["model-00001"]
+    assert not cluster.reconcile(CONFIGURATION).events
+
+
 def test_the_latest_ready_revision_moves_back_only_if_it_is_deleted(cluster):
     cluster.deploy("app:2")
     cluster.put(KSERVICE, template=template("app:3"))

@@ -83,6 +83,11 @@ def reads_kserve_config(kind: Kind, settings: Settings) -> bool:
     return kind not in OPTIONAL and not is_serving(kind, settings)
 
 
+def is_transient(kind: Kind, reason: str) -> bool:
+    """Return whether healthy objects of a kind briefly have a False condition with this reason."""
+    return kind in BY_KIND and reason in BY_KIND[kind].transient_reasons
+
+
 def reports_type_errors(kind: Kind) -> bool:
     """Return whether malformed objects of a kind are passed to its reconciler."""
     return kind in BY_KIND and BY_KIND[kind].reports_type_errors

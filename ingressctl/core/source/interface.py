@@ -82,6 +82,8 @@ class Source:
     """Completes the pods of this source's workloads when they are created."""
     reports_type_errors: bool = False
     """Whether malformed objects reach the reconciler instead of being skipped."""
+    transient_reasons: frozenset[str] = frozenset()
+    """The reasons of False conditions that healthy objects pass through. They emit no Warning."""
     checks: tuple[Check, ...] = ()
     """Checks of a simulation. A check that several sources list runs once."""
     check_manifest: Callable[[Raw], Iterable[Finding]] | None = None

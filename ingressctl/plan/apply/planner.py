@@ -427,10 +427,10 @@ def _build_warning_events(
         same = all(old.get(key) == item.get(key) for key in ("status", "reason"))
         if item.get("type") == "Ready" or item.get("status") != "False" or same:
             continue
-        if item.get("reason") == "ConfigurationMissing":
-            continue  # a new Knative Service reports this until its Configuration is cached
-        if _REASON.fullmatch(str(item.get("reason") or "")) and not item.get("severity"):
-            yield Event("Warning", str(item["reason"]), str(item.get("message") or ""))
+        reason = str(item.get("reason") or "")
+        is_routine = item.get("severity") or registry.is_transient(result.ref[:2], reason)
+        if _REASON.fullmatch(reason) and not is_routine:
+            yield Event("Warning", reason, str(item.get("message") or ""))
 
 
 def _format_rfc3339(when: datetime) -> str:

@@ -28,6 +28,8 @@ _SERVICES = Resource(*inferenceservices.KIND, "inferenceservices", ("v1beta1",))
 _GRAPHS = Resource(*inferencegraphs.KIND, "inferencegraphs", ("v1alpha1",))
 _COLLECTORS = Resource(*COLLECTOR, "opentelemetrycollectors", ("v1beta1",))
 
+_TRANSIENT_REASONS = frozenset({"ConfigurationMissing"})
+"""A new Knative Service reports this until its Route sees the Configuration."""
 _POD_PERMISSIONS = (
     *(PolicyRule("", item.plural, ("get",), (PODS,)) for item in mutator.MUTATOR.fetches),
     PolicyRule("", "configmaps", ("create", "patch"), (PODS,), names=(ca_bundle.COPY,)),
@@ -92,6 +94,7 @@ INFERENCE_SERVICE = Source(
     find_spec_errors=admission.find_service_errors,
     check_configuration=configuration.check_kserve_config,
     reports_type_errors=True,
+    transient_reasons=_TRANSIENT_REASONS,
     columns=(
         Column("URL", build_status_cell("url")),
         "READY",
@@ -110,6 +113,7 @@ INFERENCE_GRAPH = Source(
     reconcile=graph_reconcile.reconcile,
     permissions=permissions.allow_reconcile(_GRAPHS),
     short_names=("ig",),
+    transient_reasons=_TRANSIENT_REASONS,
     # Only the routers' ConfigMaps are needed, and unrelated ones may be large.
     watch_labels={CONFIG_MAP: GRAPH_LABEL},
     refers_to_sources=True,

@@ -356,6 +356,7 @@ def test_a_condition_that_turns_false_is_an_event_once() -> None:
         "conditions": [
             {"type": "IngressReady", "status": "False", "reason": "NoGateway", "message": "none"},
             {"type": "Info", "status": "False", "reason": "Quiet", "severity": "Info"},
+            {"type": "PredictorRouteReady", "status": "False", "reason": "ConfigurationMissing"},
             {"type": "Odd", "status": "False", "reason": "a sentence, no reason"},
         ]
     }

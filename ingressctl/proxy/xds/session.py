@@ -4,14 +4,15 @@ Responses depend on what the Envoy has subscribed to, received and acknowledged.
 make-before-break: clusters and endpoints first, then, once they are acknowledged, the routes that
 target them. Removals follow in reverse order, and clusters are drained first if draining is
 enabled. A NACK is reported and stops the rest of that change, so Envoy keeps its last good
-configuration.
+configuration. Clusters are sent in rounds, and each round ends with the routes that waited for it,
+so a steady stream of new clusters cannot hold back routing changes.
 
 Each change has a revision number, which shows how far an Envoy has caught up.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from itertools import islice
 
 from envoy.service.discovery.v3 import discovery_pb2
@@ -64,6 +65,7 @@ class DeltaSession:
         self._warming_clusters: dict[str, int] = {}
         self._warming_scopes: dict[str, int] = {}
         self._nacked: dict[tuple[str, str], int] = {}
+        self._routing_of_round: set[tuple[str, str]] = set()
         self._drained: set[str] | None = set() if drains else None
         self._blocked_by_nack = False
         self._nonce = 0
@@ -164,6 +166,7 @@ class DeltaSession:
     def mark_changed(self, kind: str, name: str) -> None:
         """Record that a resource was added, changed or removed in the store."""
         self._blocked_by_nack = False
+        self._routing_of_round.discard((kind, name))  # it may now need a cluster of the next round
         subscription = self._subscriptions[kind]
         if subscription.covers(name):
             subscription.dirty.setdefault(name, self._store.revision)
@@ -210,23 +213,56 @@ class DeltaSession:
         # A listener or cluster cannot start until it gets its secret, or learns that none exists.
         yield from self._build_updates(names.SECRET)
         yield from self._build_removals(names.SECRET)
-        for kind in BACKEND_TYPES:
-            yield from self._build_updates(kind)
+        yield from self._build_cluster_round()
+        yield from self._build_updates(names.ENDPOINTS)
         yield from self._build_missing_endpoints()
-        if self._is_serving_https and not self._subscriptions[names.SECRET].started:
+        if self._is_routing_blocked() or self._list_updated(names.CLUSTER):
             return
-        if self._blocked_by_nack or self._warming_clusters or self._has_in_flight(BACKEND_TYPES):
-            return
-        for kind in ROUTING_TYPES:
-            yield from self._build_updates(kind)
-        if self._has_in_flight(ROUTING_TYPES):
-            return
-        for kind in ROUTING_TYPES:
-            yield from self._build_removals(kind)
+        yield from self._build_routing()
         if self._has_in_flight(ROUTING_TYPES):
             return
         for kind in BACKEND_TYPES:
             yield from self._build_removals(kind)
+
+    def _build_cluster_round(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
+        """Finish the previous round, then send the clusters that have changed since."""
+        if self._has_in_flight(BACKEND_TYPES):
+            return
+        if self._list_updated(names.CLUSTER):
+            # Envoy starts serving with the first response of a type, so that must be complete.
+            is_starting = any(self._subscriptions[kind].needs_response for kind in ROUTING_TYPES)
+            if not (is_starting or self._is_routing_blocked()):
+                yield from self._build_routing(self._routing_of_round)
+                if not self._routing_of_round.isdisjoint(self._iter_unsent_routing()):
+                    return
+            self._routing_of_round = set(self._iter_unsent_routing())
+        yield from self._build_updates(names.CLUSTER)
+
+    def _build_routing(
+        self, only: Container[tuple[str, str]] | None = None
+    ) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
+        """Send routing updates, and the removals once the updates are acknowledged."""
+        for kind in ROUTING_TYPES:
+            yield from self._build_updates(kind, only)
+        if not self._has_in_flight(ROUTING_TYPES):
+            for kind in ROUTING_TYPES:
+                yield from self._build_removals(kind, only)
+
+    def _is_routing_blocked(self) -> bool:
+        awaits_secrets = self._is_serving_https and not self._subscriptions[names.SECRET].started
+        awaits_backends = bool(self._warming_clusters) or self._has_in_flight(BACKEND_TYPES)
+        return awaits_secrets or awaits_backends or self._blocked_by_nack
+
+    def _iter_unsent_routing(self) -> Iterator[tuple[str, str]]:
+        return ((kind, name) for kind in ROUTING_TYPES for name in self._subscriptions[kind].dirty)
+
+    def _list_unsent(self, kind: str, only: Container[tuple[str, str]] | None) -> list[str]:
+        dirty = self._subscriptions[kind].dirty
+        return [name for name in dirty if only is None or (kind, name) in only]
+
+    def _list_updated(self, kind: str, only: Container[tuple[str, str]] | None = None) -> list[str]:
+        unsent = self._list_unsent(kind, only)
+        return [name for name in unsent if (kind, name) in self._store.resources]
 
     def _detect_inherited_secrets(self, request: discovery_pb2.DeltaDiscoveryRequest) -> None:
         """Report the certificates of an Envoy that already served HTTPS when it connected."""
@@ -280,6 +316,7 @@ class DeltaSession:
 
     def _handle_nack(self, response: PendingResponse, message: str) -> None:
         """Report a NACK. A rejected batch is resent one by one to find the bad resource."""
+        self._routing_of_round.clear()
         subscription = self._subscriptions[response.kind]
         if len(response.updated) > 1:
             self._blocked_by_nack = False
@@ -310,9 +347,11 @@ class DeltaSession:
         dirty = any(self._subscriptions[kind].dirty for kind in ROUTING_TYPES)
         return dirty or bool(self._warming_clusters) or self._has_in_flight(ROUTING_TYPES)
 
-    def _build_updates(self, kind: str) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
+    def _build_updates(
+        self, kind: str, only: Container[tuple[str, str]] | None = None
+    ) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         subscription = self._subscriptions[kind]
-        updated = [name for name in subscription.dirty if (kind, name) in self._store.resources]
+        updated = self._list_updated(kind, only)
         batchable = [name for name in updated if name not in subscription.unbatched]
         for batch in batched(batchable, BATCH_SIZE):
             yield self._build_response(kind, batch, ())
@@ -334,9 +373,11 @@ class DeltaSession:
         for batch in batched(missing, BATCH_SIZE):
             yield self._build_response(names.ENDPOINTS, (), batch)
 
-    def _build_removals(self, kind: str) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
+    def _build_removals(
+        self, kind: str, only: Container[tuple[str, str]] | None = None
+    ) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         kept = self.draining if kind in BACKEND_TYPES else frozenset()
-        removed = [name for name in self._subscriptions[kind].dirty if name not in kept]
+        removed = [name for name in self._list_unsent(kind, only) if name not in kept]
         for batch in batched(removed, BATCH_SIZE):
             yield self._build_response(kind, (), batch)
 

@@ -6,7 +6,6 @@ import asyncio
 import json
 import os
 import signal
-import socket
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -14,6 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ingressctl.core.differences import Compat
+from tests.ports import allocate_port
 
 START_TIMEOUT_SECONDS = 20.0
 
@@ -35,7 +35,7 @@ async def run_router(
     graph: dict[str, Any], environment: dict[str, str], compat: Compat
 ) -> AsyncIterator[RouterProcess]:
     """Serve the graph in a subprocess, and kill it on exit."""
-    port = _find_free_port()
+    port = allocate_port()
     arguments = ["--graph-json", json.dumps(graph), "--port", str(port), "--compat", compat.text]
     arguments += ["--metrics-port", "0"]
     kept = {name: value for name, value in os.environ.items() if name != "PROPAGATE_HEADERS"}
@@ -49,12 +49,6 @@ async def run_router(
         if process.returncode is None:
             process.kill()
         await process.wait()
-
-
-def _find_free_port() -> int:
-    with socket.socket() as sock:
-        sock.bind(("127.0.0.1", 0))
-        return int(sock.getsockname()[1])
 
 
 async def _wait_for_port(port: int) -> None:

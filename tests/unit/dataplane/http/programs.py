@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import json
 import os
 import re
-import secrets
 import signal
-import socket
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any
 
+from tests.ports import allocate_port
 from tests.unit.dataplane.http.sockets import (
     RawClient,
     encode_response,
@@ -77,14 +75,6 @@ class RouterProcess:
         return code, await self.out, await self._stderr_reader
 
 
-def free_port() -> int:
-    """Pick a port below the ephemeral range, so that no outgoing connection takes it."""
-    while True:
-        port = secrets.randbelow(12_000) + 20_000
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
-            return port
-
-
 async def run(*flags: str, env: dict[str, str] | None = None) -> asyncio.subprocess.Process:
     return await asyncio.create_subprocess_exec(
         sys.executable,
@@ -103,7 +93,7 @@ async def start_router(
     *flags: str, env: dict[str, str] | None = None
 ) -> AsyncIterator[RouterProcess]:
     """Start a router and yield it once it is ready."""
-    port, metrics = free_port(), free_port()
+    port, metrics = allocate_port(), allocate_port()
     ports = ("--port", str(port), "--metrics-port", str(metrics))
     program = RouterProcess(await run(*ports, *flags, env=env), port, metrics)
     try:

@@ -23,7 +23,7 @@ from ingressctl.dataplane.http.client.dns_cache import Resolver
 from ingressctl.dataplane.http.client.pool import ConnectionPool, Origin
 from ingressctl.dataplane.http.deadlines import DeadlineTracker
 from ingressctl.dataplane.http.interfaces import Target
-from tests.unit.dataplane.http.programs import free_port
+from tests.ports import allocate_port
 from tests.unit.dataplane.http.sockets import encode_response, read_request, target
 from tests.unit.dataplane.http.test_client import call, client, failure
 
@@ -90,7 +90,7 @@ async def answering(certificate: Path | None = None) -> AsyncIterator[Target]:
 
 
 async def test_a_certificate_that_is_trusted(certified: Path) -> None:
-    async with answering(certified) as to, client(mesh_port=free_port()) as caller:
+    async with answering(certified) as to, client(mesh_port=allocate_port()) as caller:
         for _ in range(3):
             assert (await call(caller, to)).body == b"encrypted"
         assert caller.open == 1
@@ -100,7 +100,7 @@ async def test_a_certificate_that_is_not_trusted(
     certified: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("SSL_CERT_FILE")
-    async with answering(certified) as to, client(mesh_port=free_port()) as caller:
+    async with answering(certified) as to, client(mesh_port=allocate_port()) as caller:
         kind, sent, text = await failure(caller, to)
         assert (kind, sent) == ("unreachable", False)
         assert "self-signed certificate" in text.replace("self signed", "self-signed")
@@ -142,7 +142,7 @@ async def test_any_other_answer_is_no_sidecar_and_is_asked_again(certified: Path
 
 
 async def test_a_refused_connection_is_none_for_a_moment() -> None:
-    found = client_sidecar.SidecarDetector(free_port())
+    found = client_sidecar.SidecarDetector(allocate_port())
     assert not await found.is_present()
     assert found._absent_until > asyncio.get_running_loop().time()
     found.close()

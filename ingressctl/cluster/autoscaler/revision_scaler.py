@@ -30,7 +30,7 @@ TOLERATED_FAILURES = 2
 
 
 class Callbacks(NamedTuple):
-    """How a revision's scaler reaches the rest of the autoscaler."""
+    """Callbacks from a revision's scaler to the autoscaler runtime."""
 
     has_all_activators: Callable[[], bool]
     on_decision: Callable[[bool], None]

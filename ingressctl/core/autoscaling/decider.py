@@ -11,7 +11,7 @@ from ingressctl.core.autoscaling.runtime import ScalingState
 from ingressctl.core.autoscaling.spec import ScalingSpec
 
 SERVE_DELAY_SECONDS = 10
-"""How long capacity must suffice before the activator leaves the path. It returns at once."""
+"""Seconds of sufficient capacity before switching to Serve mode. Proxy mode has no delay."""
 
 
 class Decider:

@@ -22,7 +22,7 @@ COLLECTION_FAILED = "CollectionFailed"
 """The reasons of a Metric that is not ready."""
 
 ScrapeMode = Literal["auto", "pods", "service", "passthrough"]
-"""How to reach the queue-proxies. "auto" uses the Service if a mesh blocks the pods, and
+"""The scrape path to queue-proxies. "auto" uses the Service if a mesh blocks the pods, and
 "passthrough" asks the mesh for a specific pod."""
 
 
@@ -42,7 +42,7 @@ class ScrapeTarget(Value, frozen=True):
 
 
 class ScalingRequest(Value, frozen=True):
-    """What the autoscaler needs to know about one revision."""
+    """The autoscaler's input for one revision."""
 
     spec: ScalingSpec
     replicas: int

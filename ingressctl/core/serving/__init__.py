@@ -1,1 +1,1 @@
-"""What Knative Serving's reconcilers, autoscaler and activator share."""
+"""Types shared by Knative Serving's reconcilers, autoscaler and activator."""

@@ -31,7 +31,7 @@ _NO_HEADERS: Mapping[str, str] = MappingProxyType({})
 
 
 class Target(NamedTuple):
-    """Where and how Envoy forwards a request. A header with an empty value is removed."""
+    """A request's endpoint, protocol and header changes. An empty value removes a header."""
 
     endpoint: str
     is_h2c: bool = False

@@ -10,7 +10,7 @@ _MAX_PACKED_CONCURRENCY = 3
 
 
 class Policy(StrEnum):
-    """How to choose among the endpoints that have a free slot. All but the first are Knative's."""
+    """Load balancing among endpoints with a free slot. All but the first policy are Knative's."""
 
     LEAST_BUSY = "least-busy"
     TWO_CHOICES = "random-choice-2"

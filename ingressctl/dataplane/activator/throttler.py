@@ -12,7 +12,7 @@ MAX_REQUESTS = 10_000
 
 
 class UnavailableError(Exception):
-    """A request cannot be served. The message is the cause, for the client."""
+    """A request cannot be served. The message is sent in the 503 response."""
 
 
 class Throttler:

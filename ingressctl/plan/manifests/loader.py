@@ -419,7 +419,7 @@ def _find_unquoted(obj: Raw, error_path: str) -> Iterator[_Violation]:
 
 
 _ANY_KEY = "[...]"
-"""What msgspec writes in a path in place of a map's key."""
+"""The placeholder for a map key in msgspec's error paths."""
 _EXPECTED_TEXT = re.compile(r"Expected `str( \| null)?`")
 _EXPECTED = re.compile(r"Expected `([^`]+)`, got `([^`]+)`")
 _TYPE_REMEDIES: Mapping[str, str] = {

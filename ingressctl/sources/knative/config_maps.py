@@ -40,7 +40,7 @@ _EXPECTED_VALUES = {
     "strconv.ParseFloat": 'a number such as "1.5"',
     ": time: ": "a duration with a unit, such as 60s",
 }
-"""What a value should be, by the Go parser that Knative's message names."""
+"""The expected format of a value, keyed by the Go parser named in Knative's error message."""
 
 
 def find(name: str, world: World, settings: Settings) -> Raw | None:

@@ -1,4 +1,4 @@
-"""What an in-cluster activator knows about a revision, and the interface that supplies it."""
+"""The revision state of an in-cluster activator, and the interface of its cache."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ _MAX_RETRIES = 5
 
 @dataclass(frozen=True, slots=True)
 class QueueSettings:
-    """How each revision's requests are queued and distributed."""
+    """The queue size and load balancing policy of each revision."""
 
     max_requests: int = MAX_REQUESTS
     prefers_least_busy: bool = True

@@ -1,4 +1,4 @@
-"""What a snapshot shows about the revisions of a Knative Service."""
+"""Read the revisions of a Knative Service from a snapshot."""
 
 from __future__ import annotations
 

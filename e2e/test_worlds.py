@@ -45,6 +45,7 @@ SECONDS = 60
 ROUNDS = 3
 """Shares of a rule are drawn anew for each request."""
 PAUSE = 0.2
+CONNECTIONS = 64
 PORTS = (80, 9000, *REVISION_PORTS)
 
 
@@ -166,7 +167,7 @@ async def cluster(bed: Bed) -> AsyncIterator[Cluster]:
 @pytest.fixture
 async def client() -> AsyncIterator[aiohttp.ClientSession]:
     async with aiohttp.ClientSession(
-        connector=aiohttp.TCPConnector(limit=64),
+        connector=aiohttp.TCPConnector(limit=CONNECTIONS),
         skip_auto_headers=("User-Agent", "Accept-Encoding", "Accept"),
     ) as session:
         yield session
@@ -238,16 +239,23 @@ async def _settled(
 async def _once(
     bed: Bed, client: aiohttp.ClientSession, cluster: Cluster, questions: list[Question]
 ) -> tuple[list[tuple[Question, ObservedResponse]], Counter[Listener]]:
+    """Send each request once. Return the mismatches, and how many requests reached a model."""
     at = {port: f"{bed.gateway.reached}:{number}" for port, number in bed.gateway.ports.items()}
-    asks = (verification.send(client, at[one.way.listener], one.request) for one in questions)
-    answers = await asyncio.gather(*asks)
+    pending = iter(questions)
     wrong: list[tuple[Question, ObservedResponse]] = []
     reached: Counter[Listener] = Counter()
-    for question, came in zip(questions, answers, strict=True):
-        if any(end.fits(came, cluster.services) for end in question.ends):
-            reached[question.way] += bool(came.seen)
-        else:
-            wrong.append((question, came))
+
+    async def send_pending() -> None:
+        for question in pending:
+            came = await verification.send(client, at[question.way.listener], question.request)
+            if any(end.fits(came, cluster.services) for end in question.ends):
+                reached[question.way] += bool(came.seen)
+            else:
+                wrong.append((question, came))
+
+    # The stubs share this event loop. Starting one task per request would block it for seconds
+    # while the first requests are already waiting for a stub.
+    await asyncio.gather(*(send_pending() for _ in range(CONNECTIONS)))
     return wrong, reached
 
 

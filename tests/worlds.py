@@ -295,7 +295,8 @@ def _add_inference_service(
 ) -> None:
     spec: dict[str, Any] = {"predictor": {"model": {"modelFormat": {"name": "sklearn"}}}}
     if rng.random() < 0.3:
-        spec["predictor"]["timeout"] = rng.choice((5, 600))
+        # Real gateways enforce these, so both must outlast a stall of a busy test machine.
+        spec["predictor"]["timeout"] = rng.choice((45, 600))
     components = ["predictor"]
     for extra in ("transformer", "explainer"):
         if rng.random() < 0.4:

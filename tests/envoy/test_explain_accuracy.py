@@ -1,6 +1,6 @@
 """Where a real Envoy sends a request is where explain says, from the table read back.
 
-`pytest tests/envoy/test_truth.py --truth-worlds 2000` tries more worlds.
+`pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000` tries more worlds.
 """
 
 from __future__ import annotations

@@ -2972,7 +2972,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.shrinking": (
-        "plan.apply.planner",
+        "plan.apply.scale_downs",
         {
             "shrinks": "is_scale_down",
             "shrinks(wanted)": "desired",

@@ -88,6 +88,8 @@ class Event(Value, frozen=True):
     reason: str
     message: str
     topic: str = ""
+    announces_write: bool = False
+    """The Event reports a write of the same reconcile, so it is dropped if one is rejected."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -69,6 +69,12 @@ def get_message(server):
     return conditions.get_condition(status, "ConfigurationsReady").get("message", "")
 
 
+def list_reasons(server):
+    """Return the reasons of the Events about Configurations."""
+    events = server.objects.select(("events.k8s.io", "events"), "")
+    return [one["reason"] for one in events if one["regarding"]["kind"] == "Configuration"]
+
+
 def reject(verb, plural, code, times=1_000):
     remaining = iter(range(times))
 
@@ -148,6 +154,17 @@ async def test_a_rejected_child_is_reported_until_it_is_accepted(cluster):
         await eventually("the cause is reported", lambda: "denied by policy" in get_message(server))
         server.faults.clear()
         await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
+
+
+async def test_a_revision_is_announced_only_once_it_is_created(cluster):
+    server = cluster.server
+    server.faults.append(reject("create", "revisions", 403))
+    server.put(kservice())
+    async with cluster.run():
+        await eventually("the Warning", lambda: "WriteRefused" in list_reasons(server))
+        assert "Created" not in list_reasons(server)
+        server.faults.clear()
+        await eventually("the announcement", lambda: "Created" in list_reasons(server))
 
 
 async def test_only_one_namespace_gets_a_domain_and_deletion_releases_it(cluster):

@@ -22,7 +22,6 @@ from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.plan.apply.planner import WritePlan
-from ingressctl.sources import registry
 
 LOG = logging.getLogger("ingressctl.controller")
 
@@ -146,10 +145,8 @@ class ReconcileReporter:
         self.count_result(ref, "requeue_after" if plan.again is not None else "success")
         if write_result.writes:
             self._metrics.writes.labels(_get_controller_name(ref)).inc(write_result.writes)
-        # Serving's Normal Events announce writes, so they are wrong if one was rejected.
-        only_warnings = write_result.refused and ref[:2] in registry.SERVING_KINDS
         for event in plan.events:
-            if event.type == "Warning" or not only_warnings:
+            if not (event.announces_write and write_result.refused):
                 self._recorder.record(obj, event)
         before, now = self._reported.get(ref, frozenset()), frozenset(found)
         for finding in found:

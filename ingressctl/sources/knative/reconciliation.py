@@ -90,6 +90,10 @@ class Reconciliation:
         """Set a condition from the child's Ready condition, if the child has one."""
         self.conditions.copy(kind, conditions.get_condition(child.get("status") or {}, READY))
 
+    def announce(self, reason: str, message: str, *, topic: str = "") -> None:
+        """Record a Normal Event, unless the API server rejects a write of this reconcile."""
+        self.events.append(Event("Normal", reason, message, topic, announces_write=True))
+
     def requeue_after(self, seconds: float) -> None:
         """Reconcile again within this time."""
         self._delay = seconds if self._delay is None else min(seconds, self._delay)

@@ -50,7 +50,7 @@ def _sync_revision(state: Reconciliation, name: str) -> Raw | None:
     revision = state.get(REVISION, name)
     if revision is None:
         revision = revisions.create(state, name)
-        state.events.append(Event("Normal", "Created", f'Created Revision "{name}"'))
+        state.announce("Created", f'Created Revision "{name}"')
         return revision
     is_owned = state.owner.controls(revision)
     if is_owned and revisions.is_reusable(state, state.obj, revision):
@@ -101,10 +101,9 @@ def _report_latest_ready(state: Reconciliation, current: Raw, owned: Sequence[Ra
     if latest is current:
         state.conditions.set(READY, "True")
     if not previous:
-        state.events.append(Event("Normal", "ConfigurationReady", "Configuration becomes ready"))
+        state.announce("ConfigurationReady", "Configuration becomes ready")
     if name != previous:
-        message = f'LatestReadyRevisionName updated to "{name}"'
-        state.events.append(Event("Normal", "LatestReadyUpdate", message))
+        state.announce("LatestReadyUpdate", f'LatestReadyRevisionName updated to "{name}"')
 
 
 def _list_fallbacks(state: Reconciliation, owned: Sequence[Raw]) -> list[Raw]:

@@ -7,7 +7,7 @@ from datetime import datetime
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, is_terminating
 from ingressctl.core import conditions
-from ingressctl.core.outcome import Event, Fault, Outcome
+from ingressctl.core.outcome import Fault, Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.values import replace
@@ -36,7 +36,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         state.conditions.set(readiness.RESOURCES, "False", "NotOwned", str(error))
     was_ready = conditions.get_status(obj.get("status") or {}, "Ready") == "True"
     if state.conditions.is_true("Ready") and not was_ready:
-        state.events.append(Event("Normal", "RevisionReady", "The revision is ready", "Ready"))
+        state.announce("RevisionReady", "The revision is ready", topic="Ready")
     return replace(state.finish(), digests=request)
 
 

@@ -10,7 +10,7 @@ from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of, version_of
 from ingressctl.core.kinds import Resource
 from ingressctl.core.knative_hosts import CLUSTER_LOCAL
-from ingressctl.core.outcome import Event, Patch
+from ingressctl.core.outcome import Patch
 from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.configuration import templates
@@ -87,6 +87,6 @@ def _sync(
     stored = state.get(resource, state.name)
     state.add_child(resource, state.name, labels, annotations, is_pinned=True, spec=spec)
     if stored is None:
-        state.events.append(Event("Normal", "Created", f'Created {resource.kind} "{state.name}"'))
+        state.announce("Created", f'Created {resource.kind} "{state.name}"')
         return None
     return stored if spec == stored.get("spec") and is_observed(stored) else None

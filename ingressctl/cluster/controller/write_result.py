@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from typing import Any
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import conditions, findings, route_status
 from ingressctl.core.outcome import Finding
@@ -66,5 +67,5 @@ def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
         )
     new_status = dict(conditions.restore_transition_times(new_status, stored))
     return conditions.stamp_transition_times(
-        new_status, stored, time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        new_status, stored, format_timestamp(datetime.now(UTC))
     )

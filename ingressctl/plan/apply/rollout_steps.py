@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Literal, NamedTuple
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Gate, Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
@@ -60,7 +61,7 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     since = progress.serving_since or now
     pause = plan.steps[progress.step - 1].pause
     end = since + (max(pause, plan.interval) if plan.gates else pause)
-    pausing = f"pausing until {end:%Y-%m-%dT%H:%M:%SZ}"
+    pausing = f"pausing until {format_timestamp(end)}"
     if progress.serving_since is None or not plan.gates:
         progress = replace(progress, serving_since=since, waiting_since=None, message=pausing)
     if not plan.gates:

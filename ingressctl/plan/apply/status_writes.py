@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
@@ -73,9 +74,9 @@ def build_status(
     restart_wait = restart_wait and bool(waiting)
     if status == stored and not restart_wait:
         return None
-    status = conditions.stamp_transition_times(status, stored, _format_rfc3339(now))
+    status = conditions.stamp_transition_times(status, stored, format_timestamp(now))
     return (
-        conditions.set_transition_time(status, conditions.TRAFFIC_SETTLED, _format_rfc3339(now))
+        conditions.set_transition_time(status, conditions.TRAFFIC_SETTLED, format_timestamp(now))
         if restart_wait
         else status
     )
@@ -119,7 +120,3 @@ def _set_settled_condition(
     return conditions.set_informational(
         status, conditions.TRAFFIC_SETTLED, "True", reason="Settled"
     )
-
-
-def _format_rfc3339(when: datetime) -> str:
-    return when.strftime("%Y-%m-%dT%H:%M:%SZ")

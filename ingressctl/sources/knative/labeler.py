@@ -8,8 +8,8 @@ Revision's routingState label follows the annotation: `active` with any Route, e
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from datetime import datetime
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.refs import (
     Raw,
@@ -67,11 +67,6 @@ def get_configuration_generation(revision: Raw) -> int:
     """Return the generation of the Configuration that a Revision was created from, or 0."""
     text = labels_of(revision).get(keys.CONFIGURATION_GENERATION, "")
     return int(text) if text.isdecimal() else 0
-
-
-def format_time(when: datetime) -> str:
-    """Return the value of the routingStateModified annotation."""
-    return f"{when:%Y-%m-%dT%H:%M:%SZ}"
 
 
 def list_traffic(obj: Raw) -> list[Raw]:
@@ -172,7 +167,7 @@ def _set_routes(state: Reconciliation, target: Raw, routes: set[str]) -> None:
     routing_state = ACTIVE if routes else RESERVE
     if target["kind"] == REVISION.kind and get_routing_state(target) != routing_state:
         metadata["labels"] = {keys.ROUTING_STATE: routing_state}
-        annotations[keys.ROUTING_STATE_MODIFIED] = format_time(state.now)
+        annotations[keys.ROUTING_STATE_MODIFIED] = format_timestamp(state.now)
     if annotations:
         patch = Patch(ref_of(target), {"metadata": metadata}, version=version_of(target))
         state.patches.append(patch)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import keys, names
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
 from ingressctl.core.serving.resources import REVISION
@@ -71,6 +72,6 @@ def _build_annotations(state: Reconciliation) -> dict[str, str]:
     annotations = {
         keys.CREATOR: annotations_of(state.obj).get(keys.LAST_MODIFIER),
         keys.ROUTES: annotations_of(state.obj).get(keys.ROUTES),
-        keys.ROUTING_STATE_MODIFIED: labeler.format_time(state.now),
+        keys.ROUTING_STATE_MODIFIED: format_timestamp(state.now),
     }
     return {key: value for key, value in annotations.items() if value}

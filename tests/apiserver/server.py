@@ -143,6 +143,10 @@ class ApiServer:
         """Return an object, or None if it does not exist."""
         return self.objects.find(self._resolve(kind, name, namespace)[1])
 
+    def list_events(self, namespace: str = "") -> list[dict[str, Any]]:
+        """Return the Events of a namespace, or of all namespaces."""
+        return self.objects.select(("events.k8s.io", "events"), namespace)
+
     def delete(self, kind: str, name: str, namespace: str = "team-a") -> None:
         """Delete an object and its dependents."""
         self.objects.delete(self._resolve(kind, name, namespace)[1], {})

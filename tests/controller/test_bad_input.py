@@ -46,7 +46,7 @@ def messages(caplog: pytest.LogCaptureFixture) -> list[str]:
 
 
 def reasons(server: ApiServer) -> list[str]:
-    return [event["reason"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+    return [event["reason"] for event in server.list_events()]
 
 
 async def test_odd_services_do_not_stop_the_others(
@@ -123,7 +123,7 @@ async def test_a_provider_that_is_not_followed_is_told_and_routes_stay(
         assert hosts(server, "iris") == ["iris-team-a.example.com"]
         server.put(builders.config(ingressDomain="example.org"))
         await eventually("mended", lambda: hosts(server, "iris") == ["iris-team-a.example.org"])
-    told = [event["note"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+    told = [event["note"] for event in server.list_events()]
     assert any(
         "ingress is configured but not enabled (enabled: gateway_api)" in note for note in told
     )
@@ -144,7 +144,7 @@ async def test_a_template_that_fails_for_one_service_only(
         await eventually("workload", lambda: server.get("Deployment", "bad-predictor"))
         await wait_until_stable(lambda: server.work)
         assert hosts(server, "bad") == []
-        texts = json.dumps(server.objects.select(("events.k8s.io", "events"), "team-a"))
+        texts = json.dumps(server.list_events("team-a"))
         assert "slice" in texts or "ReconcileFailed" in texts
 
 

@@ -55,7 +55,7 @@ async def test_no_route_shows_a_service_that_is_somebody_elses(
         assert there is not None
         assert there["spec"] == before["spec"]
         assert "url" not in stored["status"]
-        events = server.objects.select(("events.k8s.io", "events"), "")
+        events = server.list_events()
         assert "ObjectNotOwned" in {event["reason"] for event in events}
         assert not [event["reason"] for event in events if event["type"] == "Normal"]
         server.delete("Service", foreign)

@@ -170,7 +170,7 @@ async def test_without_knative_nothing_is_made_that_nobody_would_see(
             )
             await wait_until_stable(lambda: len(server.written))
         assert {asked.plural for asked in server.written} == {"inferenceservices"}
-        told = [event["reason"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+        told = [event["reason"] for event in server.list_events()]
         assert told == ["ServerlessModeRejected", "ReconcileFailed"]
         before = len(server.written)
         async with running_replica(kubeconfig):

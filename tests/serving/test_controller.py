@@ -71,7 +71,7 @@ def get_message(server):
 
 def list_reasons(server):
     """Return the reasons of the Events about Configurations."""
-    events = server.objects.select(("events.k8s.io", "events"), "")
+    events = server.list_events()
     return [one["reason"] for one in events if one["regarding"]["kind"] == "Configuration"]
 
 

@@ -20,7 +20,7 @@ async def notes(server: ApiServer, client: RestClient, *told: tuple[Raw, Event])
     """Of the events that arrive."""
 
     def stored() -> list[str]:
-        return [event["note"] for event in server.objects.select(("events.k8s.io", "events"), "")]
+        return [event["note"] for event in server.list_events()]
 
     recorder = EventRecorder(client, controller="c", instance="i", may_write=lambda: True)
     for obj, event in (*told, (IRIS, Event("Normal", "End", "end"))):

@@ -46,6 +46,7 @@ def _define_kubernetes_program(name: str) -> Program:
 APISERVER = _define_kubernetes_program("kube-apiserver")
 KUBECTL = _define_kubernetes_program("kubectl")
 CONTROLLER_MANAGER = _define_kubernetes_program("kube-controller-manager")
+NODE = tuple(map(_define_kubernetes_program, ("kubelet", "kube-proxy", "kube-scheduler")))
 ETCD = Program("etcd", "etcd", "go.etcd.io/etcd/server/v3")
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 HELM = Program("helm", "helm", "helm.sh/helm/v3/cmd/helm")
@@ -85,7 +86,7 @@ API_TEST_IMAGES = tuple(
 CONTOUR = Program("contour", "knative", "github.com/projectcontour/contour/cmd/contour")
 
 ALL = (
-    *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, ISTIOD, HELM),
+    *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, HELM, *NODE, ISTIOD),
     *(*KNATIVE, INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
     *(API_CONFORMANCE, *API_TEST_IMAGES),
 )

@@ -12,7 +12,7 @@ from e2e.knative import client, network_layers
 from e2e.terminal import SCALE_TO_ZERO, Terminal
 
 PARTS = (beds.CONTROLLERS,)
-LAYERS = (network_layers.ENVOY, pytest.param(network_layers.ISTIO, marks=pytest.mark.knative))
+LAYERS = (network_layers.ENVOY, pytest.param(network_layers.ISTIO, marks=pytest.mark.full))
 FLAGS = (
     "--set knativeServing.config.autoscaler.scale-to-zero-grace-period=2s"
     " --set 'knativeServing.config.deployment.registries-skipping-tag-resolving=*'"

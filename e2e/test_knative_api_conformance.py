@@ -16,7 +16,7 @@ NO_MEMORY_LIMITS = pytest.mark.xfail(reason="the test cluster enforces no limits
 
 def mark_further(name):
     expected = [NO_MEMORY_LIMITS] if name == "CustomResourcesLimits" else []
-    return pytest.param(name, marks=[pytest.mark.knative, *expected])
+    return pytest.param(name, marks=[pytest.mark.full, *expected])
 
 
 @pytest.fixture(scope="module")

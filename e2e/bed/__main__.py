@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from e2e.bed import go_build, go_modules, prerequisites, programs, shell, timing
+from e2e.bed import conda, go_build, go_modules, prerequisites, programs, shell, timing
 
 
 def build() -> int:
@@ -30,10 +30,12 @@ def build() -> int:
 
 
 def _fetch() -> int:
-    """Download vendor manifests before the network is isolated, and return the exit code."""
+    """Download manifests and packages before the network is isolated. Return the exit code."""
     try:
         for module in go_modules.ALL:
             go_modules.download(module)
+        for package in conda.ALL:
+            conda.ensure_program(package)
     except prerequisites.UnavailableError as error:
         return _report_missing(error)
     return 0

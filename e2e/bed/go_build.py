@@ -61,7 +61,7 @@ def ensure_built(program: Program) -> Path:
     if path.exists():
         return path
     find_go()  # fail before waiting for the lock if Go is missing
-    with _lock():
+    with lock("go"):
         if not path.exists():
             with timing.measure(f"build {program.name}"):
                 _build(program, path)
@@ -82,9 +82,10 @@ def _compute_cache_key(program: Program) -> str:
 
 
 @contextlib.contextmanager
-def _lock() -> Iterator[None]:
+def lock(name: str) -> Iterator[None]:
+    """Hold a named lock on the cache, which all test runs on this machine share."""
     get_cache_dir().mkdir(parents=True, exist_ok=True)
-    with (get_cache_dir() / "lock").open("w") as lock_file:
+    with (get_cache_dir() / f"{name}.lock").open("w") as lock_file:
         fcntl.flock(lock_file, fcntl.LOCK_EX)
         yield
 

@@ -124,5 +124,5 @@ CONTOUR = NetworkLayer(
 )
 
 ALL = (ENVOY, ISTIO, GATEWAY_API, CONTOUR)
-ENVOY_BY_DEFAULT = (ENVOY, *(pytest.param(item, marks=pytest.mark.knative) for item in ALL[1:]))
+ENVOY_BY_DEFAULT = (ENVOY, *(pytest.param(item, marks=pytest.mark.full) for item in ALL[1:]))
 """All layers as test parameters, of which `make e2e` runs only the Envoy gateway."""

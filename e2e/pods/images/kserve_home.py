@@ -6,7 +6,6 @@ the e2e cache directory, under a digest of its requirements.
 
 from __future__ import annotations
 
-import fcntl
 import hashlib
 import shutil
 import subprocess
@@ -27,9 +26,7 @@ def ensure_python() -> Path:
     digest = hashlib.sha256(str((sys.version_info[:2], REQUIREMENTS)).encode()).hexdigest()
     home = go_build.get_cache_dir() / f"kserve-{digest[:16]}"
     stamp = home / ".installed"
-    go_build.get_cache_dir().mkdir(parents=True, exist_ok=True)
-    with (go_build.get_cache_dir() / "kserve.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with go_build.lock("kserve"):
         if not stamp.exists():
             with timing.measure("install kserve"):
                 shutil.rmtree(home, ignore_errors=True)

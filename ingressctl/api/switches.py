@@ -185,6 +185,7 @@ class Switch(StrEnum):
     HPA_FRACTIONAL_TARGET = "A-2"
     ACTIVATOR_LEAST_BUSY = "A-1"
     HIDE_PRIVATE_TAGS = "S-28"
+    KEEP_UNAUTHORIZED_TAG = "S-40"
 
     @property
     def label(self) -> str:

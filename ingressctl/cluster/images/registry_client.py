@@ -41,6 +41,10 @@ class RegistryError(Exception):
     """A tag could not be resolved. The message is user-facing."""
 
 
+class NoCredentialsError(RegistryError):
+    """The registry requires credentials, and no pull secret applies to the image."""
+
+
 class _DeniedError(RegistryError):
     """The credentials are missing or were rejected."""
 
@@ -75,7 +79,9 @@ async def resolve(
         raise RegistryError(f"{image.registry} sent an invalid response") from None
     if credentials:
         raise RegistryError(f"{image.registry} rejected the credentials in imagePullSecrets")
-    raise RegistryError(f"{image.registry} denied access, and no imagePullSecret applies to it")
+    raise NoCredentialsError(
+        f"{image.registry} denied access, and no imagePullSecret applies to it"
+    )
 
 
 async def _resolve_with_any_scheme(

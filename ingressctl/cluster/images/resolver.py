@@ -19,7 +19,7 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.images import pull_secrets, registry_client
 from ingressctl.cluster.images.pull_secrets import Credential
-from ingressctl.cluster.images.registry_client import RegistryError
+from ingressctl.cluster.images.registry_client import NoCredentialsError, RegistryError
 from ingressctl.core.serving.digests import DigestRequest, DigestResult
 
 MIN_RETRY_SECONDS, MAX_RETRY_SECONDS = 1.0, 300.0
@@ -99,14 +99,18 @@ class DigestResolver:
             )
         except (ApiStatusError, TransportError) as error:
             return DigestResult({}, f"Unable to read the imagePullSecrets: {error}")
-        pinned = {}
+        pinned, unauthorized = {}, []
         async with registry_client.open_session() as session:
             for image in request.images:
                 try:
                     pinned[image] = await _pin(session, image, credentials, request.timeout)
                 except RegistryError as error:
-                    return DigestResult({}, _describe_failure(image, error))
-        return DigestResult(pinned)
+                    if not (
+                        isinstance(error, NoCredentialsError) and request.keeps_unauthorized_tags
+                    ):
+                        return DigestResult({}, _describe_failure(image, error))
+                    unauthorized.append(image)
+        return DigestResult(pinned, unauthorized=tuple(unauthorized))
 
 
 async def _pin(

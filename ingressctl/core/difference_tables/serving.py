@@ -33,4 +33,11 @@ DIFFERENCES = (
         "The header selects such a tag only on cluster-local hosts.",
         "Anyone can send that header to a public gateway.",
     ),
+    Difference(
+        (Switch.KEEP_UNAUTHORIZED_TAG,),
+        "A Revision fails with ContainerMissing if its registry denies the controller access.",
+        "If no pull Secret applies to the image, the Revision uses the tag and gets a Warning "
+        "Event.",
+        "Nodes often pull with cloud credentials that the controller does not have.",
+    ),
 )

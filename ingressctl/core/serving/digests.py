@@ -13,19 +13,28 @@ from ingressctl.core.values import Value
 
 
 class DigestRequest(Value, frozen=True):
-    """Images to resolve with the pull secrets of a pod. `timeout` is in seconds, per image."""
+    """Images to resolve with the pull secrets of a pod. `timeout` is in seconds, per image.
+
+    With `keeps_unauthorized_tags`, it is no error if a registry requires credentials and no pull
+    secret applies.
+    """
 
     images: tuple[str, ...]
     service_account: str
     pull_secrets: tuple[str, ...]
     timeout: float
+    keeps_unauthorized_tags: bool = False
 
 
 class DigestResult(Value, frozen=True):
-    """The pinned reference of every image, or the reason why one could not be resolved."""
+    """The pinned references, or the reason why an image could not be resolved.
+
+    `unauthorized` lists the images that keep their tag because the registry requires credentials.
+    """
 
     pinned: Mapping[str, str]
     error: str = ""
+    unauthorized: tuple[str, ...] = ()
 
 
 class DigestLog(Protocol):

@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from ingressctl.api.formats import image_references
 from ingressctl.api.knative.deployment_config import DeploymentConfig
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core.outcome import Event
 from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import deployment, readiness
@@ -33,7 +35,7 @@ def pin(
     if workload is not None:
         _record(state, revision, deployment.list_images(workload))
         return None
-    request, resolver = _build_request(revision, config), state.reads.world.digests
+    request, resolver = _build_request(state, revision, config), state.reads.world.digests
     if resolver is None or not request.images:
         _record(state, revision, revision.images)
         return None
@@ -45,10 +47,22 @@ def pin(
     else:
         images = revision.images.items()
         _record(state, revision, {name: result.pinned.get(image, image) for name, image in images})
+        state.events.extend(map(_warn_of_tag, result.unauthorized))
     return request
 
 
-def _build_request(revision: Revision, config: DeploymentConfig) -> DigestRequest:
+def _warn_of_tag(image: str) -> Event:
+    message = (
+        f'Image "{image}" is not pinned to a digest: {image_references.get_registry(image)} '
+        "requires credentials, and no imagePullSecret applies. The node pulls the tag, so later "
+        "pods may run another image. To pin it, add an imagePullSecret or name the image by digest"
+    )
+    return Event("Warning", "ImageNotPinned", message, f"image {image}", announces_write=True)
+
+
+def _build_request(
+    state: Reconciliation, revision: Revision, config: DeploymentConfig
+) -> DigestRequest:
     skipped = set(map(image_references.normalize_registry, config.unresolved_registries))
     images = {
         image
@@ -62,6 +76,7 @@ def _build_request(revision: Revision, config: DeploymentConfig) -> DigestReques
         service_account=revision.spec.get("serviceAccountName") or "default",
         pull_secrets=tuple(secret.get("name") or "" for secret in secrets),
         timeout=config.digest_timeout,
+        keeps_unauthorized_tags=state.reads.differs(Switch.KEEP_UNAUTHORIZED_TAG),
     )
 
 

@@ -9,6 +9,7 @@ from aiohttp import web
 
 from ingressctl.cluster.images import addresses, registry_client, resolver
 from ingressctl.core import conditions
+from ingressctl.core.differences import KSERVE
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
@@ -29,7 +30,7 @@ class Controller:
     """Reconciles one Revision as the controller does, without writing anything."""
 
     def __init__(self, client):
-        self.requeued = asyncio.Event()
+        self.requeued, self.settings = asyncio.Event(), Settings()
         self.resolver = resolver.DigestResolver(client, lambda _: self.requeued.set())
 
     def reconcile(self, image, config=None):
@@ -40,7 +41,7 @@ class Controller:
         obj = build(REVISION, namespace="team-a", spec=spec)
         world = World.of([build(CONFIG_MAP, "config-deployment", "knative-serving", data=config)])
         world.digests = self.resolver
-        outcome = reconcile(obj, reads=Reads(world, Settings(), providers={}), now=NOW)
+        outcome = reconcile(obj, reads=Reads(world, self.settings, providers={}), now=NOW)
         self.resolver.watch(obj, outcome.digests)
         return outcome
 
@@ -101,9 +102,23 @@ async def test_the_service_accounts_secrets_are_tried_too(server, controller, re
     assert await controller.resolve(registry.image) == registry.pinned
 
 
+@pytest.mark.parametrize("scheme", ["", "Basic", "Bearer"])
+async def test_a_private_image_without_a_pull_secret_keeps_its_tag(controller, registry, scheme):
+    registry.scheme, registry.override = scheme, respond(status=403)
+    controller.reconcile(registry.image)
+    await asyncio.wait_for(controller.requeued.wait(), 30)
+    outcome = controller.reconcile(registry.image)
+    pod = outcome.children[0].body["spec"]["template"]["spec"]
+    assert pod["containers"][0]["image"] == registry.image
+    assert outcome.status["containerStatuses"] == [{"name": "model"}]
+    [event] = outcome.events
+    assert (event.type, event.reason) == ("Warning", "ImageNotPinned")
+    assert registry.image in event.message
+
+
 async def test_a_failure_is_retried(server, controller, registry, monkeypatch):
     monkeypatch.setattr(resolver, "MIN_RETRY_SECONDS", 0.05)
-    registry.scheme = "Basic"
+    registry.scheme, controller.settings = "Basic", Settings(compat=KSERVE)
     server.put(build_pull_secret("pull", {"example.com": LOGIN}))
     assert "no imagePullSecret applies" in await controller.resolve(registry.image)
     assert not any(registry.authorizations)

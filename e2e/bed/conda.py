@@ -22,8 +22,9 @@ class Package:
 
 
 COREDNS = Package("coredns", "1.8.4")
+TRAEFIK = Package("traefik", "3.7.1")
 
-ALL = (COREDNS,)
+ALL = (COREDNS, TRAEFIK)
 
 
 def ensure_program(package: Package) -> Path:

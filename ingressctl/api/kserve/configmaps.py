@@ -15,7 +15,7 @@ from typing import Any, ClassVar, Literal, TypeVar
 
 from pydantic import BaseModel, ConfigDict, Field, StrictBool, StrictStr, ValidationError
 
-from ingressctl.api import dns
+from ingressctl.api import dns, gateway_features
 from ingressctl.api.formats import gotemplate, pydantic_errors, quantities
 from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.api.kserve.tenants import TenantPolicy
@@ -80,6 +80,7 @@ class IngressConfig(ConfigModel):
     `ingressGateways`: public Istio gateways; replaces `ingressGateway`.
     `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
+    `gatewayImplementation`: the Gateway API implementation behind `kserveIngressGateway`.
     `ingressTLSSecretName`: the TLS Secret in each service's namespace.
     `ingressAnnotations`: applied to generated Ingresses.
     `provider`: the provider for each deployment mode, such as {"Standard": "envoy"}.
@@ -111,6 +112,7 @@ class IngressConfig(ConfigModel):
     ingressGateways: Strings = ()
     pathTemplateHosts: Strings = ()
     httpRoutePathMatchType: Literal["RegularExpression", "PathPrefix"] = "RegularExpression"
+    gatewayImplementation: gateway_features.ImplementationName = ""
     ingressTLSSecretName: StrictStr = ""
     ingressAnnotations: dict[StrictStr, StrictStr] = Field(default_factory=dict)
     provider: dict[StrictStr, StrictStr] = Field(default_factory=dict)
@@ -123,6 +125,25 @@ class IngressConfig(ConfigModel):
     def gateways(self) -> tuple[str, ...]:
         """The public Istio gateways."""
         return self.ingressGateways or ((self.ingressGateway,) if self.ingressGateway else ())
+
+    def allows_regex(self, provider: str) -> bool:
+        """Return whether the settings let a provider's routes match paths by regular expression.
+
+        The named implementations either reject them or rank them in their own way.
+        """
+        is_prefix = self.httpRoutePathMatchType == "PathPrefix" or self.gatewayImplementation
+        return provider != "gateway_api" or not is_prefix
+
+    def allows_default_timeout(self, provider: str) -> bool:
+        """Return whether the settings let a provider's routes have the default timeout."""
+        implementation = gateway_features.BY_NAME[self.gatewayImplementation]
+        lacks_timeout = implementation.lacks(gateway_features.Feature.TIMEOUT)
+        return provider != "gateway_api" or not lacks_timeout
+
+
+class _GatewayConfig(ConfigModel):
+    kserveIngressGateway: StrictStr = ""
+    gatewayImplementation: gateway_features.ImplementationName = ""
 
 
 class _TenantsConfig(ConfigModel):
@@ -345,6 +366,18 @@ def parse_ingress_alongside_kserve(text: str | None, *, gateway_optional: bool) 
 def parse_tenants(text: str | None) -> tuple[TenantPolicy, ...]:
     """Parse the tenant policies in the `ingress` key, whatever else is wrong with it."""
     return () if text is None else _load(_TenantsConfig, text, key="ingress").tenants
+
+
+@lru_cache(maxsize=64)
+def find_gateway_implementation(text: str | None, gateway: str) -> str:
+    """Return the implementation that the `ingress` key names for a Gateway, or "".
+
+    Errors in the key's other fields are ignored. Raises ConfigError.
+    """
+    if text is None or "gatewayimplementation" not in text.lower():
+        return ""
+    config = _load(_GatewayConfig, text, key="ingress")
+    return config.gatewayImplementation if config.kserveIngressGateway == gateway else ""
 
 
 def _check_gateway_certificates(config: IngressConfig) -> None:

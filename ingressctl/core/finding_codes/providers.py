@@ -92,6 +92,21 @@ DEFINITIONS = (
         "redirect needs the standard ports",
         "Gateway {gateway} does not listen on ports 80 and 443; a controller that cannot read "
         "Gateways binds redirected routes to those ports, where they are not served",
-        "add listeners on ports 80 and 443, or turn the HTTPS redirect off",
+        "add listeners on ports 80 and 443 (on GKE, named http and https), or turn the HTTPS "
+        "redirect off",
+    ),
+    FindingDefinition(
+        "IC4604",
+        "error",
+        "route rejected by the GatewayClass",
+        "GatewayClass {name} rejects {feature}: {reason}",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC4605",
+        "warning",
+        "feature not supported by the GatewayClass",
+        "GatewayClass {name} may ignore or reject {feature}: {reason}",
+        "{remedy}",
     ),
 )

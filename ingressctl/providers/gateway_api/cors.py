@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ingressctl.api.gateway_features import Feature
 from ingressctl.api.refs import Raw
 from ingressctl.core import cors, emitting
 from ingressctl.core.model import Cors, HeaderMatch, Route
@@ -12,7 +13,6 @@ from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api import https_redirect, implementations
 
-FEATURE = "HTTPRouteCORS"
 DEFAULT_MAX_AGE = 5
 """The CRD's default, which is also that of browsers."""
 
@@ -26,12 +26,12 @@ def drop_if_unsupported(route: Route, reads: Reads) -> tuple[Route, tuple[Findin
         emitting.loss(
             route,
             "gateway_api",
-            f"the CORS policy: the GatewayClass of Gateway {name} does not list {FEATURE} in "
-            "status.supportedFeatures",
+            f"the CORS policy: the GatewayClass of Gateway {name} does not list "
+            f"{Feature.CORS.standard_name} in status.supportedFeatures",
             "upgrade the Gateway API implementation, or use its own CORS policy resource",
         )
         for name in dict.fromkeys(entry.name for group in public for entry in group.entries)
-        if implementations.lacks_feature(name, FEATURE, reads)
+        if implementations.load_class(name, reads).omits(Feature.CORS)
     )
     return (replace(route, cors=None) if findings else route), findings
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Ref
 from ingressctl.core import derived_rules
 from ingressctl.core.kinds import HTTP_ROUTE
@@ -17,7 +18,7 @@ from ingressctl.core.outcome import Finding
 from ingressctl.core.table import host_matches
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
-from ingressctl.providers.gateway_api import route_attachment
+from ingressctl.providers.gateway_api import implementations, route_attachment
 
 HTTP_PORT = 80
 HTTPS_PORT = 443
@@ -29,6 +30,14 @@ class Ports(NamedTuple):
 
     http: tuple[int, ...]
     https: tuple[int, ...]
+    listeners: tuple[tuple[int, str], ...] = ()
+    """The port and name of each listener that serves the hosts."""
+
+    def bind(self, entry: Entry, ports: tuple[int, ...], served_by: Implementation) -> list[Entry]:
+        """Return the parents for some ports, by listener name if a parentRef cannot have a port."""
+        if served_by.lacks(Feature.PARENT_PORT):
+            return [replace(entry, listener=name) for port, name in self.listeners if port in ports]
+        return [replace(entry, port=port) for port in ports]
 
     @property
     def redirect(self) -> Redirect:
@@ -36,8 +45,8 @@ class Ports(NamedTuple):
         return Redirect("https", port=0 if HTTPS_PORT in self.https else self.https[0])
 
 
-DEFAULT_PORTS = Ports((HTTP_PORT,), (HTTPS_PORT,))
-"""The ports assumed for a Gateway that is not in the snapshot."""
+DEFAULT_PORTS = Ports((HTTP_PORT,), (HTTPS_PORT,), ((HTTP_PORT, "http"), (HTTPS_PORT, "https")))
+"""The listeners assumed for a Gateway that is not in the snapshot, which are the chart's."""
 
 
 def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
@@ -50,7 +59,7 @@ def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
         hosts = [host.name for host in group.hosts]
         entries = group.entries if is_public(group) else ()
         ports = {entry: find_ports(entry, hosts, route.ref.namespace, reads) for entry in entries}
-        groups += _split_by_scheme(group, ports)
+        groups += _split_by_scheme(group, ports, reads)
         for entry, found in ports.items():
             findings += _report_ports(route.owner.ref, entry, hosts, found, reads)
     return route.with_groups(tuple(groups)), tuple(findings)
@@ -75,18 +84,24 @@ def find_ports(entry: Entry, hosts: Iterable[str], namespace: str, reads: Reads)
     by_host = [[item for item in usable if host_matches(item.hostname, host)] for host in hosts]
     https = [{item.port for item in found if item.protocol == "HTTPS"} for found in by_host]
     http = {item.port for found in by_host for item in found if item.protocol == "HTTP"}
-    return Ports(tuple(sorted(http)), tuple(sorted(set().union(*https))) if all(https) else ())
+    names = {(item.port, str(item.spec.get("name"))) for found in by_host for item in found}
+    secure = set().union(*https) if all(https) else ()
+    return Ports(tuple(sorted(http)), tuple(sorted(secure)), tuple(sorted(names)))
 
 
-def _split_by_scheme(group: Group, ports: dict[Entry, Ports]) -> Iterator[Group]:
+def _split_by_scheme(group: Group, ports: dict[Entry, Ports], reads: Reads) -> Iterator[Group]:
     """The redirect comes first, so that it exists before the group leaves the HTTP ports."""
     redirected = {entry: found for entry, found in ports.items() if found.http and found.https}
+    plain: list[Entry] = []
+    secure: list[Entry] = []
+    for entry, found in redirected.items():
+        served_by = implementations.load_configured(entry.name, reads)
+        plain += found.bind(entry, found.http, served_by)
+        secure += found.bind(entry, found.https, served_by)
     if redirected:
-        plain = (replace(one, port=port) for one in redirected for port in redirected[one].http)
         rules = _build_rules(group, next(iter(redirected.values())).redirect)
         suffix = f"{group.suffix}-{SUFFIX}".removeprefix("-")
         yield Group(group.hosts, tuple(plain), rules, suffix)
-    secure = (replace(one, port=port) for one in redirected for port in redirected[one].https)
     yield replace(
         group, entries=(*secure, *(one for one in group.entries if one not in redirected))
     )
@@ -103,7 +118,11 @@ def _report_ports(
     owner: Ref, entry: Entry, hosts: list[str], ports: Ports, reads: Reads
 ) -> Iterator[Finding]:
     """Only a controller that serves KIngresses can read Gateways and so knows other ports."""
-    is_standard = HTTPS_PORT in ports.https and HTTP_PORT in (ports.http or (HTTP_PORT,))
+    served_by = implementations.load_configured(entry.name, reads)
+    needed = (HTTP_PORT, HTTPS_PORT) if ports.http else (HTTPS_PORT,)
+    assumed = DEFAULT_PORTS.bind(entry, needed, served_by)
+    actual = ports.bind(entry, (*ports.http, *ports.https), served_by)
+    is_standard = HTTPS_PORT in ports.https and set(assumed) <= set(actual)
     if not ports.https:
         yield report_missing_listener(owner, entry, hosts)
     elif not (is_standard or reads.settings.ingress_classes):

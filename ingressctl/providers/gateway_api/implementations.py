@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from typing import NamedTuple
 
+from ingressctl.api import gateway_features
+from ingressctl.api.gateway_features import Feature, Implementation
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.world import Reads
@@ -12,20 +17,57 @@ HEADER_FILTERS = frozenset({"RequestHeaderModifier", "ResponseHeaderModifier"})
 STANDARD_FILTERS = HEADER_FILTERS | {"URLRewrite", "RequestRedirect", "RequestMirror", "CORS"}
 
 
+class GatewayClass(NamedTuple):
+    """What is known about a Gateway's class. `listed` is empty unless it publishes its features."""
+
+    name: str
+    implementation: Implementation
+    listed: frozenset[str]
+
+    def omits(self, feature: Feature) -> bool:
+        """Return whether the class lists its supported features, but not this one."""
+        name = feature.standard_name
+        return bool(self.listed and name) and name not in self.listed
+
+    def lacks(self, feature: Feature) -> bool:
+        """Return whether the class cannot serve a feature. Its own list takes precedence."""
+        if feature.standard_name in self.listed or feature in self.implementation.unlisted:
+            return False
+        return self.omits(feature) or self.implementation.lacks(feature)
+
+
+def load_configured(entry: str, reads: Reads) -> Implementation:
+    """Return the implementation that the settings name for a Gateway. Raises ConfigError.
+
+    Generated routes follow this setting and not the GatewayClass, so that an upgrade of ingressctl
+    or of the implementation changes no route.
+    """
+    text = reads.config(reads.settings.config_namespace, configmaps.NAME, "ingress")
+    return gateway_features.BY_NAME[configmaps.find_gateway_implementation(text, entry)]
+
+
+def load_class(entry: str, reads: Reads) -> GatewayClass:
+    """Return a Gateway's class. If the snapshot lacks it, its name indicates the implementation."""
+    name, obj = _find_class(entry, reads)
+    controller = (obj.get("spec") or {}).get("controllerName")
+    matching = (
+        known
+        for known in gateway_features.KNOWN
+        if controller == known.controller
+        or (name and not controller and fnmatchcase(name, known.class_pattern))
+    )
+    listed = (obj.get("status") or {}).get("supportedFeatures")
+    items = listed if isinstance(listed, list) else ()
+    # Gateway API 1.1 and earlier list plain names.
+    names = frozenset(str(item.get("name") if isinstance(item, dict) else item) for item in items)
+    return GatewayClass(name, next(matching, gateway_features.GENERIC), names)
+
+
 def is_istio(entry: str, reads: Reads) -> bool:
     """Return whether Istio serves a Gateway, judging by its class's controllerName or name."""
     class_name, known = _find_class(entry, reads)
     controller = str((known.get("spec") or {}).get("controllerName") or class_name)
     return controller.partition("/")[0] in ("istio", "istio.io")
-
-
-def lacks_feature(entry: str, feature: str, reads: Reads) -> bool:
-    """Return whether a Gateway's class lists its supported features, and omits this one."""
-    listed = (_find_class(entry, reads)[1].get("status") or {}).get("supportedFeatures")
-    if not listed or not isinstance(listed, list):
-        return False
-    # Gateway API 1.1 and earlier list plain names.
-    return feature not in (item.get("name") if isinstance(item, dict) else item for item in listed)
 
 
 def _find_class(entry: str, reads: Reads) -> tuple[str, Raw]:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api.gateway_features import GENERIC, Feature, Implementation
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_limits
 from ingressctl.core import emitting, lowering
 from ingressctl.core.kinds import GATEWAY, REFERENCE_GRANT
-from ingressctl.core.model import Route
+from ingressctl.core.model import Group, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.ports import (
     EVERYTHING,
@@ -22,12 +23,15 @@ from ingressctl.core.ports import (
     side_by_side,
 )
 from ingressctl.core.table import Table
+from ingressctl.core.values import replace
 from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.gateway_api import (
     backends,
     cors,
+    downgrade,
     emit,
     https_redirect,
+    implementations,
     overflow,
     read,
     route_rules,
@@ -72,7 +76,7 @@ class GatewayAPI:
         findings = [*losses, *_check_reference_grants(lowered, reads)]
         lowered = tuple(_adapt_to_gateways(route, reads, findings) for route in lowered)
         objects = tuple(
-            emit.build_http_route(route, group, regex_paths=route.regex_paths)
+            _build_http_route(route, group, reads, findings)
             for route in lowered
             for group in overflow.iter_groups(route)
         )
@@ -91,7 +95,7 @@ class GatewayAPI:
 
     def readiness(self, route: Route, *, reads: Reads) -> Verdict:
         """Return the first problem in the status of the route's HTTPRoutes, or ready."""
-        for group in overflow.iter_groups(https_redirect.apply(route, reads)[0]):
+        for group in overflow.iter_groups(_adapt_to_gateways(route, reads, [])):
             verdict = status.check_readiness(route, emit.get_object_name(route, group), reads=reads)
             if verdict.ready is not True:
                 return verdict
@@ -100,10 +104,41 @@ class GatewayAPI:
 
 def _adapt_to_gateways(route: Route, reads: Reads, findings: list[Finding]) -> Route:
     """Apply the settings that depend on what the Gateways offer, and add their findings."""
-    for adapt in (cors.drop_if_unsupported, https_redirect.apply):
+    for adapt in (_drop_sticky_rules, cors.drop_if_unsupported, https_redirect.apply):
         route, found = adapt(route, reads)
         findings += found
     return route
+
+
+def _load_implementation(group: Group, reads: Reads) -> Implementation:
+    """Return the implementation that is configured for the group's Gateway. A mesh has none."""
+    named = (implementations.load_configured(entry.name, reads) for entry in group.entries)
+    return next((one for one in named if one.name), GENERIC)
+
+
+def _drop_sticky_rules(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
+    """Without filters on backendRefs, a gateway cannot set the cookie that these rules match."""
+    groups: list[Group] = []
+    findings: list[Finding] = []
+    for group in route.groups:
+        kept = tuple(rule for rule in group.rules if rule.tag or not rule.pinned)
+        served_by = GENERIC if kept == group.rules else _load_implementation(group, reads)
+        if served_by.lacks(Feature.BACKEND_FILTERS):
+            losses = {"sticky canaries": "select the variant with a tag instead"}
+            findings += downgrade.report_losses(route.owner.ref, served_by, losses)
+            groups.append(replace(group, rules=kept))
+        else:
+            groups.append(group)
+    return route.with_groups(tuple(groups)), tuple(findings)
+
+
+def _build_http_route(route: Route, group: Group, reads: Reads, findings: list[Finding]) -> Raw:
+    obj = emit.build_http_route(route, group, regex_paths=route.regex_paths)
+    served_by, spec = _load_implementation(group, reads), obj["spec"]
+    losses: downgrade.Losses = {}
+    spec["rules"] = [downgrade.downgrade_rule(rule, served_by, losses) for rule in spec["rules"]]
+    findings += downgrade.report_losses(route.owner.ref, served_by, losses)
+    return obj
 
 
 def _check_reference_grants(routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:

@@ -6,18 +6,19 @@ from collections.abc import Mapping
 
 import msgspec
 
+from ingressctl.api import gateway_features
+from ingressctl.api.gateway_features import Feature, Implementation, ImplementationName
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.core.model import Entry
-from ingressctl.core.values import Value
+from ingressctl.core.values import Value, replace
 from ingressctl.core.world import Reads
+from ingressctl.providers.gateway_api import implementations
 
 NAME = "config-gateway"
-
-_REQUEST_TIMEOUT = "HTTPRouteRequestTimeout"
 
 
 class ConfiguredGateway(Value, frozen=True):
@@ -27,6 +28,7 @@ class ConfiguredGateway(Value, frozen=True):
     service: Ref | None
     has_timeouts: bool = True
     proxy_protocol: bool = False
+    implementation: Implementation = gateway_features.GENERIC
 
     @property
     def entry(self) -> Entry:
@@ -47,6 +49,7 @@ class _Entry(msgspec.Struct, rename="kebab"):
     service: str | None = None
     supported_features: list[str] | None = None
     proxy_protocol_enabled: bool = False
+    implementation: ImplementationName = ""
 
 
 DEFAULT = GatewayConfig(
@@ -64,7 +67,21 @@ DEFAULT = GatewayConfig(
 def load(reads: Reads) -> GatewayConfig:
     """Return the settings, with net-gateway-api's defaults. Raises ConfigError."""
     key = (NAME, reads.settings.knative_namespace)
-    return reads.derived(key, lambda inner: parse(read_config(NAME, inner)))
+    return reads.derived(key, _load)
+
+
+def _load(reads: Reads) -> GatewayConfig:
+    config = parse(read_config(NAME, reads))
+    return GatewayConfig(_complete(config.public, reads), _complete(config.local, reads))
+
+
+def _complete(gateway: ConfiguredGateway, reads: Reads) -> ConfiguredGateway:
+    """A Gateway that InferenceServices use too needs its implementation named only once."""
+    implementation = gateway.implementation
+    if not implementation.name:
+        implementation = implementations.load_configured(gateway.entry.name, reads)
+    has_timeouts = gateway.has_timeouts and not implementation.lacks(Feature.TIMEOUT)
+    return replace(gateway, implementation=implementation, has_timeouts=has_timeouts)
 
 
 def parse(data: Mapping[str, str]) -> GatewayConfig:
@@ -86,6 +103,7 @@ def _parse_gateway(data: Mapping[str, str], key: str) -> ConfiguredGateway | Non
     return ConfiguredGateway(
         parse_reference(entry.gateway, GATEWAY, f"{field}[0].gateway"),
         parse_reference(entry.service, SERVICE, f"{field}[0].service") if entry.service else None,
-        _REQUEST_TIMEOUT in (entry.supported_features or ()),
+        Feature.TIMEOUT.standard_name in (entry.supported_features or ()),
         entry.proxy_protocol_enabled,
+        gateway_features.BY_NAME[entry.implementation],
     )

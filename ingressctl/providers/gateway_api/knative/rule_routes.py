@@ -2,21 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
+from ingressctl.api.gateway_features import Feature
 from ingressctl.api.knative.ingresses import KIngress, Rule
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HTTP_ROUTE
-from ingressctl.core.kingress.adapter import HasPassed, Probe
+from ingressctl.core.kingress.adapter import HasPassed, Probe, TranslationError
+from ingressctl.core.model import Entry
 from ingressctl.core.outcome import Finding
 from ingressctl.core.probes import Scheme
-from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
-from ingressctl.providers.gateway_api import https_redirect
+from ingressctl.providers.gateway_api import downgrade, https_redirect
 from ingressctl.providers.gateway_api.https_redirect import Ports
 from ingressctl.providers.gateway_api.knative import addresses, http_routes, rules, transitions
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway
@@ -43,7 +44,8 @@ class RuleTranslator:
     reads: Reads
 
     def translate(self, with_probes: Rule, has_passed: HasPassed) -> RuleRoutes:
-        """Translate the rule, given its copy with probe paths."""
+        """Translate the rule, given its copy with probe paths. Raises TranslationError."""
+        self._require_request_headers()
         stored = self._list_stored_rules()
         step = transitions.select_step(
             self.ingress,
@@ -54,12 +56,25 @@ class RuleTranslator:
             reads=self.reads,
         )
         ports, findings = self._find_redirect_ports()
+        losses: downgrade.Losses = {}
+        objects = tuple(self._build_routes(step, ports, losses))
+        lost = downgrade.report_losses(self.ingress.owner.ref, self.gateway.implementation, losses)
         return RuleRoutes(
-            tuple(self._build_routes(step, ports)),
+            objects,
             self._build_probe(step, "https" if ports.https else "http"),
             is_settled=step.version == self.ingress.hash == rules.get_version(stored),
-            findings=findings,
+            findings=(*findings, *lost),
         )
+
+    def _require_request_headers(self) -> None:
+        """Probes need them, and without them a client could choose any revision by header."""
+        served_by = self.gateway.implementation
+        if served_by.lacks(Feature.REQUEST_HEADERS):
+            raise TranslationError(
+                "UnsupportedGateway",
+                f"{self.gateway.ref} cannot serve Knative routes, because {served_by.title} cannot "
+                "set request headers; use the kourier ingress class behind the load balancer",
+            )
 
     def _list_stored_rules(self) -> list[Raw]:
         """Rules that were written for the other visibility must not move to this Gateway."""
@@ -81,17 +96,22 @@ class RuleTranslator:
             return ports, ()
         return ports, (https_redirect.report_missing_listener(ingress.owner.ref, entry, hosts),)
 
-    def _build_routes(self, step: Step, ports: Ports) -> Iterator[Raw]:
-        build, entry = partial(http_routes.build, self.ingress, self.rule), self.gateway.entry
+    def _build_routes(self, step: Step, ports: Ports, losses: downgrade.Losses) -> Iterator[Raw]:
+        entry, served_by = self.gateway.entry, self.gateway.implementation
+
+        def build(name: str, parents: Iterable[Entry], desired: Iterable[Raw]) -> Raw:
+            accepted = [downgrade.downgrade_rule(one, served_by, losses) for one in desired]
+            return http_routes.build(self.ingress, self.rule, name, parents, accepted)
+
         if not (ports.http and ports.https):
             yield build(self.name, [entry], step.rules)
             return
         yield build(
             http_routes.add_suffix(self.name, f"-{https_redirect.SUFFIX}"),
-            [replace(entry, port=port) for port in ports.http],
+            ports.bind(entry, ports.http, served_by),
             rules.build_redirect(self.rule, ports.redirect, self.gateway, self.reads),
         )
-        yield build(self.name, [replace(entry, port=port) for port in ports.https], step.rules)
+        yield build(self.name, ports.bind(entry, ports.https, served_by), step.rules)
 
     def _build_probe(self, step: Step, scheme: Scheme) -> Probe:
         """The other hosts of a cluster-local rule are short forms of its last one."""

@@ -85,6 +85,7 @@ def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Rou
         groups=(Group(tuple(names), gateways.select_gateways(ingress, provider), (rule,)),),
         labels=labels,
         annotations=annotations,
+        regex_paths=ingress.allows_regex(provider),
     )
     result = public_access.configure(result, graph.annotations, ingress, provider, reads)
     return ingress_extras.add((result,), graph, ingress)[0] if provider == "ingress" else result
@@ -100,5 +101,5 @@ def _resolve_timeout(scope: GraphScope, ingress: IngressConfig, provider: str) -
         seconds = spec.routerTimeouts.serverWrite
     if seconds is None:
         known = "timeout" in scope.reads.providers[provider].capabilities
-        return f"{DEFAULT_TIMEOUT}s" if known else ""
+        return f"{DEFAULT_TIMEOUT}s" if known and ingress.allows_default_timeout(provider) else ""
     return durations.format_seconds(max(seconds, 0))

@@ -60,6 +60,7 @@ def build_route(context: RoutingContext, exposure: Exposure) -> Route:
         groups=_build_groups(context, exposure),
         labels=labels,
         annotations=annotations,
+        regex_paths=context.ingress.allows_regex(context.provider),
         alias=context.ingress.localGatewayService,
     )
     return public_access.configure(
@@ -167,6 +168,8 @@ def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:
     if context.service.spec.explainer is None:
         return rules
     matches = patterns.build_explain_matches(context.reads)
+    if not context.ingress.allows_regex(context.provider):
+        matches = patterns.build_exact_explain_matches(context.service.name, context.reads)
     return (*_build_rules(context, "explain", "explainer", matches), *rules)
 
 
@@ -177,9 +180,19 @@ def _build_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:
     )
     if context.service.spec.explainer is None:
         return rules
+    if not context.ingress.allows_regex(context.provider):
+        return (*_iter_exact_explain_rules(context, path), *rules)
     pattern = patterns.build_path_explain_regex(path, context.reads)
     matches, rewrite = (Match(PathMatch("regex", pattern)),), RewritePath("regex", r"\1", pattern)
     return (*_build_rules(context, "path-explain", "explainer", matches, rewrite), *rules)
+
+
+def _iter_exact_explain_rules(context: RoutingContext, path: str) -> Iterator[Rule]:
+    suffixes = patterns.list_explain_paths(context.service.name, context.reads)
+    for number, suffix in enumerate(suffixes):
+        name, rewrite = f"path-explain{number or ''}", RewritePath("full", suffix)
+        matches = (Match(PathMatch("exact", path.removesuffix("/") + suffix)),)
+        yield from _build_rules(context, name, "explainer", matches, rewrite)
 
 
 def _build_rules(

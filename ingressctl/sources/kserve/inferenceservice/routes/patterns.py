@@ -35,6 +35,11 @@ def build_explain_matches(reads: Reads) -> tuple[Match, ...]:
     return (Match(PathMatch("regex", pattern)),)
 
 
+def build_exact_explain_matches(model: str, reads: Reads) -> tuple[Match, ...]:
+    """Return the matches for a model's explain requests, for gateways without regex support."""
+    return tuple(Match(PathMatch("exact", path)) for path in list_explain_paths(model, reads))
+
+
 def build_path_explain_regex(path: str, reads: Reads) -> str:
     """Return the regex for explain requests under `path`. Group 1 is the remainder."""
     return path + (

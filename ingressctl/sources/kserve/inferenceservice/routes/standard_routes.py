@@ -143,15 +143,14 @@ def _build_explain_rules(context: RoutingContext) -> tuple[Rule, ...]:
         return ()
     matches = patterns.build_explain_matches(context.reads)
     if not can_use_regex(context):
-        paths = patterns.list_explain_paths(context.service.name, context.reads)
-        matches = tuple(Match(PathMatch("exact", path)) for path in paths)
+        matches = patterns.build_exact_explain_matches(context.service.name, context.reads)
     return (
         _build_rule(context, "explain", "explainer", matches, _select_port(context, "explainer")),
     )
 
 
 def _build_grpc_matches(context: RoutingContext) -> tuple[Match, ...]:
-    if _is_regex_disabled(context):
+    if not context.ingress.allows_regex(context.provider):
         return patterns.build_exact_grpc_matches()
     return patterns.build_grpc_matches(context.reads)
 
@@ -159,12 +158,7 @@ def _build_grpc_matches(context: RoutingContext) -> tuple[Match, ...]:
 def can_use_regex(context: RoutingContext) -> bool:
     """Return whether the provider and the configuration allow regex path matches."""
     provider = context.reads.providers[context.provider]
-    return "regex-path" in provider.capabilities and not _is_regex_disabled(context)
-
-
-def _is_regex_disabled(context: RoutingContext) -> bool:
-    prefix = context.ingress.httpRoutePathMatchType == "PathPrefix"
-    return prefix and context.provider == "gateway_api"
+    return "regex-path" in provider.capabilities and context.ingress.allows_regex(context.provider)
 
 
 def _build_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:
@@ -238,10 +232,10 @@ def _resolve_timeout(context: RoutingContext, component: str) -> str:
         return ""
     parts: dict[str, Component] = dict(context.service.components)
     seconds = parts[component].timeout
-    if seconds is None and "timeout" not in context.reads.providers[context.provider].capabilities:
-        return ""
     if seconds is None:
-        return f"{DEFAULT_TIMEOUT}s"
+        is_supported = "timeout" in context.reads.providers[context.provider].capabilities
+        is_allowed = context.ingress.allows_default_timeout(context.provider)
+        return f"{DEFAULT_TIMEOUT}s" if is_supported and is_allowed else ""
     return (
         durations.format_seconds(max(seconds, 0))
         if context.reads.differs(Switch.VALID_ROUTE_TIMEOUTS)

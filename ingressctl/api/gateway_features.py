@@ -1,0 +1,123 @@
+"""The optional HTTPRoute features, and the Gateway API implementations known to lack some.
+
+docs/platforms.md names the version that each entry describes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import Enum
+from typing import Literal
+
+
+class Feature(Enum):
+    """A part of an HTTPRoute that not every implementation serves.
+
+    `standard_name` is its name in a GatewayClass's `status.supportedFeatures`, if it has one.
+    """
+
+    REGEX_PATH = "a regular expression as path", ""
+    REGEX_WITHOUT_SLASH = "a path expression that does not start with /", ""
+    METHOD_MATCH = "a match on the method", "HTTPRouteMethodMatching"
+    QUERY_MATCH = "a match on query parameters", "HTTPRouteQueryParamMatching"
+    TIMEOUT = "a request timeout", "HTTPRouteRequestTimeout"
+    BACKEND_TIMEOUT = "a backend timeout", "HTTPRouteBackendTimeout"
+    REQUEST_HEADERS = "the request headers filter", ""
+    RESPONSE_HEADERS = "the response headers filter", "HTTPRouteResponseHeaderModification"
+    BACKEND_FILTERS = "a filter on a backendRef", "HTTPRouteBackendRequestHeaderModification"
+    HOST_REWRITE = "a Host rewrite", "HTTPRouteHostRewrite"
+    PREFIX_REWRITE = "a rewrite of the path prefix", "HTTPRoutePathRewrite"
+    FULL_REWRITE = "a rewrite of the whole path", "HTTPRoutePathRewrite"
+    SCHEME_REDIRECT = "a redirect to another scheme", "HTTPRouteSchemeRedirect"
+    PORT_REDIRECT = "a redirect to another port", "HTTPRoutePortRedirect"
+    PATH_REDIRECT = "a redirect to another path", "HTTPRoutePathRedirect"
+    MIRROR = "a request mirror", "HTTPRouteRequestMirror"
+    PARTIAL_MIRROR = "a mirror for a percentage of requests", "HTTPRouteRequestPercentageMirror"
+    MULTIPLE_MIRRORS = "a second request mirror", "HTTPRouteRequestMultipleMirrors"
+    CORS = "the CORS filter", "HTTPRouteCORS"
+    PARENT_PORT = "a port in a parentRef", "HTTPRouteParentRefPort"
+
+    def __init__(self, description: str, standard_name: str) -> None:
+        self.description = description
+        self.standard_name = standard_name
+
+
+ImplementationName = Literal["", "aws-alb", "gke", "nginx", "traefik"]
+
+
+@dataclass(frozen=True, slots=True)
+class Implementation:
+    """A Gateway API implementation, and the features that generated routes leave out for it."""
+
+    name: ImplementationName
+    title: str = ""
+    controller: str = ""
+    """The `controllerName` of its GatewayClasses."""
+    class_pattern: str = ""
+    """A glob for the names that its installation gives to GatewayClasses."""
+    rejected: frozenset[Feature] = frozenset()
+    """Features that make it reject the route or fail the rule's requests."""
+    unsupported: frozenset[Feature] = frozenset()
+    """Features that it ignores, or does not claim to support."""
+    unlisted: frozenset[Feature] = frozenset()
+    """Features that work although `supportedFeatures` omits their standard name."""
+
+    def lacks(self, feature: Feature) -> bool:
+        """Return whether routes for this implementation must not use the feature."""
+        return feature in self.rejected or feature in self.unsupported
+
+
+GENERIC = Implementation("")
+"""An implementation that is assumed to serve every feature, as Istio does."""
+
+KNOWN = (
+    Implementation(
+        "aws-alb",
+        "the AWS Load Balancer Controller",
+        "gateway.k8s.aws/alb",
+        rejected=frozenset(
+            {Feature.REQUEST_HEADERS, Feature.RESPONSE_HEADERS, Feature.MIRROR, Feature.CORS}
+        ),
+        unsupported=frozenset({Feature.TIMEOUT, Feature.BACKEND_TIMEOUT, Feature.BACKEND_FILTERS}),
+    ),
+    Implementation(
+        "gke",
+        "GKE Gateway",
+        "networking.gke.io/gateway",
+        "gke-l7-*",
+        rejected=frozenset(
+            {
+                Feature.REGEX_PATH,
+                Feature.METHOD_MATCH,
+                Feature.TIMEOUT,
+                Feature.BACKEND_TIMEOUT,
+                Feature.FULL_REWRITE,
+                Feature.PORT_REDIRECT,
+            }
+        ),
+        unsupported=frozenset(
+            {Feature.BACKEND_FILTERS, Feature.MULTIPLE_MIRRORS, Feature.CORS, Feature.PARENT_PORT}
+        ),
+        unlisted=frozenset({Feature.PREFIX_REWRITE}),
+    ),
+    Implementation(
+        "nginx",
+        "NGINX Gateway Fabric",
+        "gateway.nginx.org/nginx-gateway-controller",
+        "nginx",
+        rejected=frozenset({Feature.REGEX_WITHOUT_SLASH, Feature.BACKEND_FILTERS}),
+        unsupported=frozenset({Feature.TIMEOUT, Feature.BACKEND_TIMEOUT}),
+    ),
+    Implementation(
+        "traefik",
+        "Traefik",
+        "traefik.io/gateway-controller",
+        "traefik",
+        rejected=frozenset({Feature.MIRROR, Feature.CORS}),
+        unsupported=frozenset({Feature.TIMEOUT, Feature.BACKEND_TIMEOUT}),
+        unlisted=frozenset({Feature.PARENT_PORT}),
+    ),
+)
+
+BY_NAME: Mapping[str, Implementation] = {one.name: one for one in (GENERIC, *KNOWN)}

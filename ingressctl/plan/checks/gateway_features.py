@@ -1,0 +1,75 @@
+"""Check that the implementation behind each Gateway serves the features of its HTTPRoutes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.gateway_features import Feature, Implementation
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.plan.checks.gateways import LISTENER_SET
+from ingressctl.providers.gateway_api import features, implementations, listeners
+from ingressctl.providers.gateway_api.implementations import GatewayClass
+
+_KINGRESS_GROUP = "networking.internal.knative.dev"
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report each feature once for a GatewayClass and the object that the routes come from."""
+    reported: set[tuple[Ref, str, Feature]] = set()
+    for ref, route in context.list_objects(HTTP_ROUTE):
+        owner = context.get_owner(ref)
+        for parent in get_spec(route).get("parentRefs") or ():
+            served_by = _find_class(parent, ref, context)
+            if served_by is None:
+                continue
+            for feature, path in features.locate_features(route, parent).items():
+                key = (owner, served_by.name, feature)
+                if served_by.lacks(feature) and key not in reported:
+                    reported.add(key)
+                    yield _build_finding(ref, owner, path, feature, served_by)
+
+
+def _find_class(parent: Raw, route: Ref, context: CheckContext) -> GatewayClass | None:
+    """Return the class of a parent Gateway, unless nothing is known about its features."""
+    namespace, name = parent.get("namespace") or route.namespace, str(parent.get("name"))
+    kind = parent.get("kind") or GATEWAY[1]
+    if kind == LISTENER_SET[1] and (obj := context.world.get(Ref(*LISTENER_SET, namespace, name))):
+        _, kind, namespace, name = listeners.get_gateway_ref(obj)
+    if kind != GATEWAY[1]:
+        return None
+    found = implementations.load_class(f"{namespace}/{name}", context.reads)
+    return found if found.listed or found.implementation.name else None
+
+
+def _build_finding(
+    route: Ref, owner: Ref, path: str, feature: Feature, served_by: GatewayClass
+) -> Finding:
+    known = served_by.implementation
+    reason = f"status.supportedFeatures does not list {feature.standard_name}"
+    if known.lacks(feature):
+        reason = f"it belongs to {known.title}"
+    return Finding.of(
+        "IC4604" if feature in known.rejected else "IC4605",
+        *dict.fromkeys((route, owner)),
+        path=path,
+        name=served_by.name,
+        feature=feature.description,
+        reason=reason,
+        remedy=_suggest_fix(route, owner, feature, known),
+    )
+
+
+def _suggest_fix(route: Ref, owner: Ref, feature: Feature, known: Implementation) -> str:
+    if route == owner:
+        return "remove the field, or use a Gateway of another class"
+    is_kingress = owner.group == _KINGRESS_GROUP
+    if known.lacks(feature) and feature is not Feature.PORT_REDIRECT:
+        if is_kingress:
+            return f"add `implementation: {known.name}` to the Gateway's entry in config-gateway"
+        return f"set ingress.gatewayImplementation to {known.name} in inferenceservice-config"
+    if feature is Feature.TIMEOUT and not is_kingress:
+        return "set ingress.disableHTTPRouteTimeout to true in inferenceservice-config"
+    return "turn off the setting that needs it, or use a Gateway of another class"

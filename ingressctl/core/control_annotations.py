@@ -9,6 +9,9 @@ PAUSED = "ingressctl.dev/paused"
 
 WEIGHTS = "ingressctl.dev/weights"
 
+PROVISIONAL_HOSTS = "ingressctl.dev/provisional-hosts"
+"""Route annotation that lists the hosts added by a change that the mass-change guard holds."""
+
 
 def is_paused(obj: Raw | None) -> bool:
     """Return whether the object's pause annotation is "true"."""

@@ -3,11 +3,14 @@
 All values are immutable and provider-neutral. A `Route` is the desired routing of one owner under
 one name. Rules are grouped by host and the first match wins, as in VirtualService and Envoy. A
 provider with different precedence (Gateway API) must preserve the winner or report a finding.
+
+`core.route_record` stores these values in clusters, so fields keep their names and new ones need a
+default. The members of a union are tagged with their class name for that purpose.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Literal, TypeVar
 
 from ingressctl.api.refs import Owner, Ref
@@ -83,7 +86,7 @@ class Match(Value, frozen=True):
 ANY = (Match(),)
 
 
-class SetHeaders(Value, frozen=True):
+class SetHeaders(Value, frozen=True, tag=True):
     """Request header changes: `headers` overwrites, `add` appends, `remove` deletes."""
 
     headers: Pairs
@@ -91,13 +94,13 @@ class SetHeaders(Value, frozen=True):
     add: Pairs = ()
 
 
-class RewriteHost(Value, frozen=True):
+class RewriteHost(Value, frozen=True, tag=True):
     """A rewrite of the Host header sent to the backend."""
 
     host: str
 
 
-class RewritePath(Value, frozen=True):
+class RewritePath(Value, frozen=True, tag=True):
     r"""A path rewrite.
 
     `value` replaces the matched prefix ("prefix"), the whole path ("full") or matches of
@@ -109,7 +112,7 @@ class RewritePath(Value, frozen=True):
     pattern: str = ""
 
 
-class Redirect(Value, frozen=True):
+class Redirect(Value, frozen=True, tag=True):
     """A redirect that the gateway returns instead of forwarding the request."""
 
     scheme: str = ""
@@ -122,14 +125,14 @@ class Redirect(Value, frozen=True):
 Filter = SetHeaders | RewriteHost | RewritePath | Redirect
 
 
-class Service(Value, frozen=True):
+class Service(Value, frozen=True, tag=True):
     """A backend that is a Kubernetes Service."""
 
     namespace: str
     name: str
 
 
-class External(Value, frozen=True):
+class External(Value, frozen=True, tag=True):
     """A backend given by DNS name, such as the Service of Knative's local gateway.
 
     `entry` names the Gateway behind that name, so that the next hop can be traced.
@@ -271,6 +274,16 @@ class Route(Value, frozen=True):
     def hosts(self) -> Iterator[Host]:
         """Yield the hosts of all groups, in order."""
         return (host for group in self.groups for host in group.hosts)
+
+    def filter_hosts(self, is_kept: Callable[[Host], bool]) -> Route:
+        """Return a copy with only the accepted hosts, and without the groups that lose all."""
+        return self.with_groups(
+            tuple(
+                replace(group, hosts=hosts)
+                for group in self.groups
+                if (hosts := tuple(filter(is_kept, group.hosts)))
+            )
+        )
 
     def with_groups(self, groups: tuple[Group, ...]) -> Route:
         """Return a copy with the given groups, or this route if they are unchanged."""

@@ -15,7 +15,7 @@ from ingressctl.core.probes import ProbeRequest
 from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.settings import Part
 from ingressctl.core.shared_objects import Finalizers, SharedChanges
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 
 Level = Literal["info", "warning", "error"]
 
@@ -143,14 +143,7 @@ class Keep(Value, frozen=True):
 
 
 def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
-    groups = []
-    for group in route.groups:
-        hosts = tuple(
-            one for one in group.hosts if one.origin != "additional" or one.name in allowed
-        )
-        if hosts:
-            groups.append(replace(group, hosts=hosts))
-    return route.with_groups(tuple(groups))
+    return route.filter_hosts(lambda host: host.origin != "additional" or host.name in allowed)
 
 
 def _drop_public_groups(route: Route) -> Route:

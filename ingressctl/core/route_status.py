@@ -17,7 +17,7 @@ import msgspec
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import MAPPINGS, Raw
 from ingressctl.api.schemas import statuses
-from ingressctl.core import conditions
+from ingressctl.core import conditions, route_record
 
 READY_ANNOTATION = "ingressctl.dev/route-ready"
 URL_ANNOTATION = "ingressctl.dev/url"
@@ -78,9 +78,10 @@ def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
 
 
 def encode(obj: Raw, desired: Status) -> Status:
-    """Return the stored status, annotated with the route part and rollout of `desired`."""
+    """Return the stored status, annotated with the route part, record and rollout of `desired`."""
     stored, types = obj.get("status") or {}, _TYPES[obj["kind"]]
     stored = rollouts.with_progress(stored, rollouts.read_progress({"status": desired}))
+    stored = route_record.with_text(stored, route_record.get_text({"status": desired}))
     ready = conditions.get_status(desired, types.route)
     if not ready:
         return _with_annotations(stored, {})

@@ -136,8 +136,8 @@ async def test_whoever_cannot_be_reconciled_at_the_start_is_told_of_by_its_hosts
         async with running_replica(kubeconfig, envoy(), listener):
             await eventually("complete", lambda: listener.at_first is not None)
     ((owner, hosts),) = listener.hosts.items()
-    assert (owner.name, listener.routes[owner]) == ("iris", ())
-    assert urlsplit(url).hostname in hosts
+    served = {host.name for route in listener.routes[owner] for host in route.hosts()}
+    assert urlsplit(url).hostname in hosts & served
 
 
 def _url(server: ApiServer) -> str:

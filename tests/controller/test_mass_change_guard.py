@@ -15,10 +15,10 @@ import pytest_asyncio
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.telemetry import logs
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.plan import rbac
 from ingressctl.plan.guard import baseline
 from ingressctl.plan.guard.approval import APPROVAL
-from ingressctl.plan.guard.hosts import PROVISIONAL
 from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica
@@ -127,7 +127,7 @@ async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, prov
         cluster.approve(change_id)
         await cluster.serves(OLD, [])
         assert cluster.served(TYPO) == NAMES
-        await eventually("unmarked", lambda: PROVISIONAL not in str(cluster.routes()))
+        await eventually("unmarked", lambda: PROVISIONAL_HOSTS not in str(cluster.routes()))
 
 
 async def test_reverting_clears_the_hold_while_running_or_stopped(cluster):

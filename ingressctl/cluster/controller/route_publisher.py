@@ -12,9 +12,10 @@ from collections.abc import Callable, Iterable
 from typing import Protocol
 
 from ingressctl.api.refs import Raw, Ref, uid_of
-from ingressctl.core.control_annotations import is_paused
+from ingressctl.core import route_record
 from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep
+from ingressctl.plan.simulate import retained_routes
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 POLL_SECONDS = 0.1
@@ -108,7 +109,10 @@ class RoutePublisher:
             if self._uids.get(result.ref, uid) != uid:  # recreated since the last reconcile
                 self._sink.forget(result.ref)
             self._uids[result.ref] = uid
-            keep = Keep(everything=True, frozen=True) if is_paused(obj) else result.outcome.keep
+            keep = retained_routes.select_keep(obj, result.outcome)
+            if keep.holds_any and route_record.read(obj) is not None:
+                # The result has the recorded routes, which may be newer than this replica's.
+                keep = Keep(hidden=keep.hidden)
             hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
             self._sink.set_routes(result.ref, result.emission.routes, keep, hosts=hosts)
             self.mark_reconciled(result.ref)

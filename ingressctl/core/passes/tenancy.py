@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.tenants import TenantPolicy
 from ingressctl.api.refs import Ref
-from ingressctl.core.model import Group, Host, Route
+from ingressctl.core.model import Host, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
@@ -84,14 +84,10 @@ def _iter_restricted_hosts(route: Route) -> Iterator[str]:
 
 
 def _drop_hosts(route: Route, denied: Mapping[str, Finding]) -> Route:
-    groups: list[Group] = []
-    for group in route.groups:
-        hosts = (host for host in group.hosts if not (_is_restricted(host) and host.name in denied))
-        if remaining := tuple(hosts):
-            groups.append(replace(group, hosts=remaining))
+    kept = route.filter_hosts(lambda host: not (_is_restricted(host) and host.name in denied))
     certificates = tuple(
         replace(tls, hosts=names)
         for tls in route.tls
         if (names := tuple(name for name in tls.hosts if name not in denied))
     )
-    return replace(route, groups=tuple(groups), tls=certificates)
+    return replace(kept, tls=certificates)

@@ -10,6 +10,7 @@ from typing import Protocol
 from ingressctl.api.admission import Admitted, Refusal
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
+from ingressctl.core.model import Route
 from ingressctl.core.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.canary_edits import EditCanaries
@@ -69,6 +70,8 @@ class Source:
     """Returns the host prefix for additional domains, and the hosts that must not be pruned."""
     list_served_hosts: Callable[[Raw], frozenset[str]] | None = None
     """Returns the hosts at which proxies may serve an object whose status has no URLs."""
+    recover_routes: Callable[[Raw, Reads], tuple[Route, ...]] | None = None
+    """Derives the xDS routes that an object was last served with, if they were not recorded."""
     list_canary_services: Callable[[Raw, Reads], Collection[str]] | None = None
     """Returns the names of the Services that may leave a route temporarily."""
 

@@ -12,7 +12,7 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
-from ingressctl.core import conditions, control_annotations, route_status
+from ingressctl.core import conditions, control_annotations, route_record, route_status
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
@@ -52,7 +52,8 @@ def build_plan(
 ) -> WritePlan:
     """Build the write plan for one object. `kinds` are the providers' routing kinds."""
     if is_paused(obj):
-        return WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
+        plan = WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
+        return _add_route_record(plan, obj, step)
     if registry.is_serving(step.ref[:2], settings) and shared_writes.lacks_input(step, context):
         # A ConfigMap that cannot be read is not one with default values.
         patches = (one for one in step.outcome.withdrawals if not is_paused(world.get(one.ref)))
@@ -65,7 +66,17 @@ def build_plan(
         )
     else:
         plan = _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
-    return shared_writes.add_to_plan(plan, obj, step, world, context)
+    return _add_route_record(shared_writes.add_to_plan(plan, obj, step, world, context), obj, step)
+
+
+def _add_route_record(plan: WritePlan, obj: Raw, step: ReconcileResult) -> WritePlan:
+    """Write changed xDS routes with the status, and so before their old backends are deleted."""
+    record = route_record.build_update(obj, step.emission.routes) if step.records_routes else None
+    if record is None:
+        return plan
+    stored = route_status.decode(obj, beside_kserve=True) if plan.beside_kserve else obj
+    status = (stored.get("status") or {}) if plan.status is None else plan.status
+    return replace(plan, status=route_record.with_text(status, record), passing=False)
 
 
 def _plan_translated(

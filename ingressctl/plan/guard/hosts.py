@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
-from ingressctl.core.control_annotations import is_paused
+from ingressctl.core import route_record
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
 from ingressctl.core.model import Route
 from ingressctl.core.ports import Provider
 from ingressctl.core.route_status import URL_ANNOTATION
@@ -16,10 +17,6 @@ from ingressctl.plan import registry
 from ingressctl.plan.simulate import sync_and_prune
 from ingressctl.plan.simulate.engine import ReconcileResult
 from ingressctl.providers.template.errors import ProviderTemplateError
-
-PROVISIONAL = "ingressctl.dev/provisional-hosts"
-"""Route annotation that lists the hosts added by a held change. They are not protected, so that
-reverting the change is not held in turn."""
 
 
 class Served(Value, frozen=True):
@@ -45,7 +42,7 @@ class HostReader:
         owned = () if is_paused(obj) else self._cache.owned(owner_of(obj))
         hosts = self.read(owned)
         return {
-            ref: hosts[ref].difference(annotations_of(route).get(PROVISIONAL, "").split(","))
+            ref: hosts[ref].difference(annotations_of(route).get(PROVISIONAL_HOSTS, "").split(","))
             for route in owned
             if (ref := ref_of(route)) in hosts and not is_paused(route)
         }
@@ -91,6 +88,20 @@ class HostReader:
             remaining |= served.reported
         before = list_hosts(served.xds).union(served.reported, *served.objects.values())
         return before - (remaining - list_hosts(step.outcome.routes, expiring=True))
+
+
+def read_recorded(obj: Raw) -> tuple[Route, ...] | None:
+    """Return the recorded xDS routes without provisional hosts, or None if there is no record.
+
+    Provisional hosts are not protected, so that reverting a held change is not held in turn.
+    """
+    recorded = route_record.read(obj)
+    return recorded and tuple(map(_drop_provisional_hosts, recorded))
+
+
+def _drop_provisional_hosts(route: Route) -> Route:
+    names = dict(route.annotations).get(PROVISIONAL_HOSTS, "").split(",")
+    return route.filter_hosts(lambda host: host.name not in names)
 
 
 def list_hosts(routes: Iterable[Route], *, expiring: bool = False) -> set[str]:

@@ -12,6 +12,7 @@ from datetime import datetime
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.outcome import Keep
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
@@ -102,6 +103,8 @@ class Protector:
         return None if old.emission.routes and not self._has_baseline else old
 
     def _find_served(self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None) -> Served:
+        if recorded := hosts.read_recorded(obj):
+            return Served(self._reader.read_stored(obj), recorded)
         served = Served(self._reader.read_stored(obj), old.emission.routes if old else ())
         upgraded = self._is_upgrade and not served.objects and self._may_use_xds(step)
         if not (upgraded or (old and self._keeps_unknown_routes(old))):
@@ -166,7 +169,7 @@ class Protector:
         written = (
             item for item in both.emission.objects if names & served.get(ref_of(item), set())
         )
-        is_marked = all(hosts.PROVISIONAL in annotations_of(route) for route in written)
+        is_marked = all(PROVISIONAL_HOSTS in annotations_of(route) for route in written)
         if both.emission.failure or both.settlement.blocked or not is_marked:
             return old
         return replace(both, lookups=(*old.lookups, *both.lookups))
@@ -207,8 +210,11 @@ def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) ->
     status = step.outcome.status
     if status is not None and hosts.read_reported_host(obj) & names:
         status = {**status, "url": hosts.read_reported_url(obj)}
+    held = {route.ref for route in served.xds if hosts.list_hosts((route,)) & names}
+    updated = tuple(route for route in step.emission.routes if route.ref not in held)
     return replace(
         step,
+        emission=replace(step.emission, routes=keep.among(served.xds, updated)),
         outcome=replace(step.outcome, keep=keep, status=status),
         settlement=replace(step.settlement, changed=changed, deleted=()),
     )

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.model import Group, Route
 from ingressctl.core.values import replace
-from ingressctl.plan.guard.hosts import PROVISIONAL
 
 MAX_HOSTNAMES = 16
 """The limit of one HTTPRoute."""
@@ -17,7 +17,7 @@ def add_hosts(
 ) -> tuple[Route, ...]:
     """Return `routes` with the hosts `names`, routed as in `desired` and marked as provisional."""
     desired_groups = {route.ref: route.groups for route in desired}
-    marker = (PROVISIONAL, ",".join(sorted(names)))
+    marker = (PROVISIONAL_HOSTS, ",".join(sorted(names)))
     merged = []
     for route in routes:
         groups = list(route.groups)

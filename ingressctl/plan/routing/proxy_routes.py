@@ -131,7 +131,13 @@ def build_tables(
     """
     reads = Reads(simulation.world, settings, providers=providers)
     steps = {result.ref: result for result in simulation.steps}
-    reconciled = ((one.outcome.provider, ref, one.emission) for ref, one in steps.items())
+    # An outcome that only keeps its recorded routes may name no provider, or another one.
+    xds = [name for name, provider in providers.items() if not provider.kinds]
+    reconciled = (
+        (one.outcome.provider if one.outcome.provider in xds else xds[0], ref, one.emission)
+        for ref, one in steps.items()
+        if one.emission.routes
+    )
     by_provider: dict[str, dict[Ref, Emission]] = {}
     for name, ref, emission in (*reconciled, *knative_ingresses.emit_proxy_routes(reads, steps)):
         if emission.routes:

@@ -25,7 +25,7 @@ from ingressctl.api.refs import (
 )
 from ingressctl.api.schemas import shapes
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions, ports, route_status
+from ingressctl.core import conditions, ports, route_record, route_status
 from ingressctl.core.outcome import Fault, Finding, Keep, Outcome, Patch, unreadable
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import cluster_local
@@ -37,6 +37,7 @@ from ingressctl.plan.simulate import (
     exact_updates,
     external_weights,
     removed_domains,
+    retained_routes,
     serving_storage,
     shared_sync,
     visibility_labels,
@@ -143,6 +144,8 @@ class ReconcileResult(Value, frozen=True):
     """The shared objects that the owner wrote or deleted in any pass of a simulation."""
     patches: tuple[Patch, ...] = ()
     """The outcome's patches that change something."""
+    records_routes: bool = False
+    """Whether the emission's xDS routes belong in the owner's `route_record`."""
 
     def has_read_any(self, changes: ChangeSet) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -379,11 +382,21 @@ def reconcile_one(
         outcome = _mark_provider_failed(outcome, emission)
     kinds = registry.list_routing_kinds(providers)
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
+    emission = retained_routes.add(obj, outcome, emission, reads)
+    if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
+        outcome = replace(outcome, status=route_record.with_text(outcome.status, record))
     settlement = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads)
     shared = shared_sync.compute_changes(owner, outcome.shared, reads)
     patches = tuple(exact_updates.select_effective(outcome.patches, reads))
     return ReconcileResult(
-        owner.ref, outcome, emission, settlement, tuple(reads.lookups), shared, patches=patches
+        owner.ref,
+        outcome,
+        emission,
+        settlement,
+        tuple(reads.lookups),
+        shared,
+        patches=patches,
+        records_routes=retained_routes.should_record(obj, outcome, reads),
     )
 
 

@@ -20,7 +20,13 @@ from ingressctl.sources.kserve.common import additional_hosts
 from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
-from ingressctl.sources.kserve.inferenceservice import claims, inference_paths, reconcile, views
+from ingressctl.sources.kserve.inferenceservice import (
+    claims,
+    inference_paths,
+    last_applied,
+    reconcile,
+    views,
+)
 from ingressctl.sources.kserve.pods import ca_bundle, download_failures, mutator, names
 
 _GROUP = "serving.kserve.io"
@@ -86,6 +92,7 @@ INFERENCE_SERVICE = Source(
     unsupported=replacement.KSERVE_ONLY,
     pod_mutator=mutator.MUTATOR,
     claimant=claims.CLAIMANT,
+    recover_routes=last_applied.recover_routes,
     list_canary_services=_list_canary_services,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check, replacement.check),
@@ -118,6 +125,7 @@ INFERENCE_GRAPH = Source(
     watch_labels={CONFIG_MAP: GRAPH_LABEL},
     refers_to_sources=True,
     claimant=graph_claims.CLAIMANT,
+    recover_routes=graph_reconcile.recover_routes,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check,),
     check_manifest=runner.check_fields,

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from ingressctl.api.refs import MAPPINGS, Raw, owner_of
 from ingressctl.core import route_status
 from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.model import Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.source import cluster_local
 from ingressctl.core.world import Claim, Reads
@@ -41,6 +42,12 @@ def build_claims(
 def has_public_url(obj: Raw, reads: Reads) -> bool:
     """Return whether the stored status has a public URL."""
     return bool(_get_published_addresses(obj, reads.settings.cluster_domain))
+
+
+def has_reported_host(obj: Raw, routes: Iterable[Route]) -> bool:
+    """Return whether the routes have the host of the URL in the stored status."""
+    name = _get_address(route_status.decode(obj).get("status")).partition("/")[0]
+    return any(host.name == name for route in routes for host in route.hosts())
 
 
 def _get_published_addresses(obj: Raw, cluster_domain: str) -> set[str]:

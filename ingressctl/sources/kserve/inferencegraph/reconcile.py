@@ -13,6 +13,7 @@ from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
 from ingressctl.core.conditions import Conditions
+from ingressctl.core.model import Route
 from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
 from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
@@ -204,7 +205,7 @@ def _reconcile_blocked(
         keep=Keep(everything=True, hidden=_should_remove_public_routes(scope)), faults=errors[:1]
     )
     if violations:
-        kept = _recover_xds_route(scope, kept)
+        kept = replace(kept, keep=replace(kept.keep, frozen=True))
     if not scope.reads.differs(Switch.GRAPH_CONDITIONS):
         if violations and scope.writes_workloads:
             said = validation.build_valid_condition(violations)
@@ -236,15 +237,21 @@ def _reconcile_blocked(
     )
 
 
-def _recover_xds_route(scope: GraphScope, kept: Outcome) -> Outcome:
-    """Routes served over xDS are not stored, so rebuild the one to the last valid router."""
-    if not claim_priority.has_public_url(scope.graph.raw, scope.reads):
-        return kept
-    route_result = _reconcile_route(scope, router_status.get_readiness(scope))
-    if not route_result.routes or scope.reads.providers[route_result.provider].kinds:
-        return kept
-    keep = replace(kept.keep, frozen=True)
-    return replace(kept, routes=route_result.routes, provider=route_result.provider, keep=keep)
+def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
+    """Return the xDS route to the existing router, if the status shows that it was served."""
+    if not claim_priority.has_public_url(obj, reads):
+        return ()
+    try:
+        graph = view.get_view(obj, reads.world)
+    except FieldTypeError:
+        graph = view.get_view({**obj, "spec": {}}, reads.world)
+    config = configuration.load(reads)
+    mode = resolve_mode(graph, config, reads)
+    scope = GraphScope(graph, config, configmaps.RouterConfig(), mode, reads, graph.spec)
+    result = _reconcile_route(scope, ConditionState("True"))
+    if not result.routes or reads.providers[result.provider].kinds:
+        return ()
+    return result.routes if claim_priority.has_reported_host(obj, result.routes) else ()
 
 
 def _reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:

@@ -1,7 +1,7 @@
-"""Reconstruct the routing fields of the last applied spec from the status and the workloads.
+"""Derive the xDS routes that a service was last served with from its status and workloads.
 
-Routes served over xDS are not stored in the cluster. A controller that starts while a spec is
-invalid needs this reconstruction to configure new gateway pods.
+This is needed only for a service without a route record that cannot be routed now, such as one that
+was unready or invalid during the upgrade from a release that wrote no records.
 """
 
 from __future__ import annotations
@@ -12,22 +12,58 @@ from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
+    FieldTypeError,
     InferenceService,
 )
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, owner_of, ref_of
+from ingressctl.core.model import Route
 from ingressctl.core.world import Reads
-from ingressctl.sources.kserve.common import claim_priority
+from ingressctl.sources.kserve.common import claim_priority, configuration, deployment_modes
+from ingressctl.sources.kserve.inferenceservice import readiness, reconcile, views
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 
-def reconstruct(service: InferenceService, reads: Reads) -> InferenceService | None:
+def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
+    """Route the components that have been ready as if they still were. Raises ConfigError."""
+    if not obj["status"].get("url"):
+        return ()
+    try:
+        current = views.get_view(obj, reads.world)
+    except FieldTypeError:
+        current = InferenceService({**obj, "spec": {}})
+    config = configuration.load(reads)
+    mode = deployment_modes.resolve(current, config, reads)
+    provider = deployment_modes.select_provider(mode, configuration.load_ingress(reads), reads)
+    if provider not in reads.providers or reads.providers[provider].kinds:
+        return ()
+    service = _reconstruct(current, reads)
+    if service is None:
+        return ()
+    service = rollout_target.with_stored_weight(service, mode)
+    draft = StatusDraft.of(service, reads)
+    for name, _ in service.components:
+        draft.conditions.set(readiness.READY[name], "True")
+    scope = ServiceScope(service, config, mode, draft, reads)
+    draft.leaving = handover.list_stored_leaving_canaries(scope)
+    routes = reconcile.run_routing_phase(service, config, mode, {}, draft, reads)[0].routes
+    is_public = claim_priority.has_public_url(obj, reads)
+    # If the hosts have changed since, running Envoys have better routes than these.
+    return routes if not is_public or claim_priority.has_reported_host(obj, routes) else ()
+
+
+def _reconstruct(service: InferenceService, reads: Reads) -> InferenceService | None:
     """Return the service as it was last routed, or None if that cannot be determined."""
-    deployed = service.status.get("components") or {}
+    components = service.status.get("components") or {}
+    served = [name for name in readiness.READY if (components.get(name) or {}).get("url")]
     canaries = _recorded_canaries(service)
     predictor_name = _find_predictor_name(service, canaries, reads)
-    if "predictor" not in deployed or predictor_name is None:
+    if "predictor" not in served or predictor_name is None:
         return None
     timeouts = {name: component.timeout for name, component in service.components}
-    spec: dict[str, Any] = {name: {"timeout": timeouts.get(name)} for name in deployed}
+    spec: dict[str, Any] = {name: {"timeout": timeouts.get(name)} for name in served}
     spec["predictor"]["name"] = predictor_name
     spec["canary"] = canaries
     labels = dict(service.labels)
@@ -50,11 +86,12 @@ def _recorded_canaries(service: InferenceService) -> list[Raw]:
 def _find_predictor_name(
     service: InferenceService, canaries: list[Raw], reads: Reads
 ) -> str | None:
-    """Derive spec.predictor.name from the Services or Knative Services that exist."""
-    names = {
+    """Derive spec.predictor.name from the oldest Service, which serves until a rename is done."""
+    services = (obj for obj in reads.owned(service.owner) if obj.get("kind") == "Service")
+    names = (
         ref.name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
-        for ref in map(ref_of, reads.owned(service.owner))
-        if ref.kind == "Service" and ref.name != service.name and ref.name.endswith("-predictor")
-    }
-    names -= {canary["predictor"]["name"] for canary in canaries}
-    return names.pop() if len(names) == 1 else None
+        for ref in map(ref_of, sorted(services, key=lambda obj: owner_of(obj).created))
+        if ref.name != service.name and ref.name.endswith("-predictor")
+    )
+    excluded = {canary["predictor"]["name"] for canary in canaries}
+    return next((name for name in names if name not in excluded), None)

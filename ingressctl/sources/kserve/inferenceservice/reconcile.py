@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, uid_of
@@ -26,7 +25,6 @@ from ingressctl.sources.kserve.common import (
 )
 from ingressctl.sources.kserve.inferenceservice import (
     components_phase,
-    last_applied,
     readiness,
     rejection,
     stopping,
@@ -43,7 +41,6 @@ from ingressctl.sources.kserve.inferenceservice.rollout import phase as rollout_
 from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.routes import knative_mode, standard_mode
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = ("serving.knative.dev", "Service")
 KSERVE_FINALIZER = "inferenceservice.finalizers"
@@ -66,11 +63,12 @@ def _reconcile(obj: Raw, reads: Reads, now: datetime) -> Outcome:
         config = configuration.load(reads)
         deployment_mode = deployment_modes.resolve(service, config, reads)
         if should_skip_update(service, config, reads):
-            return _keep_existing(service, config, deployment_mode, reads)
+            return Outcome(keep=replace(_keep_after_failure(obj, reads), frozen=True))
         if deployment_mode == "ModelMesh" and service.spec.transformer is None:
             return _record_modelmesh_mode(service, reads)
         if errors := validation.find_errors(service, deployment_mode, reads):
-            return _reject_spec(service, errors, config, deployment_mode, reads)
+            outcome = rejection.reject_spec(service, errors, reads)
+            return replace(outcome, keep=replace(outcome.keep, frozen=True))
         if deployment_mode == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
             return rejection.reject_knative_mode(service, reads)
         draft = StatusDraft.of(service, reads)
@@ -198,52 +196,6 @@ def should_skip_update(
         return False
     conditions = service.status.get("conditions") or ()
     return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)
-
-
-def _keep_existing(
-    service: InferenceService,
-    config: configuration.KServeConfig,
-    deployment_mode: str,
-    reads: Reads,
-) -> Outcome:
-    """Keep all existing objects.
-
-    A provider that writes no objects loses its routes on restart, so they are rebuilt from the
-    stored status.
-    """
-    keep = replace(_keep_after_failure(service.raw, reads), frozen=True)
-    try:
-        name = deployment_modes.select_provider(
-            deployment_mode, configuration.load_ingress(reads), reads
-        )
-    except configmaps.ConfigError:
-        return Outcome(keep=keep)
-    if name not in reads.providers or reads.providers[name].kinds:
-        return Outcome(keep=keep)
-    service = rollout_target.with_stored_weight(service, deployment_mode)
-    draft = StatusDraft.of(service, reads)
-    draft.leaving = handover.list_stored_leaving_canaries(
-        ServiceScope(service, config, deployment_mode, draft, reads)
-    )
-    routing, _ = run_routing_phase(service, config, deployment_mode, {}, draft, reads)
-    return Outcome(routes=routing.routes, provider=name, keep=keep)
-
-
-def _reject_spec(
-    service: InferenceService,
-    errors: tuple[Refusal, ...],
-    config: configuration.KServeConfig,
-    deployment_mode: str,
-    reads: Reads,
-) -> Outcome:
-    """Keep the last good objects, and recover routes that are not stored as objects."""
-    outcome = rejection.reject_spec(service, errors, reads)
-    applied = last_applied.reconstruct(service, reads)
-    if applied is None:
-        return outcome
-    recovered = _keep_existing(applied, config, deployment_mode, reads)
-    keep = replace(outcome.keep, frozen=True)
-    return replace(outcome, routes=recovered.routes, provider=recovered.provider, keep=keep)
 
 
 def _reconcile_components(scope: ServiceScope, now: datetime) -> ComponentsResult:

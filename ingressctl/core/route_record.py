@@ -1,0 +1,111 @@
+"""Record the routes that are served over xDS in their owner's ``status.annotations``.
+
+Other providers store routes as Kubernetes objects, which outlive the controller. The record gives
+xDS routes the same lifetime: an owner that cannot be routed now keeps its recorded routes, in every
+controller replica. The value is the route model as JSON, compressed with zlib and encoded in
+Base64, or "" if the owner has stopped being served.
+"""
+
+from __future__ import annotations
+
+import base64
+import zlib
+from collections.abc import Mapping
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.refs import MAPPINGS, Owner, Raw, owner_of
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
+from ingressctl.core.model import Route, Service
+from ingressctl.core.values import replace
+
+ANNOTATION = "ingressctl.dev/served-routes"
+
+MAX_JSON_BYTES = 4 << 20
+MAX_STORED_BYTES = 256 << 10
+"""A larger record could push its owner past the API server's size limit."""
+TOO_LARGE = "too-large"
+"""Replaces a record that exceeds a limit, so that an outdated one does not stay."""
+
+_DECODER = msgspec.json.Decoder(tuple[Route, ...])
+
+Status = Mapping[str, Any]
+
+
+def get_text(obj: Raw) -> str | None:
+    """Return the stored annotation, or None if there is none."""
+    text = _get_annotations(obj.get("status")).get(ANNOTATION)
+    return text if isinstance(text, str) else None
+
+
+def read(obj: Raw) -> tuple[Route, ...] | None:
+    """Return the recorded routes, or None if the record is missing, invalid or another object's."""
+    try:
+        routes = _DECODER.decode(_decompress(get_text(obj)))
+    except (ValueError, RecursionError):
+        return None
+    owner = owner_of(obj)
+    if not all(_belongs_to(route, owner) for route in routes):
+        return None
+    return tuple(replace(route, owner=owner) for route in routes)
+
+
+def build_update(obj: Raw, routes: tuple[Route, ...]) -> str | None:
+    """Return the annotation that records `routes`, or None if the stored one is up to date."""
+    stored = get_text(obj)
+    if not routes:
+        return "" if stored else None
+    data = msgspec.json.encode(sorted(map(_drop_metadata, routes), key=lambda route: route.ref))
+    if data == _decompress(stored):  # the compressed bytes depend on the zlib version
+        return None
+    text = base64.b64encode(zlib.compress(data)).decode()
+    if len(data) > MAX_JSON_BYTES or len(text) > MAX_STORED_BYTES:
+        text = TOO_LARGE
+    return None if text == stored else text
+
+
+def with_text(status: Status, text: str | None) -> Status:
+    """Return the status with the annotation set to `text`, or unchanged if `text` is None."""
+    annotations = _get_annotations(status)
+    if text is None or annotations.get(ANNOTATION) == text:
+        return status
+    return {**status, "annotations": {**annotations, ANNOTATION: text}}
+
+
+def _decompress(text: str | None) -> bytes:
+    """Return the JSON in an annotation, or b"" if it is missing or invalid."""
+    if not text:
+        return b"" if text is None else b"[]"
+    try:
+        return zlib.decompressobj().decompress(base64.b64decode(text), MAX_JSON_BYTES)
+    except (ValueError, zlib.error):
+        return b""
+
+
+def _drop_metadata(route: Route) -> Route:
+    """Envoy has no use for labels and annotations. The mass-change guard reads one."""
+    kept = tuple(item for item in route.annotations if item[0] == PROVISIONAL_HOSTS)
+    return replace(route, labels=(), annotations=kept)
+
+
+def _belongs_to(route: Route, owner: Owner) -> bool:
+    """A status can be copied to another object, which must not get the routes or the backends."""
+    namespace = owner.ref.namespace
+    return (
+        route.owner.ref == owner.ref
+        and route.ref.namespace == namespace
+        and owner.uid in ("", route.owner.uid)
+        and all(
+            split.target.namespace == namespace
+            for group in route.groups
+            for rule in group.rules
+            for split in (*rule.splits, *rule.mirrors)
+            if isinstance(split.target, Service)
+        )
+    )
+
+
+def _get_annotations(status: object) -> Mapping[str, Any]:
+    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
+    return annotations if isinstance(annotations, MAPPINGS) else {}

@@ -1,0 +1,68 @@
+"""Add the xDS routes that an owner keeps to the ones that its reconcile produced.
+
+They come from the owner's `route_record`. Without one, as after an upgrade from a release that
+wrote none, the source derives them from the status and the workloads.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw
+from ingressctl.core import route_record
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.model import Route
+from ingressctl.core.outcome import Keep, Outcome
+from ingressctl.core.passes import tenancy
+from ingressctl.core.ports import Emission
+from ingressctl.core.values import replace
+from ingressctl.core.world import Reads
+from ingressctl.sources import registry
+
+
+def should_record(obj: Raw, outcome: Outcome, reads: Reads) -> bool:
+    """Return whether this installation decides what proxies serve for the object.
+
+    Another installation may manage the same object's workloads, or its ingress class.
+    """
+    source = registry.find_source(obj)
+    if source not in registry.PRIMARY or "routes" not in reads.settings.write:
+        return False
+    return bool(outcome.provider) or _has_xds_provider(outcome, reads)
+
+
+def select_keep(obj: Raw, outcome: Outcome) -> Keep:
+    """Return which of the served routes stay. A paused owner keeps all of them."""
+    return Keep(everything=True, frozen=True) if is_paused(obj) else outcome.keep
+
+
+def add(obj: Raw, outcome: Outcome, emission: Emission, reads: Reads) -> Emission:
+    """Return the emission with all the routes that proxies must serve for the owner."""
+    keep = select_keep(obj, outcome)
+    if not (keep.holds_any and _has_xds_provider(outcome, reads)):
+        return emission
+    served = route_record.read(obj)
+    if served is None:
+        served = _recover(obj, reads)
+    with suppress(ConfigError):
+        served, _ = tenancy.apply(served, reads)
+    if not served:
+        return emission
+    return replace(emission, owner=served[0].owner, routes=keep.among(served, emission.routes))
+
+
+def _recover(obj: Raw, reads: Reads) -> tuple[Route, ...]:
+    source = registry.find_source(obj)
+    if source is None or source.recover_routes is None or not obj.get("status"):
+        return ()
+    try:
+        return source.recover_routes(obj, reads)
+    except Exception:  # this also runs after a reconcile crashed, which reports the cause
+        return ()
+
+
+def _has_xds_provider(outcome: Outcome, reads: Reads) -> bool:
+    names = reads.providers if outcome.objects is None else adapters.list_enabled(reads)
+    return any(not reads.providers[name].kinds for name in names)

@@ -71,13 +71,13 @@ def _has_extra_items(owned: FieldSet, desired: Any) -> bool:
     if not isinstance(desired, (list, tuple)):
         return True
     for keys, inner in owned.entries:
-        entry = _find_item(keys, desired)
+        entry = find_item(keys, desired)
         if entry is None or has_extra_fields(inner, entry):
             return True
     return not all(map(desired.__contains__, owned.values))
 
 
-def _find_item(keys: Mapping[str, Any], desired: Iterable[Any]) -> Any:
+def find_item(keys: Mapping[str, Any], desired: Iterable[Any]) -> Any:
     """Return the list item that has these keys after defaulting, or None."""
     for entry in desired:
         if isinstance(entry, MAPPINGS) and keys.items() <= {**_DEFAULTS, **entry}.items():

@@ -30,6 +30,7 @@ _NO_FIELDS = msgspec.Raw(b"{}")
 class _MetadataFields(Value, frozen=True, omit_defaults=True):
     labels: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:labels")
     annotations: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:annotations")
+    owners: msgspec.Raw = msgspec.field(default=_NO_FIELDS, name="f:ownerReferences")
 
 
 class _FieldsV1(Value, frozen=True, omit_defaults=True):
@@ -76,6 +77,17 @@ def has_stale_fields(obj: Raw, desired: Raw) -> bool:
             if field_sets.has_extra_fields(owned, desired.get("spec") or {}):
                 return True
     return False
+
+
+def list_entries(obj: Raw) -> list[Raw]:
+    """Return the managedFields entries, or none if they are malformed."""
+    text = _get_json(obj)
+    entries: list[Raw] = msgspec.json.decode(text) if text and _parse_entries(text) else []
+    return entries if all(_is_field_set(one.get("fieldsV1", {})) for one in entries) else []
+
+
+def _is_field_set(value: object) -> bool:
+    return isinstance(value, dict) and all(map(_is_field_set, value.values()))
 
 
 def get_last_write_time(obj: Raw) -> datetime | None:

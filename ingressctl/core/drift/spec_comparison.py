@@ -1,7 +1,7 @@
 """Compare desired specs and pod templates with stored ones.
 
 The API server defaults many fields, so the desired value is compared as a subset (KServe uses a dry
-run instead). Fields removed from the desired spec are detected by `managed_fields`.
+run instead). Fields removed from the desired spec are detected by `workloads`.
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.drift import spec_comparison
+from ingressctl.core.drift import workloads
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
@@ -32,6 +32,6 @@ def is_scale_down(desired: Raw, stored: Raw) -> bool:
 
 def keep_replicas(desired: Raw, stored: Raw) -> Raw | None:
     """Return the update with the current replicas, or None if the template is unchanged."""
-    if spec_comparison.is_same_template(desired["spec"], stored["spec"]):
+    if "template" not in desired["spec"] or workloads.has_desired_template(stored, desired):
         return None
     return {**desired, "spec": {**desired["spec"], "replicas": stored["spec"]["replicas"]}}

@@ -52,6 +52,7 @@ class RewriteCounter:
 class _LastWrite:
     body: bytes
     version: str = ""
+    generation: int | None = None
     action: WriteAction = "apply"
     rewrites: RewriteCounter = field(default_factory=RewriteCounter)
     finding: Finding | None = None
@@ -82,7 +83,7 @@ class ConflictTracker:
             del self._backoff_until[apply.ref]  # the contested object was deleted
         if self._is_backing_off(apply.ref, now):
             return "leave"
-        if last.version == version:
+        if last.version == version or _has_same_generation(last, apply):
             return self._decide_unchanged(last, apply)
         last.action = "apply"
         if last.rewrites.record_rewrite(now):
@@ -100,6 +101,8 @@ class ConflictTracker:
         last = self._last.get(ref)
         if last is not None:
             last.version, last.action = serialization.get_identity(stored)[1], action
+            if ref.kind == "Deployment":
+                last.generation = serialization.deserialize(stored)["metadata"].get("generation")
 
     def forget(self, ref: Ref) -> None:
         """Forget an object that was deleted or whose write failed."""
@@ -135,6 +138,13 @@ class ConflictTracker:
             fields=", ".join(list_differing_paths(apply)),
         )
         return "leave"
+
+
+def _has_same_generation(last: _LastWrite, apply: Apply) -> bool:
+    """A Deployment's status changes throughout a rollout, which reverts nothing."""
+    if last.generation is None or apply.stored is None or apply.method != "apply":
+        return False
+    return bool(apply.stored["metadata"].get("generation") == last.generation)
 
 
 def _list_reverted_fields(apply: Apply) -> tuple[str, ...]:

@@ -12,7 +12,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Literal
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, controller_ref
+from ingressctl.core.drift import server_defaults
 from ingressctl.plan.manifests import yaml_writer
 from ingressctl.plan.preview import redaction
 
@@ -38,6 +39,7 @@ class Change:
         old = self.old
         if old and self.new and "apiVersion" in self.new:
             old = {**old, "apiVersion": self.new["apiVersion"]}
+            old = old if self.everything else _omit_defaults(old, self.new)
         return self._prepare(old, self.new, "before")
 
     @property
@@ -53,6 +55,15 @@ class Change:
     def with_switches(self, differences: tuple[str, ...]) -> Change:
         """Return a copy attributed to the given compatibility switches."""
         return replace(self, differences=differences) if differences else self
+
+
+def _omit_defaults(old: Raw, new: Raw) -> Raw:
+    """Hide the defaults of a generated workload, which the API server would add again."""
+    defaults = server_defaults.get_defaults(old) if controller_ref(old) else None
+    if defaults is None or "spec" not in old:
+        return old
+    spec = server_defaults.omit_defaults("spec", old["spec"], new.get("spec"), defaults)
+    return {**old, "spec": spec}
 
 
 def compare(

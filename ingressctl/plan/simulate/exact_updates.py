@@ -12,7 +12,7 @@ from typing import Any
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import MAPPINGS, Kind, Raw, is_alias, is_terminating, ref_of
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.drift import managed_fields, spec_comparison, workloads
 from ingressctl.core.outcome import Patch
 from ingressctl.core.serving import resources
 from ingressctl.core.world import Reads
@@ -59,7 +59,8 @@ def _diff_content(stored: Raw, desired: Raw) -> Fields:
 def _diff_deployment(stored: Raw, desired: Raw) -> Fields:
     """A removed field looks like a default, so new metadata (a hash label) replaces the spec."""
     current = stored.get("spec") or {}
-    spec = {**desired["spec"], **{k: current[k] for k in ("replicas", "selector") if k in current}}
+    kept = {key: current[key] for key in ("replicas", "selector") if key in current}
+    spec = workloads.keep_restart(stored, {**desired["spec"], **kept})
     is_same = spec_comparison.is_same_spec(spec, current)
     if is_same and not spec_comparison.has_different_metadata(stored, desired):
         return {}

@@ -11,7 +11,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, annotations_of, group_of, is_alias, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.drift import spec_comparison, workloads
 from ingressctl.core.world import Reads
 
 MANAGED_ANNOTATIONS = (
@@ -90,7 +90,7 @@ def _update_autoscaler(stored: Raw, desired: Raw, *, sync_metadata: bool) -> Raw
             )
         )
         and spec_comparison.is_subset(desired_spec, stored_spec)
-        and not managed_fields.has_stale_fields(stored, desired)
+        and not workloads.has_unwanted_fields(stored, desired)
     )
     if same and not (sync_metadata and spec_comparison.has_different_metadata(stored, desired)):
         return None
@@ -107,13 +107,13 @@ def _update_config_map(stored: Raw, desired: Raw) -> Raw | None:
 
 def _update_deployment(stored: Raw, desired: Raw) -> Raw | None:
     """Replace the spec, keeping the immutable selector and any autoscaled replicas."""
-    desired_spec, stored_spec = desired["spec"], stored.get("spec") or {}
-    if spec_comparison.is_same_spec(
-        desired_spec, stored_spec
-    ) and not managed_fields.has_stale_fields(stored, desired):
+    if workloads.has_desired_spec(stored, desired):
         return None
+    stored_spec = stored.get("spec") or {}
     kept = {key: stored_spec[key] for key in ("selector", "replicas") if key in stored_spec}
-    return _build_update(stored, desired, {**kept, **desired_spec})
+    return _build_update(
+        stored, desired, workloads.keep_foreign_fields(stored, kept | desired["spec"])
+    )
 
 
 def _update_knative_service(stored: Raw, desired: Raw) -> Raw | None:
@@ -128,11 +128,11 @@ def _update_knative_service(stored: Raw, desired: Raw) -> Raw | None:
         labels_of(stored) == labels_of(desired)
         and annotations_of(stored) == annotations
         and _get_traffic(desired_spec) == _get_traffic(stored_spec)
-        and spec_comparison.is_same_spec(desired_spec, stored_spec)
-        and not managed_fields.has_stale_fields(stored, desired)
+        and workloads.has_desired_spec(stored, desired)
     ):
         return None
-    updated = _build_update(stored, desired, desired_spec)
+    template = workloads.keep_foreign_fields(stored, desired_spec)["template"]
+    updated = _build_update(stored, desired, {**desired_spec, "template": template})
     return {**updated, "metadata": {**updated["metadata"], "annotations": annotations}}
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
-from ingressctl.core.drift import spec_comparison
+from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.world import Reads, World
 from ingressctl.plan.simulate import engine
@@ -76,4 +76,4 @@ def _may_affect_pods(old: Raw | None, new: Raw | None) -> bool:
 def _is_replaced(old: Raw, new: Raw) -> bool:
     before, after = ((obj.get("spec") or {}).get("template") or {} for obj in (old, new))
     # A template from a cluster includes the API server's defaults.
-    return before != after and not (uid_of(old) and spec_comparison.is_subset(after, before))
+    return before != after and not (uid_of(old) and workloads.has_desired_template(old, new))

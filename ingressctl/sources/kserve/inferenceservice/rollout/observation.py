@@ -8,7 +8,7 @@ from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import conditions
-from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.drift import workloads
 from ingressctl.core.model import Service
 from ingressctl.core.outcome import Child, Outcome
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -100,11 +100,7 @@ def _get_current_status(scope: ServiceScope, ref: Ref, children: Iterable[Child]
         return {}
     if "workloads" in scope.reads.settings.write:
         desired = next((child.body for child in children if child.ref == ref), None)
-        if (
-            desired is None
-            or not spec_comparison.is_same_template(desired["spec"], stored.get("spec") or {})
-            or managed_fields.has_stale_fields(stored, desired)
-        ):
+        if desired is None or not workloads.has_desired_template(stored, desired):
             return {}
     status = stored.get("status") or {}
     generation = stored["metadata"].get("generation") or 0

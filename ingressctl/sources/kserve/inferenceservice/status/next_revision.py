@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.drift import spec_comparison
+from ingressctl.core.drift import workloads
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 
@@ -35,7 +35,7 @@ def predict_status(scope: ServiceScope, component: str, desired: Raw) -> dict[st
     name = desired["metadata"]["name"]
     if stored is None:
         revision = _predict_from_component_status(name, desired, component_status)
-    elif not spec_comparison.is_same_template(desired["spec"], stored.get("spec") or {}):
+    elif not workloads.has_desired_template(stored, desired):
         revision = format_revision_name(
             name, _find_highest_number(name, knative_status, component_status) + 1
         )

@@ -16,7 +16,7 @@ from ingressctl.api.kserve.inferenceservices import Canary, Component
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, stored_routes
-from ingressctl.core.drift import managed_fields, spec_comparison
+from ingressctl.core.drift import workloads
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import readiness
@@ -259,12 +259,8 @@ def _is_rolled_out(scope: ServiceScope, result: ComponentsResult, name: str, now
     )
     if not stored or desired is None:
         return False
-    same = spec_comparison.is_same_spec(desired["spec"], stored.get("spec") or {})
     return (
-        (
-            (same and not managed_fields.has_stale_fields(stored, desired))
-            or _has_timed_out(scope, now)
-        )
+        (workloads.has_desired_spec(stored, desired) or _has_timed_out(scope, now))
         and _get_status_count(stored, "observedGeneration")
         >= int(stored["metadata"].get("generation") or 0)
         and _get_status_count(stored, "replicas") <= _get_status_count(stored, "updatedReplicas")

@@ -1,0 +1,154 @@
+"""Find the fields that an object's controller wrote and no longer wants, and take them over.
+
+Server-side apply removes only fields that the applying manager alone owns. After a take-over, the
+previous controller still owns everything it wrote. Its unwanted fields are therefore moved to
+ingressctl's managedFields entry, which changes nothing else, and the next apply removes them
+together with the rest of the change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+import orjson
+
+from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.core.drift import field_sets, managed_fields, server_defaults
+from ingressctl.core.drift.server_defaults import Defaults
+
+Tree = Mapping[str, Any]
+"""A field set in the fieldsV1 format."""
+
+_EMPTY_STRUCTS = frozenset({"metadata", "resources", "securityContext"})
+"""Go clients send these even when empty. Owning one says nothing about the fields inside it."""
+
+
+def has_leftovers(stored: Raw, desired: Raw) -> bool:
+    """Return whether a workload's spec has unwanted fields that its controller wrote.
+
+    An object without managedFields comes from a file or a simulation, and has no other writer.
+    """
+    defaults = server_defaults.get_defaults(stored)
+    specs = stored.get("spec"), desired.get("spec")
+    if defaults is None or not server_defaults.has_extra_values("spec", *specs, defaults):
+        return False
+    entries = managed_fields.list_entries(stored)
+    return not entries or any("f:spec" in tree for tree in _find(entries, stored, desired))
+
+
+def take_over(stored: Raw, desired: Raw, manager: str) -> list[Raw] | None:
+    """Return managedFields with which an apply by `manager` removes all leftovers.
+
+    Returns None if it already would. The result can be written only if `stored` has its complete
+    managedFields instead of the cached digest.
+    """
+    entries = managed_fields.list_entries(stored)
+    found = _find(entries, stored, desired)
+    own = next(
+        (one for one in entries if one.get("manager") == manager and _is_apply(one)),
+        {"manager": manager, "operation": "Apply", "apiVersion": stored.get("apiVersion")},
+    )
+    others = [(one, tree) for one, tree in zip(entries, found, strict=True) if one is not own]
+    owned = _merge((_get_tree(own), *found))
+    if owned == _get_tree(own) and not any(tree for _, tree in others):
+        return None
+    rest = ({**one, "fieldsV1": _subtract(_get_tree(one), tree)} for one, tree in others)
+    return [*rest, {**own, "fieldsType": "FieldsV1", "fieldsV1": owned}]
+
+
+def get_foreign_fields(stored: Raw) -> Tree:
+    """Return the fields of every manager other than the object's current or former controller."""
+    entries = managed_fields.list_entries(stored)
+    return _merge(_get_tree(one) for one in entries if not _is_controller(one, stored))
+
+
+def _is_apply(entry: Raw) -> bool:
+    return entry.get("operation", "Apply") == "Apply" and not entry.get("subresource")
+
+
+def _is_controller(entry: Raw, obj: Raw) -> bool:
+    """Knative's managers have no fixed names, but they own the controller reference they set."""
+    manager = str(entry.get("manager"))
+    if entry.get("subresource"):
+        return False
+    if manager.startswith(managed_fields.PREFIX) or manager in managed_fields.KSERVE_MANAGERS:
+        return True
+    owned = _get_tree(entry).get("f:metadata", {}).get("f:ownerReferences", {})
+    references = obj["metadata"].get("ownerReferences") or ()
+    return not _is_apply(entry) and any(
+        one.get("controller") and f'k:{{"uid":"{one.get("uid")}"}}' in owned for one in references
+    )
+
+
+def _get_tree(entry: Raw) -> Tree:
+    return entry.get("fieldsV1") or {}
+
+
+def _find(entries: Sequence[Raw], stored: Raw, desired: Raw) -> list[Tree]:
+    """Return the leftovers of each entry in the spec, the labels and the annotations."""
+    foreign = _merge(_get_tree(one) for one in entries if not _is_controller(one, stored))
+    defaults = server_defaults.get_defaults(stored) or {}
+    values = _select_content(stored), _select_content(desired)
+    return [
+        _select("", _get_tree(one), foreign, *values, defaults=defaults)
+        if _is_controller(one, stored)
+        else {}
+        for one in entries
+    ]
+
+
+def _select_content(obj: Raw) -> Raw:
+    meta = {field: obj["metadata"].get(field) or {} for field in managed_fields.MERGED}
+    return {"metadata": meta, "spec": obj.get("spec") or {}}
+
+
+def _select(
+    parent: str, owned: Tree, foreign: Tree, stored: Any, desired: Any, *, defaults: Defaults
+) -> Tree:
+    """Return the part of `owned` that is stored, but neither desired, foreign nor a default."""
+    found: dict[str, Any] = {}
+    for key, inner in owned.items():
+        value, wanted = _look_up(key, stored), _look_up(key, desired)
+        name = key[2:] if key.startswith("f:") else parent
+        if value is None or value == wanted or (not inner and name in _EMPTY_STRUCTS):
+            continue
+        if wanted is None and server_defaults.is_default(parent, name, value, defaults):
+            continue
+        if wanted is None and key not in foreign:
+            found[key] = inner
+        elif inner:
+            shared = foreign.get(key) or {}
+            if below := _select(name, inner, shared, value, wanted, defaults=defaults):
+                found[key] = below
+        elif key not in foreign and server_defaults.has_extra_values(name, value, wanted, defaults):
+            found[key] = inner  # an atomic list or map
+    if "f:serviceAccountName" in found and "serviceAccount" in stored:
+        found["f:serviceAccount"] = {}  # the API server would restore the name from this alias
+    return found
+
+
+def _look_up(key: str, value: Any) -> Any:
+    """Return the field or list item that a fieldsV1 key names, or None."""
+    if key.startswith("f:") and isinstance(value, MAPPINGS):
+        return value.get(key[2:])
+    if key.startswith("k:") and isinstance(value, (list, tuple)):
+        try:
+            return field_sets.find_item(dict(orjson.loads(key[2:])), value)
+        except (ValueError, TypeError):  # malformed managedFields in a manifest
+            return None
+    return None
+
+
+def _merge(trees: Iterable[Tree]) -> Tree:
+    merged: dict[str, Any] = {}
+    for tree in trees:
+        for key, inner in tree.items():
+            merged[key] = _merge((merged[key], inner)) if key in merged else inner
+    return merged
+
+
+def _subtract(tree: Tree, part: Tree) -> Tree:
+    """An emptied parent is dropped, because `{}` would mean that the parent itself is owned."""
+    rest = {key: _subtract(tree[key], part[key]) for key in part.keys() & tree.keys()}
+    return {key: rest.get(key, inner) for key, inner in tree.items() if rest.get(key, True)}

@@ -10,6 +10,7 @@ import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
+from ingressctl.api.formats.budget import Budget
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of World
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.probes import ProbeLog
@@ -223,6 +224,7 @@ class Reads:
     __slots__ = (
         "_derivations",
         "_front",
+        "budget",
         "claimants",
         "differs",
         "lookups",
@@ -245,6 +247,8 @@ class Reads:
         self.claimants = claimants
         self.differs = settings.compat.differs
         """Return whether a compatibility switch is on."""
+        self.budget = Budget()
+        """Bounds the templates of the object that is reconciled."""
         self.lookups: dict[Lookup, None] = {}
         self._front: Mapping[Ref, Raw] = {}
         self._derivations = world.derivations
@@ -336,6 +340,7 @@ class Reads:
             self.world, self.settings, providers=self.providers, claimants=self.claimants
         )
         reader._front, reader._derivations = self._front, self._derivations
+        reader.budget = self.budget
         return reader
 
 

@@ -11,8 +11,8 @@ from ingressctl.api.refs import Kind, Raw, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
+from ingressctl.sources.knative import size_limits, webhook
 from ingressctl.sources.knative import source as knative
-from ingressctl.sources.knative import webhook
 from ingressctl.sources.knative.configuration import source as configuration
 from ingressctl.sources.knative.domain_mapping import source as domain_mapping
 from ingressctl.sources.knative.ingress import source as kingress
@@ -23,7 +23,7 @@ from ingressctl.sources.knative.route import source as route
 from ingressctl.sources.knative.serverless_service import source as serverless_service
 from ingressctl.sources.kserve import source as kserve
 
-SERVING: tuple[Source, ...] = (
+_SERVING = (
     knative.SERVICE,
     configuration.CONFIGURATION,
     route.ROUTE,
@@ -33,6 +33,7 @@ SERVING: tuple[Source, ...] = (
     metric.METRIC,
     serverless_service.SERVERLESS_SERVICE,
 )
+SERVING = tuple(map(size_limits.enforce, _SERVING))
 """The sources that replace Knative Serving. Some also have a job beside Knative."""
 
 SOURCES: tuple[Source, ...] = (

@@ -15,6 +15,7 @@ _NANOSECONDS = {
     "h": 3_600_000_000_000,
 }
 _MAX_PER_UNIT = 99_999
+MAX_LENGTH = 100
 
 # Each syntax matches one number and its unit.
 _GO_PART = re.compile(r"(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)")
@@ -39,7 +40,7 @@ def parse_seconds(duration: str) -> float | None:
 
 def _parse(text: str, syntax: re.Pattern[str], *, strict: bool = True) -> Decimal:
     """Add up the parts of a duration, in nanoseconds."""
-    parts = syntax.findall(text)
+    parts = syntax.findall(text) if len(text) <= MAX_LENGTH else []
     if strict and (not parts or "".join(number + unit for number, unit in parts) != text):
         raise ValueError(f"{text!r} is not a duration such as 30s, 1m30s or 0s")
     return sum((Decimal(number) * _NANOSECONDS[unit or "s"] for number, unit in parts), Decimal())

@@ -12,7 +12,7 @@ _BOOLEANS = {
     **dict.fromkeys(("1", "t", "T", "TRUE", "true", "True"), True),
     **dict.fromkeys(("0", "f", "F", "FALSE", "false", "False"), False),
 }
-_INTEGER = re.compile(r"([+-]?)0*([0-9]+)")
+_INTEGER = re.compile(r"([+-]?)([0-9]+)")
 _MAX_DIGITS = 19
 _HEX_FLOAT = re.compile(r"[+-]?0x[0-9a-f.]+p[+-]?[0-9]+", re.IGNORECASE)
 _NOT_FINITE = re.compile(r"[+-]?inf(inity)?|nan", re.IGNORECASE)
@@ -35,7 +35,7 @@ def parse_int(text: str, bits: int = 32) -> int:
     match = _INTEGER.fullmatch(text)
     if match is None:
         raise ValueError(f'strconv.ParseInt: parsing "{text}": invalid syntax')
-    sign, digits = match.groups()
+    sign, digits = match[1], match[2].lstrip("0") or "0"
     limit = 1 << (bits - 1)
     if len(digits) > _MAX_DIGITS or not -limit <= int(sign + digits) < limit:
         raise OutOfRangeError(f'strconv.ParseInt: parsing "{text}": value out of range')

@@ -1,6 +1,6 @@
 """Go text/template support for the domain and path templates in ConfigMaps.
 
-Templates run in gotpl's sandbox, so they cannot read files, loop forever or exhaust memory. Field
+Templates run in gotpl's sandbox, so they cannot read files, and a `Budget` bounds their work. Field
 names are checked after parsing, because Go fails on an unknown field while gotpl prints ``<no
 value>``. Templates that only substitute fields, as nearly all do, bypass the engine (0.4 us instead
 of 15 us).
@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from functools import lru_cache
 from importlib import import_module
 from typing import Any
+
+from ingressctl.api.formats.budget import Budget, BudgetExceededError
 
 MAX_SOURCE = 64 * 1024
 
@@ -52,29 +54,56 @@ class Template:
     _plain: tuple[str, ...]
 
     def render(self, values: Mapping[str, Value]) -> str:
-        """Render the template. `values` must contain every declared field.
+        """Render the template with a budget of its own. `values` must have every declared field.
 
-        Raises TemplateError where execution would fail in Go.
+        Raises TemplateError where execution would fail in Go, or if it takes too many steps.
         """
+        try:
+            return self.render_within(None, values)
+        except BudgetExceededError as error:
+            raise TemplateError(str(error)) from None
+
+    def render_within(self, budget: Budget | None, values: Mapping[str, Value]) -> str:
+        """Render with a shared budget. Raises TemplateError or BudgetExceededError."""
         if self._plain:
             parts = list(self._plain)
             parts[1::2] = [str(values[name]) for name in parts[1::2]]
+            if budget is not None:
+                budget.spend(len(parts) + sum(map(len, parts[1::2])) // 4)
             return "".join(parts)
-        return str(_load_engine().render(self._parsed, values))
+        return str(_load_engine().render(self._parsed, values, budget or Budget()))
+
+    def find_missing_keys(self, values: Mapping[str, Value]) -> tuple[str, ...]:
+        """Return the map keys, such as ``.Labels.team``, that are used but not in `values`."""
+        missing: dict[str, None] = {}
+        for chain in () if self._plain else self._parsed.chains:
+            present = values.get(chain[0])
+            if len(chain) == 2 and isinstance(present, Mapping) and chain[1] not in present:
+                missing[f".{chain[0]}.{chain[1]}"] = None
+        return tuple(missing)
 
 
 @lru_cache(maxsize=512)
 def parse(source: str, strings: frozenset[str], maps: frozenset[str] = frozenset()) -> Template:
-    """Parse a template that may use the given string and map fields.
+    """Parse a template from the configuration, which may use the given string and map fields.
 
     Raises TemplateError on a syntax error or an unknown field.
     """
+    try:
+        return parse_within(Budget(), source, strings, maps)
+    except BudgetExceededError as error:
+        raise TemplateError(str(error)) from None
+
+
+def parse_within(
+    budget: Budget, source: str, strings: frozenset[str], maps: frozenset[str]
+) -> Template:
+    """Parse a template from a user's object. Raises TemplateError or BudgetExceededError."""
     plain = _split_known_fields(source, strings)
     if plain:
         return Template(source, strings, maps, None, plain)
-    engine = _load_engine()
-    parsed = engine.compile_template(source)
-    for chain in engine.chains(source):
+    parsed = _load_engine().compile_template(source, budget)
+    for chain in parsed.chains:
         _check_chain(chain, strings, maps)
     return Template(source, strings, maps, parsed, ())
 
@@ -108,9 +137,8 @@ def _check_chain(chain: tuple[str, ...], strings: frozenset[str], maps: frozense
 
 def find_missing_keys(source: str, values: Mapping[str, Value]) -> tuple[str, ...]:
     """Return the map keys, such as ``.Labels.team``, that are used but not in `values`."""
-    missing: dict[str, None] = {}
-    for chain in _load_engine().chains(source):
-        present = values.get(chain[0])
-        if len(chain) == 2 and isinstance(present, Mapping) and chain[1] not in present:
-            missing[f".{chain[0]}.{chain[1]}"] = None
-    return tuple(missing)
+    strings = frozenset(name for name, value in values.items() if isinstance(value, str))
+    try:
+        return parse(source, strings, frozenset(values) - strings).find_missing_keys(values)
+    except TemplateError:
+        return ()

@@ -18,6 +18,10 @@ MAX_NAME_LENGTH = 128
 MAX_BACKTRACKING = 4 * (MAX_NAME_LENGTH + 1) ** 2
 """Backtracking budget: two stars and an alternation, or a few milliseconds per name."""
 
+MAX_LENGTH = 512
+
+_NOT_ASCII = re.compile(r"[^\x00-\x7f]|\\[uUN]|\\x\{0*+(?:[89a-fA-F]\w|\w{3})")
+"""Compiling a class that spans Unicode takes milliseconds, and no header name needs one."""
 _STARRED = re.compile(r"[A-Za-z0-9_-]*\*[A-Za-z0-9_*-]*")
 
 
@@ -26,6 +30,10 @@ def compile_pattern(pattern: str, *, whole: bool = True) -> re.Pattern[str]:
 
     Raises re2.PatternError.
     """
+    if len(pattern) > MAX_LENGTH:
+        raise re2.PatternError(f"it has {len(pattern):,} characters; the limit is {MAX_LENGTH}")
+    if _NOT_ASCII.search(pattern):
+        raise re2.PatternError(f"{pattern!r} has a character outside ASCII, as no header name does")
     expression = _expand_glob(pattern) if whole else pattern
     compiled = re2.compile_pattern(expression)
     if re2.estimate_backtracking(expression, MAX_NAME_LENGTH) > MAX_BACKTRACKING:

@@ -13,6 +13,8 @@ PATTERN = (
 )
 """The pattern that Kubernetes schemas use for a quantity."""
 
+MAX_LENGTH = 100
+
 _QUANTITY = re.compile(r"([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d{1,2})?)([a-zA-Z]*)")
 _SUFFIXES = {
     "": Decimal(1),
@@ -28,7 +30,7 @@ def parse_quantity(text: object) -> Decimal | None:
     """Return the numeric value of a quantity, or None if it is invalid."""
     if isinstance(text, bool) or not isinstance(text, str | int | float):
         return None
-    match = _QUANTITY.fullmatch(str(text))
+    match = _QUANTITY.fullmatch(str(text)) if len(str(text)) <= MAX_LENGTH else None
     factor = _SUFFIXES.get(match[2]) if match else None
     return Decimal(match[1]) * factor if match and factor else None
 

@@ -23,6 +23,8 @@ MAX_COST = 10**9
 """The value at which backtracking estimates saturate."""
 MATCH_TIMEOUT_SECONDS = 0.25
 
+_MAX_FLAG_CHANGES = 4
+"""The limit for one group, each of whose alternatives repeats all of its flags."""
 _MAX_UNTIMED_COST = 100_000
 _MAX_UNROLLED_SIZE = 50_000
 """`regex` unrolls repetitions while compiling, which the match timeout does not cover."""
@@ -286,6 +288,8 @@ class _Translator:
         named = _NAMED.match(self.pattern, self.position)
         if flags is not None and flags["end"] == ")":
             wrapper = f"(?{flags['on']}{'-' if flags['off'] else ''}{flags['off'] or ''}:"
+            if len(self.groups[-1].wrappers) == _MAX_FLAG_CHANGES:
+                raise PatternError(f"{self.pattern!r} changes its flags too often")
             self.groups[-1].wrappers.append(wrapper)
             self._take(len(flags[0]), wrapper)
             return

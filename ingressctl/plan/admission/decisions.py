@@ -52,6 +52,11 @@ def apply_defaults(obj: Raw, old: Raw | None, reads: Reads, user: str = "") -> R
 
 def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
     """Validate an object of a kind that a source admits, as it would be stored."""
+    if exceeded := admission_review.check_limits(obj):
+        is_untouched = old is not None and old.get("spec") == obj.get("spec")
+        if old is not None and is_untouched and admission_review.check_limits(old) == exceeded:
+            return Decision(existing=exceeded)
+        return Decision(exceeded)
     result = _admit(obj, old, reads)
     violations = result.rejections
     if old is not None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import Refusal, size
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.outcome import Finding
@@ -67,6 +67,10 @@ def review(
         return ReviewResult(obj, unserved)
     if ref[:2] not in rules:
         return ReviewResult(obj)
+    if exceeded := check_limits(obj):
+        return ReviewResult(obj, exceeded)
+    if old is not None and old is not obj and size.find_errors(old):
+        old = {**old, "spec": {}}  # defaulting it for a comparison would be unbounded work
     admitted = rules[ref[:2]](obj, old=old, world=world, settings=settings)
     if admitted is None:
         return ReviewResult(obj)
@@ -75,6 +79,11 @@ def review(
         to_findings("IC1302", ref, admitted.refusals) or _check_field_types(obj, ref),
         to_findings(admitted.warning_code, ref, admitted.warnings),
     )
+
+
+def check_limits(obj: Raw) -> tuple[Finding, ...]:
+    """Report an object that is too large to be read any further."""
+    return to_findings("IC1302", ref_of(obj), size.find_errors(obj))
 
 
 def to_findings(code: str, ref: Ref, refusals: Iterable[Refusal]) -> tuple[Finding, ...]:

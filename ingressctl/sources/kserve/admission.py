@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api import admission
+from ingressctl.api import admission, limits
+from ingressctl.api.admission.graphs import cross_graph
 from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
@@ -12,6 +13,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.world import Kind, Reads, World
 from ingressctl.sources.kserve.common import configuration, deployment_modes, public_access
 from ingressctl.sources.kserve.inferenceservice import validation
+from ingressctl.sources.kserve.inferenceservice.podspec import placeholders
 
 RUNTIMES: tuple[Kind, ...] = (
     ("serving.kserve.io", "ServingRuntime"),
@@ -23,6 +25,9 @@ def admit(
     obj: Raw, *, old: Raw | None, world: World, settings: Settings
 ) -> admission.Admitted | None:
     """Default and validate an object. Return None if KServe's ConfigMap is invalid."""
+    if violation := placeholders.find_limit_violation(obj):
+        refusal = admission.Refusal(str(violation), violation.path, "simplify the templates")
+        return admission.Admitted(obj, (refusal,))
     try:
         return admission.admit(
             obj,
@@ -30,7 +35,7 @@ def admit(
             operation="create" if old is None else "update",
             config=_read_config(world, settings),
             differs=settings.compat.differs,
-            peers=_list_peers(ref_of(obj), world),
+            peers=_list_peers(obj, world),
         )
     except configmaps.ConfigError:
         return None
@@ -60,16 +65,15 @@ def _read_config(world: World, settings: Settings) -> dict[str, str]:
     return {str(key): str(value) for key, value in data.items()}
 
 
-def _list_peers(ref: Ref, world: World) -> Iterator[Raw]:
+def _list_peers(obj: Raw, world: World) -> Iterator[Raw]:
     """Return the other objects that validation needs.
 
     A graph is checked against other graphs for cycles. Runtimes and InferenceServices are checked
     against the runtimes of their namespace and of the cluster. Nothing is read until a rule asks.
     """
-    namespaced, cluster_scoped = RUNTIMES
-    scopes: tuple[tuple[Kind, str | None], ...] = (
-        ((inferencegraphs.KIND, None),)
-        if ref[:2] == inferencegraphs.KIND
-        else ((namespaced, ref.namespace), (cluster_scoped, None))
-    )
-    return (obj for scope in scopes for obj in world.list(*scope) if ref_of(obj) != ref)
+    ref = ref_of(obj)
+    if ref[:2] == inferencegraphs.KIND:
+        return cross_graph.iter_peers(obj, world.get, lambda: world.index.list_refs(ref[:2], None))
+    scopes = zip(RUNTIMES, (ref.namespace, None), strict=True)
+    runtimes = (peer for scope in scopes for peer in world.list(*scope))
+    return (peer for peer in runtimes if ref_of(peer) != ref and not limits.find_violation(peer))

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
+from ingressctl.api import limits
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
@@ -82,7 +83,8 @@ class _Reconciler:
         return replace(self._base, shared=shared, finalizers=Finalizers(remove=(FINALIZER,)))
 
     def _serve(self, ingress: KIngress) -> Outcome:
-        violations = ingress_validation.validate(ingress)
+        exceeded = limits.find_violation(self._obj)
+        violations = [exceeded] if exceeded else ingress_validation.validate(ingress)
         if invalid := [problems.report_invalid(self._ref, *item) for item in violations]:
             return self._reject(invalid)
         ingress, moved = hosts.hide_local_hosts(ingress, self._reads)

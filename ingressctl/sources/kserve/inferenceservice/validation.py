@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import admission
-from ingressctl.api.admission import Refusal, canaries
+from ingressctl.api.admission import Refusal, canaries, size
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
@@ -33,6 +33,8 @@ them."""
 
 def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
+    if exceeded := size.find_errors(service.raw):
+        return exceeded
     if service.stopped:
         return ()
     errors = (*_check_kserve_rules(service, mode), *in_cluster.find_errors(service, reads))

@@ -8,11 +8,15 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api import limits
 from ingressctl.api.formats import gotemplate
-from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.api.formats.budget import Budget, BudgetExceededError
+from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
+from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, labels_of, ref_of
+from ingressctl.sources.kserve.inferenceservice.podspec.pods import COLLOCATED, MAIN
 
 _STRINGS = frozenset({"Name", "Namespace"})
 _MAPS = frozenset({"Labels", "Annotations"})
@@ -24,18 +28,19 @@ _GO_ORDER = ("name", "image", "command", "args", "workingDir", "ports", "envFrom
 Values = Mapping[str, str | Mapping[str, str]]
 
 
-def render(container: Raw, values: Values, *, per_string: bool) -> Raw:
-    """Render the container's placeholders. Raises TemplateError or ValueError."""
+def render(container: Raw, values: Values, *, per_string: bool, budget: Budget) -> Raw:
+    """Render the container's placeholders. Raises ValueError."""
     if "{{" not in repr(container):
         return container
+    renderer = _Renderer(values, budget)
     if per_string:
-        filled: Raw = _render_strings(container, values)
+        filled: Raw = renderer.render_strings(container)
         return filled
     source = _encode_like_go(container)
     if _ESCAPED_QUOTE.search(source):
         raise gotemplate.TemplateError(r'template: container-tmpl:1: unexpected "\\\\" in operand')
     try:
-        parsed: Raw = json.loads(_render_text(source, values))
+        parsed: Raw = json.loads(renderer.render_text(source))
     except gotemplate.UnknownFieldError as error:
         raise gotemplate.TemplateError(_format_go_error(error, source)) from None
     return parsed
@@ -57,21 +62,72 @@ def _format_go_error(error: gotemplate.UnknownFieldError, source: str) -> str:
     )
 
 
-def _render_strings(value: Any, values: Values) -> Any:
-    if isinstance(value, str):
-        return _render_text(value, values) if "{{" in value else value
-    if isinstance(value, MAPPINGS):
-        return {key: _render_strings(item, values) for key, item in value.items()}
-    if isinstance(value, list):
-        return [_render_strings(item, values) for item in value]
-    return value
+class _Renderer:
+    """Renders the strings of one object, and parses equal ones once."""
+
+    def __init__(self, values: Values, budget: Budget) -> None:
+        self._values, self._budget = values, budget
+
+    def render_strings(self, value: Any) -> Any:
+        if isinstance(value, str):
+            return self.render_text(value) if "{{" in value else value
+        if isinstance(value, MAPPINGS):
+            return {key: self.render_strings(item) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self.render_strings(item) for item in value]
+        return value
+
+    def render_text(self, source: str) -> str:
+        """Render a template, treating missing labels and annotations as empty."""
+        budget = self._budget
+        template = budget.parsed.get(source)
+        if template is None:
+            template = gotemplate.parse_within(budget, source, _STRINGS, _MAPS)
+            budget.parsed[source] = template
+        missing: dict[str, dict[str, str]] = {}
+        for chain in template.find_missing_keys(self._values):
+            root, _, key = chain.removeprefix(".").partition(".")
+            missing.setdefault(root, {})[key] = ""
+        complete: dict[str, Any] = dict(self._values)
+        for root, keys in missing.items():
+            complete[root] = {**complete[root], **keys}
+        return template.render_within(budget, complete)
 
 
-def _render_text(source: str, values: Values) -> str:
-    """Render a template, treating missing labels and annotations as empty."""
-    template = gotemplate.parse(source, _STRINGS, _MAPS)
-    complete: dict[str, gotemplate.Value] = dict(values)
-    for chain in gotemplate.find_missing_keys(source, values):
-        root, _, key = chain.removeprefix(".").partition(".")
-        complete[root] = {**dict(complete[root]), key: ""}  # type: ignore[arg-type]
-    return template.render(complete)
+def find_limit_violation(obj: Raw) -> limits.Violation | None:
+    """Return the string at which a service's or a runtime's own templates use up the budget.
+
+    Other errors depend on the runtime that is selected, so the reconciler reports them.
+    """
+    ref = ref_of(obj)
+    names = {"Name": ref.name, "Namespace": ref.namespace}
+    maps = {"Labels": labels_of(obj), "Annotations": annotations_of(obj)}
+    renderer = _Renderer({**names, **maps}, Budget())
+    for path, container in _iter_rendered_containers(obj):
+        for field, source in _iter_templates(container, path):
+            try:
+                renderer.render_text(source)
+            except BudgetExceededError as error:
+                return limits.Violation(limits.format_path(field), f"cannot be rendered: {error}")
+            except gotemplate.TemplateError:
+                break  # the reconciler stops there too
+    return None
+
+
+def _iter_rendered_containers(obj: Raw) -> Iterator[tuple[limits.Path, Any]]:
+    is_service = obj.get("kind") == "InferenceService"
+    for parent in ("predictor.", "canary.*.predictor.") if is_service else ("",):
+        for key in ("model", *FRAMEWORKS):
+            yield from limits.select(obj, f"spec.{parent}{key}")
+        for path, container in limits.select(obj, f"spec.{parent}containers.*"):
+            name = container.get("name") if isinstance(container, MAPPINGS) else None
+            if name == COLLOCATED or (name == MAIN and not is_service):
+                yield path, container
+
+
+def _iter_templates(value: Any, path: limits.Path) -> Iterator[tuple[limits.Path, str]]:
+    if isinstance(value, str) and "{{" in value:
+        yield path, value
+    elif isinstance(value, dict | list):
+        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _iter_templates(item, (*path, key))

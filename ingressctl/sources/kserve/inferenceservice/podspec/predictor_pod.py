@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ingressctl.api.formats import gotemplate
+from ingressctl.api.formats.budget import BudgetExceededError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
@@ -108,6 +108,9 @@ def select_runtime(
         serving=serving,
         reads=reads,
     )
+    if violation := choice.serves.violation:
+        text = f"{choice.serves.ref} is too large: {violation}"
+        raise ModelError(text, "RuntimeUnhealthy", text)
     if requirements.workers and not choice.serves.workers:
         raise _build_worker_spec_error(reads)
     effects = server_types.apply_defaults(
@@ -276,11 +279,17 @@ class _PlaceholderRenderer(Value, frozen=True):
         }
         try:
             return placeholders.render(
-                container, values, per_string=self.reads.differs(Switch.EXPAND_PLACEHOLDER_STRINGS)
+                container,
+                values,
+                per_string=self.reads.differs(Switch.EXPAND_PLACEHOLDER_STRINGS),
+                budget=self.reads.budget,
             )
-        except (gotemplate.TemplateError, ValueError) as error:
+        except ValueError as error:
             text = (
                 f"failed to replace placeholders in serving runtime {self.runtime.ref.name} "
                 f"Container {container.get('name')}"
             )
+            if isinstance(error, BudgetExceededError):
+                cause = placeholders.find_limit_violation(service.raw) or error
+                raise build_invalid_predictor_error(f"{text}: {cause}") from None
             raise build_invalid_predictor_error(f"{text}: {error}", message=text) from None

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, NamedTuple
 
+from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.values import Value
@@ -24,6 +25,14 @@ NAMESPACED: Kind = (GROUP, "ServingRuntime")
 CLUSTER: Kind = (GROUP, "ClusterServingRuntime")
 PROTOCOL_RANK = {"v1": 0, "v2": 1, "grpc-v1": 2, "grpc-v2": 3}
 UNRANKED = len(PROTOCOL_RANK)
+
+_SELECTION_FIELDS = (
+    "supportedModelFormats",
+    "protocolVersions",
+    "disabled",
+    "multiModel",
+    "workerSpec",
+)
 
 
 class ModelFormat(NamedTuple):
@@ -52,6 +61,7 @@ class ServingRuntime:
     annotations: Mapping[str, str]
     spec: Raw
     assumed: bool = False
+    violation: limits.Violation | None = None
 
     @property
     def lowest_protocol(self) -> str:
@@ -173,7 +183,13 @@ def rank_protocol(protocol: str) -> int:
 
 def parse(obj: Raw) -> ServingRuntime:
     """Parse a ServingRuntime or ClusterServingRuntime."""
-    spec = obj.get("spec") or {}
+    spec, violation = obj.get("spec") or {}, limits.find_violation(obj)
+    if violation:  # it stays a candidate, so that its services fail instead of changing runtime
+        spec = {
+            key: spec[key][: limits.MAX_MODEL_FORMATS] if isinstance(spec[key], list) else spec[key]
+            for key in _SELECTION_FIELDS
+            if key in spec
+        }
     return ServingRuntime(
         ref=ref_of(obj),
         formats=tuple(map(_parse_format, spec.get("supportedModelFormats") or ())),
@@ -184,6 +200,7 @@ def parse(obj: Raw) -> ServingRuntime:
         created=str((obj.get("metadata") or {}).get("creationTimestamp") or "")[:19],
         annotations=annotations_of(obj),
         spec=spec,
+        violation=violation,
     )
 
 

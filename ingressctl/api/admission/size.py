@@ -1,0 +1,13 @@
+"""Refuse an object that exceeds the size limits."""
+
+from __future__ import annotations
+
+from ingressctl.api import limits
+from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.refs import Raw
+
+
+def find_errors(obj: Raw) -> tuple[Refusal, ...]:
+    """Return the first limit that is exceeded. No other rule may read such an object."""
+    violation = limits.find_violation(obj)
+    return (Refusal(str(violation), violation.path, limits.REMEDY),) if violation else ()

@@ -1,0 +1,197 @@
+"""The size limits of an object, which are checked before anything else reads it.
+
+The API server stores up to 1.5 MiB, which is half a million list items. Within these limits, every
+later step may take time in proportion to the object. The check itself stops at the first violation,
+so it never visits more than `MAX_VALUES` values. docs/limits.md lists the limits for users.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ingressctl.api.refs import Kind, Raw, group_of
+
+MAX_VALUES = 20_000
+MAX_ITEMS = 2_048
+MAX_CHARACTERS = 512 * 1024
+MAX_KEY_LENGTH = 512
+MAX_DEPTH = 32
+MAX_MODEL_FORMATS = 256
+
+REASON = "LimitExceeded"
+"""The reason of the Ready condition, for kinds that have no other for an invalid spec."""
+REMEDY = "reduce it, or split the object; see docs/limits.md"
+
+_METADATA_FIELDS = ("labels", "annotations", "ownerReferences", "finalizers")
+
+Path = tuple[str | int, ...]
+
+
+class Violation(NamedTuple):
+    """The field at which an object exceeds a limit."""
+
+    path: str
+    problem: str
+
+    def __str__(self) -> str:
+        return f"{self.path} {self.problem}"
+
+
+class Total(NamedTuple):
+    """A limit on the summed lengths of the fields at `paths`, in which ``*`` is any item.
+
+    With `is_distinct`, a string that occurs again is not counted again.
+    """
+
+    paths: tuple[str, ...]
+    limit: int
+    noun: str
+    is_distinct: bool = False
+
+
+_STEPS = "nodes.*.steps"
+_HEADERS = tuple(
+    f"{parent}{field}"
+    for parent in ("", f"{_STEPS}.*.")
+    for field in ("requestHeaders", "responseHeaders")
+)
+_TRAFFIC = (Total(("traffic",), 200, "traffic targets"),)
+_RUNTIME = (Total(("supportedModelFormats",), MAX_MODEL_FORMATS, "model formats"),)
+_PATHS = "rules.*.http.paths"
+
+TOTALS: Mapping[Kind, tuple[Total, ...]] = {
+    ("serving.kserve.io", "InferenceService"): (Total(("canary",), 32, "canaries"),),
+    ("serving.kserve.io", "InferenceGraph"): (
+        Total((_STEPS,), MAX_ITEMS, "steps"),
+        Total((f"{_STEPS}.*.condition",), 32_768, "characters of conditions"),
+        Total(
+            tuple(f"{path}.*" for path in _HEADERS), 4_096, "characters of header patterns", True
+        ),
+    ),
+    ("serving.kserve.io", "ServingRuntime"): _RUNTIME,
+    ("serving.kserve.io", "ClusterServingRuntime"): _RUNTIME,
+    ("serving.knative.dev", "Service"): _TRAFFIC,
+    ("serving.knative.dev", "Route"): _TRAFFIC,
+    ("networking.internal.knative.dev", "Ingress"): (
+        Total(("rules.*.hosts",), 1_024, "hosts"),
+        Total(("tls.*.hosts",), 1_024, "TLS hosts"),
+        Total((_PATHS,), 1_024, "paths"),
+    ),
+}
+"""The limits of each kind's spec, on fields whose items cost more than reading them."""
+
+
+def find_violation(obj: Raw) -> Violation | None:
+    """Return the first limit that the metadata or the spec exceeds. Fields may have any type."""
+    metadata, spec = obj.get("metadata"), obj.get("spec")
+    known = metadata if isinstance(metadata, dict) else {}
+    written = {key: known[key] for key in _METADATA_FIELDS if key in known}
+    if violation := _check_size("metadata", written) or _check_size("spec", spec):
+        return violation
+    for total in TOTALS.get((group_of(str(obj.get("apiVersion"))), str(obj.get("kind"))), ()):
+        if violation := _check_total(total, obj):
+            return violation
+    return None
+
+
+class _ExceededError(Exception):
+    """Collects the path on its way out, so that a valid object costs no paths."""
+
+    def __init__(self, problem: str) -> None:
+        super().__init__(problem)
+        self.reversed_path: list[str | int] = []
+
+
+class _Counter:
+    """Counts the values and characters of one part of an object."""
+
+    __slots__ = ("characters", "part", "values")
+
+    def __init__(self, part: str) -> None:
+        self.part, self.values, self.characters = part, 0, 0
+
+    def add(self, value: dict[str, Any] | list[Any], depth: int) -> None:
+        self.values += len(value)
+        if len(value) > MAX_ITEMS:
+            raise _ExceededError(f"has {len(value):,} items; the limit is {MAX_ITEMS:,}")
+        if self.values > MAX_VALUES:
+            raise _ExceededError(_describe_excess(self.part, MAX_VALUES, "values"))
+        if depth > MAX_DEPTH:
+            raise _ExceededError(f"is nested more than {MAX_DEPTH} levels deep")
+        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+            if isinstance(key, str):
+                self._add_key(key)
+            try:
+                if isinstance(item, str):
+                    self._add_text(item)
+                elif isinstance(item, (dict, list)):
+                    self.add(item, depth + 1)
+            except _ExceededError as error:
+                error.reversed_path.append(key)
+                raise
+
+    def _add_key(self, key: str) -> None:
+        if len(key) > MAX_KEY_LENGTH:
+            problem = f"has a key of {len(key):,} characters; the limit is {MAX_KEY_LENGTH}"
+            raise _ExceededError(problem)
+        self._add_text(key)
+
+    def _add_text(self, text: str) -> None:
+        self.characters += len(text)
+        if self.characters > MAX_CHARACTERS:
+            raise _ExceededError(_describe_excess(self.part, MAX_CHARACTERS, "characters"))
+
+
+def _check_size(part: str, value: Any) -> Violation | None:
+    try:
+        if isinstance(value, (dict, list)):
+            _Counter(part).add(value, 1)
+    except _ExceededError as error:
+        return Violation(format_path((part, *reversed(error.reversed_path))), str(error))
+    return None
+
+
+def _check_total(total: Total, obj: Raw) -> Violation | None:
+    size, seen = 0, set[str]()
+    for pattern in total.paths:
+        for path, value in select(obj, f"spec.{pattern}"):
+            if total.is_distinct and isinstance(value, str):
+                if value in seen:
+                    continue
+                seen.add(value)
+            size += len(value) if isinstance(value, (str, list, dict)) else 0
+            if size > total.limit:
+                return Violation(
+                    format_path(path), _describe_excess("spec", total.limit, total.noun)
+                )
+    return None
+
+
+def select(obj: Raw, pattern: str) -> Iterator[tuple[Path, Any]]:
+    """Yield the fields that match a dotted path, in which ``*`` is any item of a list or map."""
+    return _select(obj, pattern.split("."), ())
+
+
+def _select(value: Any, pattern: list[str], path: Path) -> Iterator[tuple[Path, Any]]:
+    if not pattern:
+        yield path, value
+    elif pattern[0] != "*":
+        if isinstance(value, dict) and pattern[0] in value:
+            yield from _select(value[pattern[0]], pattern[1:], (*path, pattern[0]))
+    elif isinstance(value, (dict, list)):
+        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _select(item, pattern[1:], (*path, key))
+
+
+def _describe_excess(part: str, limit: int, noun: str) -> str:
+    return f"takes the {part} past its limit of {limit:,} {noun}"
+
+
+def format_path(path: Path) -> str:
+    """Format a path as findings do: ``spec.canary[0]``, ``metadata.labels["a.io/b"]``."""
+    steps = (
+        f"[{key}]" if isinstance(key, int) else f".{key}" if key.isidentifier() else f'["{key}"]'
+        for key in path
+    )
+    return "".join(steps).removeprefix(".")

@@ -1,0 +1,40 @@
+"""Fail a Knative Serving object that exceeds the size limits, and keep its children."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+
+from ingressctl.api import limits
+from ingressctl.api.refs import Raw, is_terminating
+from ingressctl.core.outcome import Fault, Keep, Outcome
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.interface import Source
+from ingressctl.core.world import Reads
+from ingressctl.sources.knative.condition_set import READY
+from ingressctl.sources.knative.reconciliation import Reconciliation
+
+
+def enforce(source: Source) -> Source:
+    """Return the source with a reconciler that first checks the limits."""
+
+    def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+        violation = limits.find_violation(obj)
+        if violation is None:
+            return source.reconcile(obj, reads=reads, now=now)
+        if is_terminating(obj):  # finalizers must still be removed
+            return source.reconcile({**obj, "spec": {}}, reads=reads, now=now)
+        return _reject(obj, violation, reads, now)
+
+    return replace(source, reconcile=reconcile)
+
+
+def _reject(obj: Raw, violation: limits.Violation, reads: Reads, now: datetime) -> Outcome:
+    fault = Fault(str(violation), "admission", violation.path)
+    if "serving" not in reads.settings.write:  # the status is Knative's
+        keep = Keep(everything=True, hidden=cluster_local.is_marked_private(obj))
+        return Outcome(faults=(fault,), keep=keep)
+    state = Reconciliation(obj, (READY,), reads, now)
+    state.conditions.set(READY, "False", limits.REASON, f"{violation} ({limits.REMEDY})")
+    state.faults.append(fault)
+    return state.finish()

@@ -139,6 +139,27 @@ class XdsFlags:
             help="Buffer per request. Larger bodies are streamed and may not be retryable.",
         ),
     ] = DEFAULTS.buffer_mib
+    gateway_max_backend_uploads: Annotated[
+        int,
+        typer.Option(
+            "--gateway-max-backend-uploads",
+            metavar="N",
+            min=0,
+            max=1_000_000_000,
+            help="Concurrent requests per backend whose body is over 16 KiB or of unknown size; "
+            "the rest get 503. 0 is no limit.",
+        ),
+    ] = DEFAULTS.max_backend_uploads
+    gateway_max_backend_requests: Annotated[
+        int,
+        typer.Option(
+            "--gateway-max-backend-requests",
+            metavar="N",
+            min=0,
+            max=1_000_000_000,
+            help="The same for all other requests.",
+        ),
+    ] = DEFAULTS.max_backend_requests
     gateway_max_headers_kib: Annotated[
         int,
         typer.Option(
@@ -285,6 +306,8 @@ def build_options(flags: XdsFlags) -> GatewayOptions:
     return GatewayOptions(
         internal_port=flags.gateway_internal_port,
         buffer_mib=flags.gateway_buffer_mib,
+        max_backend_uploads=flags.gateway_max_backend_uploads,
+        max_backend_requests=flags.gateway_max_backend_requests,
         max_headers_kib=flags.gateway_max_headers_kib,
         max_header_count=flags.gateway_max_header_count,
         header_timeout_seconds=flags.gateway_header_timeout_seconds,

@@ -50,11 +50,17 @@ def _iter_hosts_and_routes(table: dict[str, Any]) -> Iterator[NamedResource]:
     for virtual_host in table.get("virtualHosts") or ():
         hosts = tuple(map(str, virtual_host.get("domains") or ()))
         virtual_host["routes"] = [
-            one for one in virtual_host.get("routes") or () if not _is_probe(one)
+            one
+            for one in virtual_host.get("routes") or ()
+            if not (_is_probe(one) or _is_upload(one))
         ]
         yield "VirtualHost", (str(virtual_host.get("name")), *hosts), virtual_host
         for route in virtual_host.get("routes") or ():
             yield "Route", (str(route.get("name")), str(virtual_host.get("name")), *hosts), route
+
+
+def _is_upload(route: dict[str, Any]) -> bool:
+    return "priority" in route.get("route", {})
 
 
 def _is_probe(route: dict[str, Any]) -> bool:

@@ -96,6 +96,16 @@ class ServerFlags:
             help="Maximum held and running requests per revision; the rest get 503.",
         ),
     ] = 10_000
+    request_memory_mib: Annotated[
+        int,
+        typer.Option(
+            "--request-memory-mib",
+            metavar="MIB",
+            min=0,
+            help="Envoy's memory for requests. A revision may use half of what the others leave, "
+            "and further requests get 503. 0 is no limit.",
+        ),
+    ] = 640
     drain_seconds: Annotated[
         float,
         typer.Option(
@@ -179,7 +189,8 @@ def _build_settings(directory: Path, server: ServerFlags) -> ServiceSettings:
         compat = Compat.parse(server.compat)
     except UnknownSwitchError as error:
         raise CommandError.of(f"--compat: {error}", "see version --differences") from None
-    queue = QueueSettings(server.max_requests, compat.differs(Switch.ACTIVATOR_LEAST_BUSY))
+    is_least_busy = compat.differs(Switch.ACTIVATOR_LEAST_BUSY)
+    queue = QueueSettings(server.max_requests, is_least_busy, server.request_memory_mib)
     ports = (server.health_port, server.metrics_port, server.stats_port)
     return ServiceSettings(directory, queue, server.drain_seconds, *ports)
 

@@ -19,7 +19,7 @@ from envoy.service.ext_proc.v3.external_processor_pb2 import (
 )
 
 from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving.activator import sidecar
+from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.dataplane.activator.grpc_server import Call
 
 _GRPC_UNAVAILABLE, _GRPC_DEADLINE_EXCEEDED = 14, 4
@@ -44,40 +44,49 @@ class Request:
     Its handler is cancelled when the response ends or the client disconnects.
     """
 
-    __slots__ = ("_call", "headers")
+    __slots__ = ("call", "has_body", "headers")
 
-    def __init__(self, call: Call, headers: dict[str, str]) -> None:
-        self._call = call
+    def __init__(self, call: Call, headers: dict[str, str], *, has_body: bool = False) -> None:
+        self.call = call
+        self.has_body = has_body
         self.headers = headers
         """The headers that Envoy passes on, in lower case. Repeated ones are joined by commas."""
 
-    @classmethod
-    async def receive(cls, call: Call) -> Request:
+    @staticmethod
+    async def receive(call: Call) -> Request:
         """Read the request that a call is about."""
         message = ProcessingRequest.FromString(await call.read())
         headers: dict[str, str] = {}
         for header in message.request_headers.headers.headers:
             value, earlier = header.raw_value.decode("latin-1"), headers.get(header.key)
             headers[header.key] = value if earlier is None else f"{earlier},{value}"
-        return cls(call, headers)
+        is_complete = message.request_headers.end_of_stream or header_protocol.UPGRADE in headers
+        return Request(call, headers, has_body=not is_complete)
 
     def forward(self, target: Target, *, reports_start: bool = False) -> None:
         """Send the request on. `reports_start` adds an event for the response's headers."""
+        metadata = {interface.ENDPOINT_KEY: target.endpoint, sidecar.H2C_KEY: target.is_h2c}
+        self._resume(metadata, target.headers, reports_start=reports_start)
+
+    def read_ahead(self, limit: int, headers: Mapping[str, str]) -> None:
+        """Make Envoy read up to `limit` bytes of the body, and ask again on another stream."""
+        self._resume({sidecar.READ_AHEAD_KEY: limit}, headers, reports_start=True)
+
+    def _resume(
+        self, metadata: Mapping[str, object], headers: Mapping[str, str], *, reports_start: bool
+    ) -> None:
         response = ProcessingResponse(request_headers={})
-        _add_headers(response.request_headers.response.header_mutation, target.headers)
-        response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = {
-            interface.ENDPOINT_KEY: target.endpoint,
-            sidecar.H2C_KEY: target.is_h2c,
-        }
+        _add_headers(response.request_headers.response.header_mutation, headers)
+        response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = metadata
         if reports_start:
             mode = response.mode_override
             mode.response_header_mode = mode.response_trailer_mode = mode.SEND
-        self._call.write(response.SerializeToString())
+        self.call.write(response.SerializeToString())
 
     async def pass_response_event(self) -> None:
         """Wait for the response's headers or trailers, and let them pass."""
-        event = ProcessingRequest.FromString(await self._call.read()).WhichOneof("request")
-        self._call.write(ProcessingResponse(**{event: {}}).SerializeToString())
+        event = ProcessingRequest.FromString(await self.call.read()).WhichOneof("request")
+        self.call.write(ProcessingResponse(**{event: {}}).SerializeToString())
 
     def respond(
         self, status: HTTPStatus, body: str = "", headers: Mapping[str, str] = _NO_HEADERS
@@ -89,7 +98,7 @@ class Request:
         _add_headers(response.immediate_response.headers, headers)
         if status in _GRPC_CODES:
             response.immediate_response.grpc_status.status = _GRPC_CODES[status]
-        self._call.write(response.SerializeToString())
+        self.call.write(response.SerializeToString())
 
 
 def _add_headers(mutation: HeaderMutation, headers: Mapping[str, str]) -> None:

@@ -20,9 +20,11 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
 from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
 
 from ingressctl.core.autoscaling import interface
-from ingressctl.providers.envoy import clusters, listeners
+from ingressctl.providers.envoy import backpressure, clusters, listeners
 from ingressctl.providers.envoy.options import DEFAULTS
 from ingressctl.providers.envoy.service_discovery import Address
+
+PROCESSOR_FILTER = "envoy.filters.http.ext_proc"
 
 _PROCESSOR = "activator"
 _REPLICAS = "activator-replicas"
@@ -45,7 +47,7 @@ def build_listener(revision: str, address: Address) -> listener_pb2.Listener:
     """Return the listener that accepts a revision's requests under ``up --run``."""
     # No header is needed, but an empty list would pass all of them.
     processor = build_processor({interface.REVISION_METADATA: revision}, [":method"])
-    http = build_connection_manager(processor, [build_route(_REPLICAS)])
+    http = build_connection_manager({PROCESSOR_FILTER: processor}, [build_route(_REPLICAS)])
     listener = wrap_in_listener(f"{_PROCESSOR}/{revision}", http)
     listener.address.socket_address.address = address.host
     listener.address.socket_address.port_value = address.port
@@ -59,6 +61,7 @@ def build_processor_cluster(socket_path: str) -> cluster_pb2.Cluster:
     http2 = protocol.explicit_http_config.http2_protocol_options
     http2.max_concurrent_streams.value = _STREAMS_PER_CONNECTION
     cluster = clusters.build_base_cluster(_PROCESSOR, protocol)
+    cluster.ClearField("per_connection_buffer_limit_bytes")  # a burst must not pause requests
     cluster.load_assignment.cluster_name = _PROCESSOR
     endpoint = cluster.load_assignment.endpoints.add().lb_endpoints.add().endpoint
     endpoint.address.pipe.path = socket_path
@@ -70,6 +73,7 @@ def build_replica_cluster(name: str, protocol: HttpProtocolOptions) -> cluster_p
     cluster = clusters.build_base_cluster(name, protocol)
     cluster.type = cluster_pb2.Cluster.ORIGINAL_DST
     cluster.lb_policy = cluster_pb2.Cluster.CLUSTER_PROVIDED
+    backpressure.limit_unsent_data(cluster)
     source = cluster.original_dst_lb_config.metadata_key
     source.key = interface.ENDPOINT_NAMESPACE
     source.path.add(key=interface.ENDPOINT_KEY)
@@ -105,7 +109,8 @@ def build_route(cluster: str) -> route_components_pb2.Route:
 
 
 def build_connection_manager(
-    processor: ext_proc_pb2.ExternalProcessor, routes: Iterable[route_components_pb2.Route]
+    processors: Mapping[str, ext_proc_pb2.ExternalProcessor],
+    routes: Iterable[route_components_pb2.Route],
 ) -> manager.HttpConnectionManager:
     """Return a connection manager that adds no limits to those of the gateway in front of it."""
     http = manager.HttpConnectionManager(
@@ -116,10 +121,11 @@ def build_connection_manager(
         http2_protocol_options={"allow_connect": True},
     )
     listeners.lift_limits(http)
+    backpressure.set_windows(http.http2_protocol_options)
     http.route_config.validate_clusters.value = False
     http.route_config.virtual_hosts.add(name=_PROCESSOR, domains=["*"], routes=routes)
     for name, config in (
-        ("envoy.filters.http.ext_proc", processor),
+        *processors.items(),
         ("router", router_pb2.Router(suppress_envoy_headers=True)),
     ):
         http.http_filters.add(name=name).typed_config.Pack(config, deterministic=True)
@@ -129,6 +135,7 @@ def build_connection_manager(
 def wrap_in_listener(name: str, http: manager.HttpConnectionManager) -> listener_pb2.Listener:
     """Return a listener that has no address yet."""
     listener = listener_pb2.Listener(name=name)
+    listener.per_connection_buffer_limit_bytes.value = backpressure.CONNECTION_BUFFER_BYTES
     chain = listener.filter_chains.add()
     chain.filters.add(name="http").typed_config.Pack(http, deterministic=True)
     return listener

@@ -2,7 +2,8 @@
 
 It never changes at run time: the activator names an endpoint and a protocol for each request. If
 the connection fails, Envoy sends the request to an internal listener, which asks the activator
-again. The configuration is JSON because the protobuf package lacks the composite cluster.
+again. A second ext_proc filter holds the requests whose bodies the activator lets Envoy read ahead.
+The configuration is JSON because the protobuf package lacks the composite cluster.
 """
 
 from __future__ import annotations
@@ -14,13 +15,15 @@ from typing import Any
 from envoy.config.cluster.v3 import cluster_pb2
 from envoy.config.listener.v3 import listener_pb2
 from envoy.config.route.v3 import route_components_pb2
+from envoy.extensions.filters.http.ext_proc.v3 import ext_proc_pb2
 from google.protobuf.json_format import MessageToDict
 
 from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling import interface
 from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.providers.envoy import activator as shared
-from ingressctl.providers.envoy import clusters, listeners, routes
+from ingressctl.providers.envoy import clusters, listeners
+from ingressctl.providers.envoy.routes import SAFE_RETRIES
 
 Json = dict[str, Any]
 
@@ -28,11 +31,7 @@ _TYPES = "type.googleapis.com/envoy.extensions."
 _HTTP1, _H2C, _RETRY = "http1", "h2c", "retry"
 _CONNECT_SECONDS = 2
 _IDLE_SECONDS = 60
-_CONNECTION_BUFFER_BYTES = 32 << 10
-_STREAM_WINDOW_BYTES = 256 << 10
-"""These two limit how much of a held request's body Envoy reads, for HTTP/1 and HTTP/2."""
-
-_RETRY_BUFFER_BYTES = 1 << 20
+_READ_AHEAD_FILTER = "ingressctl.read-ahead"
 _CONNECTION_MONITOR = "envoy.resource_monitors.global_downstream_max_connections"
 _HEAP_MONITOR = "envoy.resource_monitors.fixed_heap"
 _HEAP_THRESHOLDS = {"shrink_heap": 0.85, "stop_accepting_requests": 0.95}
@@ -118,36 +117,62 @@ def _build_retry_listener() -> listener_pb2.Listener:
 
 
 def _build_listener(name: str, *, is_retry: bool) -> listener_pb2.Listener:
-    metadata = {sidecar.RETRY_METADATA: "true"} if is_retry else {}
-    processor = shared.build_processor(metadata, header_protocol.INSPECTED)
-    processor.allow_mode_override = True
-    processor.mutation_rules.allow_all_routing.value = True
-    if is_retry:  # the request's first stream reports its end
-        processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
-    processor.route_cache_action = processor.CLEAR
-    # A held request matches only the last route, which leaves it with the small buffer.
-    held = route_components_pb2.Route(match={"prefix": "/"}, direct_response={"status": 500})
-    http = shared.build_connection_manager(processor, [*map(_build_route, (_H2C, _HTTP1)), held])
-    http.http2_protocol_options.initial_stream_window_size.value = _STREAM_WINDOW_BYTES
+    routes = [*map(_build_pod_route, (_H2C, _HTTP1))]
+    if is_retry:
+        processors = {shared.PROCESSOR_FILTER: _build_processor(sidecar.RETRY_METADATA)}
+    else:
+        processors = {
+            shared.PROCESSOR_FILTER: _build_processor(),
+            _READ_AHEAD_FILTER: _build_processor(sidecar.READ_AHEAD_METADATA),
+        }
+        routes += map(_build_read_ahead_route, (sidecar.READ_STREAMED, sidecar.READ_SIZED))
+    # A new request matches only the last route, which leaves it with the small buffer.
+    routes.append(
+        route_components_pb2.Route(match={"prefix": "/"}, direct_response={"status": 500})
+    )
+    http = shared.build_connection_manager(processors, routes)
     # Knative answers 502 if a pod fails. Gateways may retry a 503, which would repeat the request.
     http.local_reply_config.mappers.add(
         filter={"response_flag_filter": {"flags": ["UF", "UC", "UR"]}}, status_code={"value": 502}
     )
-    listener = shared.wrap_in_listener(name, http)
-    listener.per_connection_buffer_limit_bytes.value = _CONNECTION_BUFFER_BYTES
-    return listener
+    return shared.wrap_in_listener(name, http)
 
 
-def _build_route(protocol: str) -> route_components_pb2.Route:
+def _build_processor(mark: str = "") -> ext_proc_pb2.ExternalProcessor:
+    """Return a filter that asks the activator. A `mark` identifies a request's later stream."""
+    processor = shared.build_processor({mark: "true"} if mark else {}, header_protocol.INSPECTED)
+    processor.allow_mode_override = True
+    processor.mutation_rules.allow_all_routing.value = True
+    if mark:  # the request's first stream reports its end
+        processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
+    processor.route_cache_action = processor.CLEAR
+    return processor
+
+
+def _build_pod_route(protocol: str) -> route_components_pb2.Route:
     route = shared.build_route(f"{protocol}-attempts")
-    route.route.retry_policy.retry_on = routes.SAFE_RETRIES
-    route.request_body_buffer_limit.value = _RETRY_BUFFER_BYTES
-    route.match.dynamic_metadata.add(
-        filter=interface.ENDPOINT_NAMESPACE,
-        path=[{"key": sidecar.H2C_KEY}],
-        value={"bool_match": protocol == _H2C},
+    route.route.retry_policy.retry_on = SAFE_RETRIES
+    route.request_body_buffer_limit.value = sidecar.RETRY_BUFFER_BYTES
+    route.typed_per_filter_config[_READ_AHEAD_FILTER].Pack(
+        ext_proc_pb2.ExtProcPerRoute(disabled=True)
     )
+    _match_metadata(route, sidecar.H2C_KEY, {"bool_match": protocol == _H2C})
     return route
+
+
+def _build_read_ahead_route(limit: int) -> route_components_pb2.Route:
+    """No request leaves on this route, but a direct response would ignore the buffer limit."""
+    route = shared.build_route(_HTTP1)
+    # Envoy pauses a connection when its buffer is full, and would not see it close.
+    route.request_body_buffer_limit.value = limit + 1
+    _match_metadata(route, sidecar.READ_AHEAD_KEY, {"double_match": {"exact": limit}})
+    return route
+
+
+def _match_metadata(route: route_components_pb2.Route, key: str, value: Json) -> None:
+    route.match.dynamic_metadata.add(
+        filter=interface.ENDPOINT_NAMESPACE, path=[{"key": key}], value=value
+    )
 
 
 def _build_overload_manager(max_heap_bytes: int) -> Json:

@@ -1,7 +1,7 @@
 """Build Envoy clusters and endpoints for route backends.
 
-Envoy's default limits (1,024 concurrent requests, 60 KiB of headers) are raised, because they would
-reject requests that the model server can handle.
+Envoy's default limit of 60 KiB of headers is raised, because it would reject responses of model
+servers. `backpressure` sets the limits on concurrent requests.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from envoy.extensions.upstreams.http.v3 import http_protocol_options_pb2
 from google.protobuf import any_pb2
 
 from ingressctl.core.model import External
-from ingressctl.providers.envoy import load_balancing, names, tls
+from ingressctl.providers.envoy import backpressure, load_balancing, names, tls
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.service_discovery import Address
 
-UNLIMITED = 1_000_000_000
+UNLIMITED = backpressure.UNLIMITED
 MAX_HEADERS_KB = 8192
 """The largest header size limit that Envoy accepts."""
 
@@ -36,6 +36,7 @@ def build_cluster(
         result = build_base_cluster(upstream.name, build_downstream_options())
         result.type = cluster_pb2.Cluster.STATIC
         result.load_assignment.CopyFrom(_build_internal_endpoints(upstream.name))
+        backpressure.limit_requests(result, requests=0, uploads=0)
         return result
     protocol = (
         build_http2_options()
@@ -44,6 +45,10 @@ def build_cluster(
     )
     result = build_base_cluster(upstream.name, protocol)
     load_balancing.configure_cluster(result)
+    backpressure.limit_requests(
+        result, requests=options.max_backend_requests, uploads=options.max_backend_uploads
+    )
+    backpressure.limit_unsent_data(result)
     if upstream.tls:
         result.transport_socket.CopyFrom(tls.build_upstream_socket(upstream))
     if upstream.dns:
@@ -105,6 +110,7 @@ def build_base_cluster(
     return cluster_pb2.Cluster(
         name=name,
         connect_timeout={"seconds": CONNECT_SECONDS},
+        per_connection_buffer_limit_bytes={"value": backpressure.CONNECTION_BUFFER_BYTES},
         circuit_breakers=circuit_breaker_pb2.CircuitBreakers(thresholds=[limits]),
         typed_extension_protocol_options={_OPTIONS: packed},
     )
@@ -133,7 +139,7 @@ def build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
     options = http_protocol_options_pb2.HttpProtocolOptions(
         common_http_protocol_options=_build_common_options()
     )
-    options.explicit_http_config.http2_protocol_options.SetInParent()
+    backpressure.set_windows(options.explicit_http_config.http2_protocol_options)
     return options
 
 
@@ -143,7 +149,7 @@ def build_downstream_options() -> http_protocol_options_pb2.HttpProtocolOptions:
         common_http_protocol_options=_build_common_options()
     )
     options.use_downstream_protocol_config.http_protocol_options.SetInParent()
-    options.use_downstream_protocol_config.http2_protocol_options.SetInParent()
+    backpressure.set_windows(options.use_downstream_protocol_config.http2_protocol_options)
     return options
 
 

@@ -27,7 +27,7 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
 from envoy.extensions.http.early_header_mutation.header_mutation.v3 import header_mutation_pb2
 from google.protobuf import any_pb2, message
 
-from ingressctl.providers.envoy import authorization, clusters, downstream, names
+from ingressctl.providers.envoy import authorization, backpressure, clusters, downstream, names
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 ALL_INTERFACES = "::"
@@ -82,7 +82,7 @@ def build_public_listener(
         trusted.filter_chain_match.source_prefix_ranges.add(
             address_prefix=str(network.network_address), prefix_len={"value": network.prefixlen}
         )
-    listener = _build_tcp_listener(names.PUBLIC, address, port, trusted, options)
+    listener = _build_tcp_listener(names.PUBLIC, address, port, trusted)
     if options.trusted_cidrs:
         listener.default_filter_chain.CopyFrom(_build_chain(names.PUBLIC, options))
     if options.proxy_protocol:
@@ -97,39 +97,33 @@ def build_public_listener(
 def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
     """Build the listener that serves cluster-local hosts to in-cluster clients."""
     chain = _build_chain(names.INTERNAL, options)
-    return _build_tcp_listener(names.INTERNAL, address, options.internal_port, chain, options)
+    return _build_tcp_listener(names.INTERNAL, address, options.internal_port, chain)
 
 
 def build_internal_listener(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
     """Return the listener for gateway hops, which is reachable only inside Envoy."""
     chain = _build_chain(names.LOCAL, options)
-    listener = _build_listener(names.LOCAL, chain, options)
+    listener = _build_listener(names.LOCAL, chain)
     listener.internal_listener.SetInParent()
     return listener
 
 
 def _build_tcp_listener(
-    name: str,
-    address: str,
-    port: int,
-    chain: listener_components_pb2.FilterChain,
-    options: GatewayOptions,
+    name: str, address: str, port: int, chain: listener_components_pb2.FilterChain
 ) -> listener_pb2.Listener:
     """The port is never shared with another process; `::` accepts IPv4 and IPv6."""
     socket = address_pb2.SocketAddress(
         address=address, port_value=port, ipv4_compat=address == ALL_INTERFACES
     )
-    listener = _build_listener(name, chain, options)
+    listener = _build_listener(name, chain)
     listener.address.socket_address.CopyFrom(socket)
     listener.enable_reuse_port.value = False
     return listener
 
 
-def _build_listener(
-    name: str, chain: listener_components_pb2.FilterChain, options: GatewayOptions
-) -> listener_pb2.Listener:
+def _build_listener(name: str, chain: listener_components_pb2.FilterChain) -> listener_pb2.Listener:
     listener = listener_pb2.Listener(name=name, filter_chains=[chain])
-    listener.per_connection_buffer_limit_bytes.value = options.buffer_mib << 20
+    listener.per_connection_buffer_limit_bytes.value = backpressure.CONNECTION_BUFFER_BYTES
     return listener
 
 
@@ -138,7 +132,8 @@ def _build_chain(
 ) -> listener_components_pb2.FilterChain:
     http = _build_connection_manager(name, options)
     http.xff_num_trusted_hops = trusted_hops
-    http.http2_protocol_options.initial_stream_window_size.value = options.buffer_mib << 20
+    backpressure.set_windows(http.http2_protocol_options)
+    backpressure.explain_overflow(http, options)
     if name == names.LOCAL:
         lift_limits(http)  # the first hop has already enforced them
     else:

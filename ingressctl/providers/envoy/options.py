@@ -29,7 +29,7 @@ class GatewayOptions:
     whether a second port on the proxies is private."""
 
     buffer_mib: int = 1
-    """Buffer per HTTP/1.1 connection or HTTP/2 stream. Larger bodies may not be retryable."""
+    """How much of a request's body is kept for a retry."""
 
     max_headers_kib: int = 128
     max_header_count: int = 1000
@@ -71,6 +71,10 @@ class GatewayOptions:
 
     trust_bundle: bytes = b""
     """The PEM certificates of the authorities that issue the certificates of TLS backends."""
+
+    max_backend_requests: int = 5120
+    max_backend_uploads: int = 512
+    """Concurrent requests per backend, without and with a large body. 0 means no limit."""
 
 
 DEFAULTS = GatewayOptions()

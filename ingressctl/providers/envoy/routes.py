@@ -15,6 +15,7 @@ from envoy.config.route.v3 import route_pb2, scoped_route_pb2
 from google.protobuf import any_pb2, duration_pb2
 
 from ingressctl.api.formats import durations
+from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.core.model import (
     External,
     Match,
@@ -27,6 +28,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.providers.envoy import (
     authorization,
+    backpressure,
     load_balancing,
     matches,
     names,
@@ -67,7 +69,7 @@ def build_route_configuration(
     for name, bindings in hosts:
         host = configuration.virtual_hosts.add(name=name, domains=[name if is_wildcard else "*"])
         for binding in bindings:
-            routes = _build_routes(binding, resolver)
+            routes = _build_routes(binding, resolver, options)
             if host_key.listener == names.PUBLIC:
                 routes = _apply_public_access(routes, binding, options)
             host.routes.extend(
@@ -123,10 +125,24 @@ def _is_catch_all(match: components.RouteMatch) -> bool:
     return bool(match.prefix == "/" and not match.headers)
 
 
-def _build_routes(binding: HostBinding, resolver: BackendResolver) -> Iterator[components.Route]:
+def _build_routes(
+    binding: HostBinding, resolver: BackendResolver, options: GatewayOptions
+) -> Iterator[components.Route]:
     for rule in binding.group.rules:
         for match in rule.matches:
-            yield _build_route(rule, match, binding, resolver)
+            route = _build_route(rule, match, binding, resolver)
+            if route.HasField("route") and not (_is_hop_only(rule) or _is_probe(match)):
+                yield backpressure.build_upload_route(route, options)
+            yield route
+
+
+def _is_probe(match: Match) -> bool:
+    return any(header.name == HASH_HEADER for header in match.headers)
+
+
+def _is_hop_only(rule: Rule) -> bool:
+    """All services share the cluster of a gateway hop, so only the next hop can limit them."""
+    return all(isinstance(split.target, External) and split.target.entry for split in rule.splits)
 
 
 def _build_route(

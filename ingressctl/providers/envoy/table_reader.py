@@ -31,7 +31,7 @@ from ingressctl.core.model import (
     Split,
 )
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy import backpressure, names
 from ingressctl.providers.envoy.routes import METADATA, SAFE_RETRIES
 
 ADD = base_pb2.HeaderValueOption.APPEND_IF_EXISTS_OR_ADD
@@ -71,7 +71,11 @@ def _read_virtual_hosts(item: route_pb2.RouteConfiguration) -> Iterator[VirtualH
     for host in item.virtual_hosts:
         entries = tuple(filter(None, _read_metadata(host.metadata, "entries").split(",")))
         hosts = (key,) if scoped else tuple(host.domains)
-        rules = (_read_rule(route) for route in host.routes if route.name != names.NO_RULE)
+        rules = (
+            _read_rule(route)
+            for route in host.routes
+            if route.name != names.NO_RULE and not backpressure.is_upload_route(route)
+        )
         yield VirtualHost(entries or ((listener,) if slash else ()), hosts, tuple(rules))
 
 

@@ -63,4 +63,5 @@ def _build_xds_cluster(directory: Path) -> dict[str, Any]:
 def _build_internal_listener() -> dict[str, Any]:
     """Return the extension that lets one listener be another's upstream without a socket."""
     kind = f"{_EXTENSIONS}bootstrap.internal_listener.v3.InternalListener"
-    return {"name": "envoy.bootstrap.internal_listener", "typed_config": {"@type": kind}}
+    config = {"@type": kind, "buffer_size_kb": 32}  # the default lets each upload queue 1 MiB
+    return {"name": "envoy.bootstrap.internal_listener", "typed_config": config}

@@ -165,7 +165,9 @@ class _Resources:
     def _iter_routes(self, routes, scheme, has_probes) -> Iterator[dict]:
         """Yield the routes that a request with this scheme can reach."""
         redirected = []
-        for route in (route for route in routes if route["name"] != names.NO_RULE):
+        for route in routes:
+            if route["name"] == names.NO_RULE or "priority" in route.get("route", {}):
+                continue  # Kourier has no final 404 route, and no copies for uploads
             matchers = route["match"].get("headers", ())
             headers = {one["name"]: one["string_match"]["exact"] for one in matchers}
             if headers.pop("x-forwarded-proto", scheme) != scheme:

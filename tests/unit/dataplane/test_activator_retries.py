@@ -35,7 +35,8 @@ class Call:
     def __init__(self, headers, metadata=()):
         self.metadata, self._requests, self._responses = metadata, asyncio.Queue(), asyncio.Queue()
         values = [{"key": key, "raw_value": value} for key, value in headers.items()]
-        request = ProcessingRequest(request_headers={"headers": {"headers": values}})
+        message = {"headers": {"headers": values}, "end_of_stream": True}
+        request = ProcessingRequest(request_headers=message)
         self._requests.put_nowait(request.SerializeToString())
         self.read, self.write = self._requests.get, self._responses.put_nowait
 

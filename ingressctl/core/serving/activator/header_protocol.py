@@ -17,7 +17,7 @@ UPGRADE = "upgrade"
 PROBE = "k-network-probe"
 PASSTHROUGH = "k-passthrough-lb"
 REQUEST_ID = "x-ingressctl-activator-request"
-"""Identifies a request when Envoy returns it for a retry. A client's value is overwritten."""
+"""Identifies a request when Envoy asks about it again. A client's value is overwritten."""
 
 _HASH = "k-network-hash"
 _KUBELET_PROBE = "k-kubelet-probe"
@@ -26,14 +26,17 @@ _NAMESPACE = "knative-serving-namespace"
 _REVISION = "knative-serving-revision"
 _ORIGINAL_HOST = "k-original-host"
 _PROXIED = "k-proxy-request"
+_CONTENT_LENGTH = "content-length"
+_CONTENT_TYPE = "content-type"
 
 INSPECTED = (
-    *(HOST, UPGRADE, _USER_AGENT, _ORIGINAL_HOST, REQUEST_ID),
+    *(HOST, UPGRADE, _USER_AGENT, _ORIGINAL_HOST, REQUEST_ID, _CONTENT_LENGTH, _CONTENT_TYPE),
     *(PROBE, _HASH, _KUBELET_PROBE, _NAMESPACE, _REVISION),
 )
 """The only request headers that Envoy shows to the activator."""
 
 _NAME = "activator"
+_LENGTH = re.compile(r"[0-9]{1,20}")
 _SERVICE_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc(?:\.[^:]*)?(?::\d+)?")
 
 
@@ -74,6 +77,17 @@ def read_revision_host(headers: Headers) -> RevisionKey | None:
     """Return the revision that the Host would name if it were the revision's own Service."""
     match = _SERVICE_HOST.fullmatch(headers.get(HOST, "").lower())
     return RevisionKey(match[2], match[1]) if match else None
+
+
+def read_content_length(headers: Headers) -> int | None:
+    """Return the size of the body, or None if it is unknown."""
+    match = _LENGTH.fullmatch(headers.get(_CONTENT_LENGTH, ""))
+    return int(match[0]) if match else None
+
+
+def is_grpc(headers: Headers) -> bool:
+    """Return whether the request is a gRPC call."""
+    return headers.get(_CONTENT_TYPE, "").partition("+")[0] == "application/grpc"
 
 
 def build_not_found(key: RevisionKey | None) -> Reply:

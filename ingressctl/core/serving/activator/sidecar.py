@@ -10,3 +10,17 @@ H2C_KEY = "h2c"
 
 RETRY_METADATA = "x-ingressctl-retry"
 """The gRPC metadata with which Envoy marks a request that could not connect to its endpoint."""
+
+READ_AHEAD_KEY = "read-ahead"
+"""The dynamic metadata that says how many bytes of a held request's body Envoy may read."""
+
+READ_AHEAD_METADATA = "x-ingressctl-read-ahead"
+"""The gRPC metadata with which Envoy marks a request whose body it is reading ahead."""
+
+ALWAYS_READ = 16 << 10
+READ_STREAMED = 4 << 20
+READ_SIZED = 16 << 20
+"""Bytes of a held body that are read: without asking, without a Content-Length, and with one."""
+
+RETRY_BUFFER_BYTES = 1 << 20
+"""Envoy keeps this much of a body for a retry."""

@@ -14,6 +14,7 @@ from prometheus_client import (
 )
 
 from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.dataplane.activator.in_cluster.memory_budget import MemoryBudget
 from ingressctl.dataplane.activator.throttler import Throttler
 
 _PREFIX = "ingressctl_activator"
@@ -43,18 +44,23 @@ class ActivatorMetrics:
         self._held = self._add_gauge("held_requests", "Requests that wait for a pod.", _REVISION)
         self._running = self._add_gauge("running_requests", "Requests at a pod.", _REVISION)
         self._pods = self._add_gauge("pods", "Healthy pods assigned to this activator.", _REVISION)
+        self._reserved = self._add_gauge(
+            "reserved_bytes", "Envoy's memory that is set aside for requests.", _REVISION
+        )
         clients = self._add_gauge("stats_clients", "Autoscalers that read the load.", ())
         clients.set_function(count_stats_clients)
 
-    def add_revision(self, key: RevisionKey, throttler: Throttler) -> None:
+    def add_revision(self, key: RevisionKey, throttler: Throttler, budget: MemoryBudget) -> None:
         """Export the gauges of a revision."""
         self._held.labels(*key).set_function(lambda: throttler.waiting)
         self._running.labels(*key).set_function(lambda: throttler.running)
         self._pods.labels(*key).set_function(lambda: len(throttler.endpoints))
+        self._reserved.labels(*key).set_function(lambda: budget.get_usage(key))
 
     def remove_revision(self, key: RevisionKey) -> None:
         """Drop all series of a revision."""
-        for metric in (self.requests, self.retries, self._held, self._running, self._pods):
+        gauges = (self._held, self._running, self._pods, self._reserved)
+        for metric in (self.requests, self.retries, *gauges):
             metric.remove_by_labels(dict(zip(_REVISION, key, strict=True)))
 
     def render(self) -> bytes:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import secrets
 import time
 from dataclasses import dataclass
@@ -15,7 +16,9 @@ from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.grpc_server import Call
 from ingressctl.dataplane.activator.in_cluster.load_reporter import LoadReporter
+from ingressctl.dataplane.activator.in_cluster.memory_budget import DEFAULT_MIB, MemoryBudget
 from ingressctl.dataplane.activator.in_cluster.metrics import ActivatorMetrics
+from ingressctl.dataplane.activator.in_cluster.read_ahead import ReadAheadRequest
 from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, RevisionPods
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler, UnavailableError
 
@@ -26,10 +29,11 @@ _MAX_RETRIES = 5
 
 @dataclass(frozen=True, slots=True)
 class QueueSettings:
-    """The queue size and load balancing policy of each revision."""
+    """The queue size and load balancing policy of each revision, and the memory of all."""
 
     max_requests: int = MAX_REQUESTS
     prefers_least_busy: bool = True
+    memory_mib: int = DEFAULT_MIB
 
 
 @dataclass(slots=True)
@@ -37,6 +41,7 @@ class _OpenRequest:
     key: RevisionKey
     pods: RevisionPods
     admission: Admission
+    request: Request
     retries: int = 0
 
 
@@ -47,6 +52,7 @@ class RequestHandler:
         self._source, self._probe, self._settings = source, probe, settings
         self._revisions: dict[RevisionKey, RevisionPods] = {}
         self._open: dict[str, _OpenRequest] = {}
+        self._budget = MemoryBudget(settings.memory_mib << 20)
         self._last_arrival = time.monotonic()
         self.reporter = LoadReporter()
         self.metrics = ActivatorMetrics(lambda: len(self.reporter.clients))
@@ -62,6 +68,9 @@ class RequestHandler:
         request = await Request.receive(call)
         if sidecar.RETRY_METADATA in call.metadata:
             await self._retry(request)
+            return
+        if sidecar.READ_AHEAD_METADATA in call.metadata:
+            await self._hold_read_ahead(request)
             return
         found = header_protocol.answer_probe(request.headers, self._explain_unready())
         route = found or self._find_revision(request.headers)
@@ -92,23 +101,40 @@ class RequestHandler:
 
     async def _serve(self, request: Request, key: RevisionKey, pods: RevisionPods) -> None:
         arrived = self._last_arrival = time.monotonic()
+        try:
+            will_wait = not pods.throttler.has_free_slot
+            reservation = self._budget.reserve(key, request, will_wait=will_wait)
+        except UnavailableError as error:
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
+            self.metrics.requests.labels(*key, "unavailable").inc()
+            return
         request_id = secrets.token_hex(8)
+        if reservation.read_ahead:
+            request = ReadAheadRequest(request, request_id, reservation.read_ahead)
 
         def build_target(endpoint: str) -> Target:
             self.metrics.hold_seconds.observe(time.monotonic() - arrived)
             return _build_target(request.headers, request_id, endpoint, pods.state)
 
         admission = Admission(pods.throttler, pods.state.spec.timeouts)
-        self._open[request_id] = _OpenRequest(key, pods, admission)
+        self._open[request_id] = _OpenRequest(key, pods, admission, request)
         self.reporter.start_request(key)
         pods.start_probing()
         try:
             await admission.serve(request, str(key), build_target)
         finally:
             del self._open[request_id]
+            self._budget.release(key, reservation)
             self.reporter.end_request(key)
             if key in self._revisions:
                 self.metrics.requests.labels(*key, admission.result).inc()
+
+    async def _hold_read_ahead(self, request: Request) -> None:
+        original = self._open.get(request.headers.get(REQUEST_ID, ""))
+        if original and isinstance(original.request, ReadAheadRequest):
+            await original.request.serve_second_stream(request)
+        else:  # the first stream has sent the cause, which a second response could overtake
+            await asyncio.Future()
 
     async def _retry(self, request: Request) -> None:
         """Find another pod. The request's first stream still holds its slot and its deadline."""
@@ -144,7 +170,7 @@ class RequestHandler:
             policy = load_balancer.choose_knative_policy(state.spec.container_concurrency)
         throttler = Throttler(self._settings.max_requests, policy)
         pods = self._revisions[key] = RevisionPods(state, throttler, self._probe)
-        self.metrics.add_revision(key, throttler)
+        self.metrics.add_revision(key, throttler, self._budget)
         return pods
 
     def _update_revision(self, key: RevisionKey) -> None:

@@ -1,0 +1,85 @@
+"""Divide the memory of the activator's Envoy among the revisions that have requests."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import NamedTuple
+
+from ingressctl.core.serving.activator import header_protocol, sidecar
+from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.dataplane.activator.ext_proc import Request
+from ingressctl.dataplane.activator.throttler import UnavailableError
+
+DEFAULT_MIB = 640
+
+_REQUEST_BYTES = 32 << 10
+"""What Envoy needs for a request without a body."""
+
+_STREAMED_BYTES = 256 << 10
+"""The estimate for a body of unknown size that is not read ahead."""
+
+
+class Reservation(NamedTuple):
+    """The bytes set aside for a request, and how much of its body Envoy may read ahead."""
+
+    size: int
+    read_ahead: int = 0
+
+
+class MemoryBudget:
+    """A revision may use half of what the others leave, so there is always room for one more.
+
+    A `total` of 0 bytes means no limit.
+    """
+
+    def __init__(self, total: int) -> None:
+        self._total = total
+        self._used = 0
+        self._by_revision: Counter[RevisionKey] = Counter()
+
+    def get_usage(self, key: RevisionKey) -> int:
+        """Return the bytes that are reserved for a revision's requests."""
+        return self._by_revision[key]
+
+    def reserve(self, key: RevisionKey, request: Request, *, will_wait: bool) -> Reservation:
+        """Set memory aside for a request until `release`. Raises UnavailableError."""
+        own = self._by_revision[key]
+        share = (self._total - self._used + own) // 2
+        reservation = _estimate(request, will_wait=will_wait)
+        is_guess = header_protocol.read_content_length(request.headers) is None
+        if self._total and is_guess and own + reservation.size > share // 2:
+            # Most such bodies are small, so they must not fill the share with guesses.
+            reservation = _estimate(request, will_wait=False)
+        if self._total and own + reservation.size > share:
+            raise UnavailableError(
+                f"too much request data is pending: this revision may use {share >> 20} MiB "
+                "of the activator's memory"
+            )
+        self._by_revision[key] += reservation.size
+        self._used += reservation.size
+        return reservation
+
+    def release(self, key: RevisionKey, reservation: Reservation) -> None:
+        """Return a request's memory."""
+        self._used -= reservation.size
+        self._by_revision[key] -= reservation.size
+        if not self._by_revision[key]:
+            del self._by_revision[key]
+
+
+def _estimate(request: Request, *, will_wait: bool) -> Reservation:
+    """A waiting request's body is read ahead, because a client's disconnect queues behind it.
+
+    That is unnecessary for gRPC, whose cancellation overtakes the body, and for a body too large
+    for the socket buffers, which a client that left cannot have completed.
+    """
+    if not request.has_body:
+        return Reservation(_REQUEST_BYTES)
+    length = header_protocol.read_content_length(request.headers)
+    if length is None:
+        if will_wait and not header_protocol.is_grpc(request.headers):
+            return Reservation(_REQUEST_BYTES + sidecar.READ_STREAMED, sidecar.READ_STREAMED)
+        return Reservation(_REQUEST_BYTES + _STREAMED_BYTES)
+    if will_wait and sidecar.ALWAYS_READ <= length <= sidecar.READ_SIZED:
+        return Reservation(_REQUEST_BYTES + length, sidecar.READ_SIZED)
+    return Reservation(_REQUEST_BYTES + min(length, sidecar.RETRY_BUFFER_BYTES))

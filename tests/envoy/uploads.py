@@ -1,0 +1,100 @@
+"""Clients that upload large bodies, and a gateway in front of the activator."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import socket
+
+from ingressctl.core.model import External, RewriteHost, SetHeaders, Split
+from ingressctl.providers.envoy.service_discovery import Address
+from tests.envoy import activator_rig, route_builders
+from tests.envoy.activator_rig import LOOPBACK
+
+CHUNK = bytes(50_000)
+
+
+class Backends:
+    """Facts that give each Service one endpoint. Port 81 uses HTTP/2."""
+
+    def __init__(self, addresses):
+        self._addresses = addresses
+
+    def h2(self, service, port):
+        return port == 81
+
+    def addresses(self, target, port):
+        return (self._addresses[target.name],)
+
+
+def build_routes(name, port):
+    """As in Knative mode, the public host leads to the local gateway and then to the revision."""
+    inner = f"{name}.ns.svc.cluster.local"
+    hop = Split(External("local-gateway", route_builders.LOCAL.name), 80)
+    first = route_builders.rule("hop", hop, filters=(RewriteHost(inner),))
+    headers = SetHeaders(tuple(activator_rig.name_revision(name).items()))
+    second = route_builders.rule("to", route_builders.split(name, port=port), filters=(headers,))
+    return route_builders.route(
+        name,
+        route_builders.group(name, first),
+        route_builders.group(inner, second, entry=route_builders.LOCAL),
+    )
+
+
+async def route_to(gateway, addresses, port=80):
+    """Serve each name of `addresses` as a host."""
+    routes = [build_routes(name, port) for name in addresses]
+    owned = {route.owner.ref: (route,) for route in routes}
+    await gateway.gateway.publish(gateway.book.replace(owned, Backends(addresses)))
+
+
+async def route_to_activator(gateway, activator, *revisions):
+    await route_to(gateway, dict.fromkeys(revisions, Address(LOOPBACK, activator.port)))
+
+
+def format_headers(host, size, *, is_chunked=False):
+    framing = "Transfer-Encoding: chunked" if is_chunked else f"Content-Length: {size}"
+    named = "".join(
+        f"{key}: {value}\r\n" for key, value in activator_rig.name_revision(host).items()
+    )
+    return f"POST /upload HTTP/1.1\r\nHost: {host}\r\n{named}{framing}\r\n\r\n".encode()
+
+
+class Upload:
+    """One request on its own connection. `sent` counts the body's bytes as they leave."""
+
+    def __init__(self, port, host, size):
+        self.sent = 0
+        self.response = asyncio.create_task(self._run(port, host, size))
+
+    async def _run(self, port, host, size):
+        """Return the status and the body, or 0 and the error."""
+        reader, writer = await asyncio.open_connection(LOOPBACK, port)
+        # Thousands of clients with the default buffers would exhaust the machine's TCP memory.
+        writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
+        writer.write(format_headers(host, size))
+        sender = asyncio.create_task(self._send(writer, size))
+        try:
+            lines = (await reader.readuntil(b"\r\n\r\n")).decode().lower().splitlines()
+            length = dict(line.split(": ", 1) for line in lines[1:-1])["content-length"]
+            return int(lines[0].split()[1]), (await reader.readexactly(int(length))).decode()
+        except (ConnectionError, asyncio.IncompleteReadError) as error:
+            return 0, type(error).__name__
+        finally:
+            sender.cancel()
+            writer.transport.abort()
+
+    async def _send(self, writer, size):
+        with contextlib.suppress(ConnectionError):
+            while chunk := CHUNK[: size - self.sent]:
+                writer.write(chunk)
+                self.sent += len(chunk)
+                await writer.drain()
+                await asyncio.sleep(0)
+
+
+@contextlib.asynccontextmanager
+async def serve_without_reading():
+    """Yield the address of a model server that accepts connections and reads nothing."""
+    with socket.create_server((LOOPBACK, 0), backlog=4096) as server:
+        yield Address(*server.getsockname())

@@ -8,6 +8,7 @@ from typing import Annotated, Any, Literal
 
 import typer
 
+from ingressctl.api.formats import terminal_text
 from ingressctl.cli import diagnostics, options, typer_completion
 from ingressctl.cli.exit_status import CommandError
 
@@ -50,7 +51,7 @@ def kubectl() -> None:
 
     try:
         for line in list_candidates(main.build_tree(), sys.argv[1:]):
-            sys.stdout.write(f"{line}\n")
+            sys.stdout.write(f"{terminal_text.escape_line(line)}\n")
     except CommandError as error:
         sys.stderr.write(f"error: {error}\n")
     sys.stdout.write(":0\n")

@@ -20,7 +20,7 @@ from ingressctl.cli.commands import explain_graph
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.cli.output.console import Printer, sanitize
+from ingressctl.cli.output.console import Printer
 from ingressctl.core.table import Request, Table
 from ingressctl.core.world import Reads, World
 from ingressctl.dataplane.http.interfaces import Target
@@ -148,7 +148,7 @@ def _print(
             {**tracer.as_json(explanation), **({"walks": runs_json} if graph_runs else {})}
         )
         return
-    printer.print_raw(sanitize(tracer.render_text(explanation, trace=trace)))
+    printer.print_raw(tracer.render_text(explanation, trace=trace))
     for name, walk in graph_runs.items():
         printer.print_lines(("", *explain_graph.format_lines(name, walk, trace=trace)))
 

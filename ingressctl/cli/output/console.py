@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
+from ingressctl.api.formats import terminal_text
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags
 from ingressctl.core import differences
@@ -29,23 +29,13 @@ MAX_LISTED_OBJECTS = 3
 _CODES: Mapping[str, str] = {"red": "31", "green": "32", "yellow": "33", "cyan": "36", "bold": "1"}
 _LEVELS: Mapping[str, str] = {"error": "red", "warning": "yellow", "info": "cyan"}
 
-
-_CONTROL = re.compile(
-    r"\x1b(?!\[\d{0,2}m)|[\x00-\x08\x0b-\x1a\x1c-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]"
-)
-"""Terminal control and bidirectional override characters, except color codes."""
-
-
-_CONTROL_BYTES = bytes([*range(9), *range(11, 32), 127])
+_COLOR_MARKER = f"<color-{os.urandom(8).hex()}>"
+"""Stands for the start of a color code until the text is escaped. No input can contain it."""
 
 
 def sanitize(text: str) -> str:
-    """Escape control characters so that input text cannot manipulate the terminal."""
-    if text.isascii():  # fast path: scanning bytes is about ten times faster
-        data = text.encode()
-        if len(data.translate(None, _CONTROL_BYTES)) == len(data):
-            return text
-    return _CONTROL.sub(lambda match: ascii(match[0])[1:-1], text)
+    """Return the text as one line, in which only the colors of a `Colorizer` take effect."""
+    return terminal_text.escape_line(text).replace(_COLOR_MARKER, "\x1b[")
 
 
 def should_colorize(choice: str, stream: TextIO) -> bool:
@@ -61,13 +51,15 @@ def should_colorize(choice: str, stream: TextIO) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Colorizer:
-    """Adds ANSI colors to text if enabled."""
+    """Marks text with colors if enabled. A `Printer` turns the marks into ANSI codes."""
 
     enabled: bool
 
     def __call__(self, color: str, text: str) -> str:
         """Return the text in the given color."""
-        return f"\x1b[{_CODES[color]}m{text}\x1b[0m" if self.enabled and text else text
+        if not (self.enabled and text):
+            return text
+        return f"{_COLOR_MARKER}{_CODES[color]}m{text}{_COLOR_MARKER}0m"
 
 
 class Printer:
@@ -80,18 +72,18 @@ class Printer:
         self.paint_stderr = Colorizer(should_colorize(output_flags.color, sys.stderr))
 
     def print_lines(self, lines: Iterable[str]) -> None:
-        """Print sanitized lines to stdout."""
-        text = sanitize("\n".join(lines))
+        """Print lines to stdout. A line break inside one of them is escaped."""
+        text = "\n".join(map(sanitize, lines))
         if text:
             sys.stdout.write(f"{text}\n")
 
     def print_raw(self, text: str) -> None:
-        """Write text to stdout unchanged."""
+        """Write text to stdout unchanged. The caller must have escaped any input in it."""
         sys.stdout.write(text)
 
     def print_json(self, value: Any) -> None:
         """Print a JSON document, preserving key order."""
-        sys.stdout.write(f"{_dump_json(value)}\n")
+        sys.stdout.write(f"{terminal_text.escape_serialized(_dump_json(value))}\n")
 
     def print_objects(self, objects: list[Mapping[str, Any]], output_format: str) -> None:
         """Print one object, or a List of several, as JSON or YAML."""
@@ -99,15 +91,15 @@ class Printer:
         if output_format == "json":
             self.print_json(value)
         else:
-            self.print_raw(yaml_writer.dump(value))
+            self.print_raw(terminal_text.escape_serialized(yaml_writer.dump(value)))
 
     def info(self, text: str) -> None:
-        """Print a message to stderr unless -q is set."""
+        """Print a line to stderr unless -q is set."""
         if not self.quiet:
             sys.stderr.write(f"{sanitize(text)}\n")
 
     def warn(self, text: str) -> None:
-        """Print a message to stderr, even with -q."""
+        """Print a line to stderr, even with -q."""
         sys.stderr.write(f"{sanitize(text)}\n")
 
     def print_notices(self, notes: Iterable[Diagnostic]) -> None:
@@ -119,9 +111,12 @@ class Printer:
     def print_error(self, problem: Problem) -> None:
         """Print an error and its suggested fix, even with -q."""
         where = f"{problem.where}: " if problem.where else ""
-        sys.stderr.write(sanitize(f"{self.paint_stderr('red', 'error:')} {where}{problem.cause}\n"))
+        first, *rest = f"{where}{problem.cause}".split("\n")
+        self.warn(f"{self.paint_stderr('red', 'error:')} {first}")
+        for line in rest:  # such as the log of a program that failed
+            self.warn(f"  | {line}")
         if problem.remedy:
-            sys.stderr.write(sanitize(f"  help: {problem.remedy}\n"))
+            self.warn(f"  help: {problem.remedy}")
 
     def print_findings(self, findings: Iterable[Finding], *, threshold: Level) -> None:
         """Print findings to stderr. -q hides informational ones below `threshold`."""

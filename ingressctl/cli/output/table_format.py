@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats import terminal_text
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import jsonpath
 from ingressctl.cli.output.console import Printer
@@ -38,7 +39,7 @@ def validate_format(output_format: str) -> None:
 def print_structured(value: Mapping[str, Any], output_format: str, printer: Printer) -> None:
     """Print a value as JSON, YAML or a JSONPath result. Raises CommandError."""
     if output_format.startswith(JSONPATH):
-        printer.print_raw(_render_jsonpath(output_format, value))
+        printer.print_raw(terminal_text.escape_lines(_render_jsonpath(output_format, value)))
     else:
         printer.print_objects([value], output_format)
 

@@ -13,6 +13,8 @@ from typing import Any, Literal
 
 import orjson
 
+from ingressctl.api.formats import terminal_text
+
 LogFormat = Literal["json", "text"]
 
 LIBRARIES = ("aiohttp", "asyncio", "kubernetes")
@@ -36,7 +38,7 @@ def configure(log_format: LogFormat, level: str) -> None:
 class _JsonFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         """Format the record as one line of JSON."""
-        return orjson.dumps(
+        line = orjson.dumps(
             {
                 "ts": _format_time(record),
                 "level": record.levelname.lower(),
@@ -45,7 +47,8 @@ class _JsonFormatter(logging.Formatter):
                 **_collect_fields(record, self),
             },
             default=str,
-        ).decode()
+        )
+        return terminal_text.escape_serialized(line.decode())
 
 
 class _TextFormatter(logging.Formatter):
@@ -54,7 +57,7 @@ class _TextFormatter(logging.Formatter):
         pairs = " ".join(
             f"{key}={_format_value(value)}" for key, value in _collect_fields(record, self).items()
         )
-        return (
+        return terminal_text.escape_line(
             f"{_format_time(record)} {record.levelname:<7} {record.getMessage()} {pairs}".rstrip()
         )
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from ingressctl.api.formats import terminal_text
 from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
 from ingressctl.core.table import Hop, Loss, NoRoute, Request
@@ -32,7 +33,7 @@ def render_text(explanation: Explanation, *, trace: bool = False) -> str:
         lines += [*_format_attempt(attempt, "", trace), *_format_effective_timeouts(attempt), ""]
     lines += [*explanation.hints, *([""] if explanation.hints else [])]
     lines += [line for finding in explanation.findings for line in _format_finding(finding)]
-    return "\n".join(lines).rstrip() + "\n"
+    return "\n".join(map(terminal_text.escape_line, lines)).rstrip() + "\n"
 
 
 def _format_gateway(entry: str, provider: str) -> str:

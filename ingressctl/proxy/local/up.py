@@ -89,7 +89,7 @@ class UpRunner:
     _https: https.LocalHttps | None = None
     _https_announced: bool = False
     _port: int = 0
-    _reported: tuple[str, ...] = ()
+    _reported: tuple[tuple[str, ...], ...] = ()
     _input_rejected: bool = False
     _tag_lines: frozenset[str] = frozenset()
 
@@ -351,7 +351,7 @@ class UpRunner:
     def _report_findings(self, served: ServedRoutes) -> None:
         """Print the failures and findings that are new since the previous reload."""
         failed = [
-            (f"not served: {_describe_reconcile_failure(served, *item)}", True)
+            ((f"not served: {_describe_reconcile_failure(served, *item)}",), True)
             for item in served.errors
         ]
         conflicts = (
@@ -360,13 +360,13 @@ class UpRunner:
             else ()
         )
         formatted = [
-            ("\n".join(self.format_finding(finding)), findings.is_warning_or_error(finding))
+            (tuple(self.format_finding(finding)), findings.is_warning_or_error(finding))
             for finding in (*served.findings, *conflicts)
         ]
-        for text, is_warning in (*failed, *formatted):
-            if text not in self._reported:
-                (self.warn if is_warning else self.info)(text)
-        self._reported = tuple(text for text, _ in (*failed, *formatted))
+        for lines, is_warning in (*failed, *formatted):
+            for line in () if lines in self._reported else lines:
+                (self.warn if is_warning else self.info)(line)
+        self._reported = tuple(lines for lines, _ in (*failed, *formatted))
 
 
 def _describe_rejection(finding: Finding) -> InputProblem:

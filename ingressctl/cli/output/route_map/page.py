@@ -14,6 +14,8 @@ from importlib import resources
 from string import Template
 from typing import Any
 
+from ingressctl.api.formats import terminal_text
+
 
 def render(data: Mapping[str, Any]) -> str:
     """Return the page for the result of `content.build`."""
@@ -21,12 +23,13 @@ def render(data: Mapping[str, Any]) -> str:
         resources.files(__package__).joinpath(f"page.{suffix}").read_text("utf-8")
         for suffix in ("html", "css", "js")
     )
+    embedded = json.dumps(data, separators=(",", ":")).replace("<", "\\u003c")
     return Template(template).substitute(
         style=style,
         style_hash=_hash(style),
         script=script,
         script_hash=_hash(script),
-        data=json.dumps(data, separators=(",", ":")).replace("<", "\\u003c"),
+        data=terminal_text.escape_serialized(embedded),
     )
 
 

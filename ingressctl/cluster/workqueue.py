@@ -6,26 +6,30 @@ requeued afterwards, and failures are retried with backoff.
 After each reconcile an object has a short cooldown, which coalesces the watch events caused by its
 own writes. User edits skip the cooldown. Changes caused by bulk work count as bulk work too, and
 bulk work is throttled after a user edit because more edits are likely to follow.
+
+Namespaces take turns, so a backlog in one does not delay the others.
 """
 
 from __future__ import annotations
 
 import asyncio
-import heapq
 import math
 import time
 from collections import deque
 from collections.abc import Callable
 from enum import IntEnum
-from itertools import count
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.backoff import Backoff
+from ingressctl.cluster.fairness import RoundRobin
 
 FIRST_RETRY, MAX_RETRY = 0.1, 300.0
 
 THROTTLE_SECONDS = 2.0
 """Time for which bulk work is throttled after a user edit."""
+
+SLOW_RECONCILE_SECONDS = 0.05
+"""CPU time above which a reconcile pauses its namespace. Most take about a millisecond."""
 
 
 class Priority(IntEnum):
@@ -67,7 +71,9 @@ class WorkQueue:
         self._throttle_timer: asyncio.TimerHandle | None = None
         self._active_bulk: set[Ref] = set()
         self._finished_at: dict[Ref, float] = {}
-        self._heap: list[tuple[Priority, int, Ref]] = []
+        self._queues = tuple(RoundRobin() for _ in Priority)
+        self._last_namespace: str | None = None
+        self._paused: dict[str, asyncio.TimerHandle] = {}
         self._waiting: dict[Ref, Priority] = {}
         self._queued_at: dict[Ref, float] = {}
         self._active: dict[Ref, Priority | None] = {}
@@ -78,7 +84,6 @@ class WorkQueue:
         """Objects deleted while being processed, for which `done` must keep no state."""
         self._backoffs: dict[Ref, Backoff] = {}
         self._retry = (first_retry, max_retry)
-        self._order = count()
         self._idle_workers: deque[asyncio.Future[None]] = deque()
         self._on_add = on_add or _ignore
         self._on_retry = on_retry or _ignore
@@ -133,27 +138,29 @@ class WorkQueue:
         self._on_add(ref)
         self._waiting[ref] = priority
         self._queued_at.setdefault(ref, time.monotonic())
-        heapq.heappush(self._heap, (priority, next(self._order), ref))
+        if queued is not None:
+            self._queues[queued].remove(ref)
+        self._queues[priority].add(ref)
         self._wake_one()
 
     async def get(self) -> tuple[Ref, float]:
         """Return the next object and its seconds in the queue. The caller must call `done`."""
-        while True:
-            while self._heap:
-                priority, _, ref = self._heap[0]
-                if self._waiting.get(ref) != priority:
-                    heapq.heappop(self._heap)  # superseded by a more urgent entry
-                    continue
-                if priority is Priority.BULK and not self._has_bulk_capacity():
-                    break
-                heapq.heappop(self._heap)
-                del self._waiting[ref]
-                self._active[ref] = None
-                self._started_at[ref] = time.monotonic()
-                self._track_bulk(ref, priority)
-                self._stop_timer(ref)
-                return ref, time.monotonic() - self._queued_at.pop(ref)
+        while (ref := self._pop()) is None:
             await self._wait_for_work()
+        self._last_namespace = ref.namespace
+        self._active[ref] = None
+        self._started_at[ref] = time.monotonic()
+        self._track_bulk(ref, self._waiting.pop(ref))
+        self._stop_timer(ref)
+        return ref, time.monotonic() - self._queued_at.pop(ref)
+
+    def charge(self, ref: Ref, cpu_seconds: float) -> None:
+        """After a slow reconcile, pause its namespace for as long as it blocked the event loop."""
+        if cpu_seconds > SLOW_RECONCILE_SECONDS:
+            loop, earlier = asyncio.get_running_loop(), self._paused.get(ref.namespace)
+            if earlier is not None:
+                earlier.cancel()
+            self._paused[ref.namespace] = loop.call_later(cpu_seconds, self._resume, ref.namespace)
 
     def done(self, ref: Ref) -> None:
         """Finish processing an object, and requeue it if it was added in the meantime."""
@@ -204,8 +211,26 @@ class WorkQueue:
         """Cancel all timers."""
         for ref in tuple(self._timers):
             self._stop_timer(ref)
-        if self._throttle_timer is not None:
-            self._throttle_timer.cancel()
+        for timer in filter(None, (self._throttle_timer, *self._paused.values())):
+            timer.cancel()
+
+    def _pop(self) -> Ref | None:
+        """Take the most urgent object, from another namespace than the last one if possible."""
+        queues = self._queues if self._has_bulk_capacity() else self._queues[: Priority.BULK]
+        paused = self._paused
+        for is_eligible in (
+            lambda namespace: namespace != self._last_namespace and namespace not in paused,
+            lambda namespace: namespace not in paused,
+        ):
+            for queue in queues:
+                if (ref := queue.pop(is_eligible)) is not None:
+                    return ref
+        return None
+
+    def _resume(self, namespace: str) -> None:
+        del self._paused[namespace]
+        for _ in range(min(len(self._waiting), len(self._idle_workers))):
+            self._wake_one()
 
     async def _wait_for_work(self) -> None:
         """Wait until there may be work. Each item wakes one worker, not all of them."""

@@ -6,13 +6,19 @@ import ipaddress
 import socket
 
 import aiohttp
+from aiohttp.abc import AbstractResolver
 from yarl import URL
 
 _PRIVATE_SUFFIXES = (".local", ".localhost", ".svc")
+_NAT64 = ipaddress.IPv6Network("64:ff9b::/96")
 
 
 class ForbiddenAddressError(OSError):
     """The address is link-local, like a cloud's metadata service, or is not a single host's."""
+
+
+class PrivateAddressError(OSError):
+    """A server on the internet has referred to an address that is not."""
 
 
 def check(host: str) -> None:
@@ -27,6 +33,33 @@ def create_socket(target: aiohttp.AddrInfoType) -> socket.socket:
     family, kind, protocol, _, address = target
     check(str(address[0]))
     return socket.socket(family, kind, protocol)
+
+
+def create_public_socket(target: aiohttp.AddrInfoType) -> socket.socket:
+    """Return a socket for a resolved address on the internet. Raises PrivateAddressError."""
+    if not is_public(str(target[4][0])):
+        raise PrivateAddressError
+    return create_socket(target)
+
+
+def is_public(host: str) -> bool:
+    """Return whether `host` is an IP address on the internet."""
+    address = parse(host)
+    if isinstance(address, ipaddress.IPv6Address) and address in _NAT64:
+        address = ipaddress.IPv4Address(address.packed[-4:])
+    return address is not None and address.is_global
+
+
+async def is_public_by_name(url: URL, resolver: AbstractResolver) -> bool:
+    """Classify a host that a proxy connects to. Often only the proxy can resolve public names."""
+    host = url.host or ""
+    if parse(host):
+        return is_public(host)
+    try:
+        found = await resolver.resolve(host, family=socket.AF_UNSPEC)
+    except OSError:
+        return "." in host and not is_private(url)
+    return all(is_public(item["host"]) for item in found)
 
 
 def parse(host: str | None) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:

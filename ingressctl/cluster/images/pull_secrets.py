@@ -7,13 +7,18 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
+from itertools import islice
 from urllib.parse import quote
 
+from ingressctl.api import dns
 from ingressctl.api.formats.image_references import ImageReference, normalize_registry
 from ingressctl.api.refs import Raw
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
+
+MAX_SECRETS, MAX_ENTRIES, MAX_PATTERNS = 32, 1024, 64
+"""Further Secrets of a pod, entries of a Secret and wildcard hosts of a pod are ignored."""
 
 _API_PATHS = ("v1", "v2")
 """Paths that old tools append to a registry's URL. They do not name a repository."""
@@ -27,11 +32,18 @@ class Credential:
     path: str
     authorization: str = field(repr=False)
 
+    @property
+    def is_pattern(self) -> bool:
+        """Whether the host has wildcards, each of which costs a regular expression."""
+        return "*" in self.host or "?" in self.host or "[" in self.host
+
     def applies_to(self, image: ImageReference) -> bool:
         """Return whether the image is covered. A wildcard matches within one DNS label."""
         labels, patterns = image.registry.split("."), self.host.split(".")
         is_host = image.registry == self.host or (
-            len(labels) == len(patterns) and all(map(fnmatchcase, labels, patterns))
+            self.is_pattern
+            and len(labels) == len(patterns)
+            and all(map(fnmatchcase, labels, patterns))
         )
         return is_host and (not self.path or f"{image.repository}/".startswith(f"{self.path}/"))
 
@@ -46,9 +58,10 @@ async def fetch(
     account = await _get(client, namespace, "serviceaccounts", service_account)
     inherited = (item.get("name") or "" for item in account.get("imagePullSecrets") or ())
     credentials: list[Credential] = []
-    for name in dict.fromkeys((*names, *inherited)):
+    for name in islice(dict.fromkeys((*names, *inherited)), MAX_SECRETS):
         credentials += parse_secret(await _get(client, namespace, "secrets", name))
-    return credentials
+    patterns = islice((item for item in credentials if item.is_pattern), MAX_PATTERNS)
+    return [*(item for item in credentials if not item.is_pattern), *patterns]
 
 
 def select(credentials: Iterable[Credential], image: ImageReference) -> list[str]:
@@ -72,12 +85,12 @@ def parse_secret(secret: Raw) -> list[Credential]:
 
 
 def _parse_entries(entries: Raw) -> Iterator[Credential]:
-    for url, entry in entries.items():
+    for url, entry in islice(entries.items(), MAX_ENTRIES):
         host, _, path = url.rpartition("://")[2].strip("/").partition("/")
         pair = base64.b64decode(entry.get("auth") or "")
         if not pair and entry.get("username"):
             pair = f"{entry['username']}:{entry.get('password') or ''}".encode()
-        if pair:
+        if pair and len(host) <= dns.SUBDOMAIN_LIMIT:
             header = f"Basic {base64.b64encode(pair).decode()}"
             yield Credential(normalize_registry(host), "" if path in _API_PATHS else path, header)
 

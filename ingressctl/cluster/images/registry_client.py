@@ -6,20 +6,23 @@ of them appears in an error.
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import json
 import re
 import urllib.request
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from http import HTTPStatus
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 import aiohttp
+from aiohttp.abc import AbstractResolver
+from aiohttp.connector import Connection
 from yarl import URL
 
 from ingressctl.api.formats.image_references import DIGEST, ImageReference
 from ingressctl.cluster.images import addresses
-from ingressctl.cluster.images.addresses import ForbiddenAddressError
+from ingressctl.cluster.images.addresses import ForbiddenAddressError, PrivateAddressError
 
 MAX_BODY_BYTES = 4 * 2**20
 MAX_REQUESTS = 6
@@ -31,9 +34,11 @@ _MANIFEST_TYPES = (
     "application/vnd.docker.distribution.manifest.list.v2+json",
     "application/vnd.docker.distribution.manifest.v2+json",
 )
+_ACCEPT_MANIFEST = ",".join(_MANIFEST_TYPES)
 _REDIRECTS = (301, 302, 303, 307, 308)
 _FORBIDDEN = "is a link-local or reserved address, which is never contacted"
-_PARAMETER = re.compile(r'(\w+)=(?:"([^"]*)"|([^,\s]*))')
+_PRIVATE = "is a private address, and a public registry may not refer to one"
+_PARAMETER = re.compile(r'\b(\w+)=(?:"([^"]*)"|([^,\s]*))')
 _TOKEN = re.compile(r"[!-~]+")
 
 
@@ -53,22 +58,51 @@ class _Response(NamedTuple):
     status: int
     headers: Mapping[str, str]
     body: bytes
+    is_public: bool
+    """Whether the server is on the internet, and so may refer only to others that are."""
 
 
-def open_session() -> aiohttp.ClientSession:
-    """Return a session for `resolve`."""
-    connector = aiohttp.TCPConnector(socket_factory=addresses.create_socket)
-    return aiohttp.ClientSession(connector=connector, cookie_jar=aiohttp.DummyCookieJar())
+class _PeerResponse(aiohttp.ClientResponse):
+    """Remembers the server's address, which is unavailable once the connection is released."""
+
+    peer = ""
+
+    async def start(self, connection: Connection) -> aiohttp.ClientResponse:
+        address = connection.transport and connection.transport.get_extra_info("peername")
+        self.peer = str(address[0]) if address else ""
+        return await super().start(connection)
 
 
-async def resolve(
-    session: aiohttp.ClientSession, image: ImageReference, credentials: Sequence[str]
-) -> str:
+class Sessions(NamedTuple):
+    """Connection pools for `resolve`. `public` connects only to addresses on the internet."""
+
+    unrestricted: aiohttp.ClientSession
+    public: aiohttp.ClientSession
+    resolver: AbstractResolver
+
+
+@contextlib.asynccontextmanager
+async def open_sessions(resolver: AbstractResolver | None = None) -> AsyncIterator[Sessions]:
+    """Open the sessions for `resolve`. Addresses are checked as they are connected to."""
+    resolver = resolver or aiohttp.ThreadedResolver()
+    unrestricted, public = (
+        aiohttp.ClientSession(
+            connector=aiohttp.TCPConnector(resolver=resolver, socket_factory=factory),
+            cookie_jar=aiohttp.DummyCookieJar(),
+            response_class=_PeerResponse,
+        )
+        for factory in (addresses.create_socket, addresses.create_public_socket)
+    )
+    async with unrestricted, public:
+        yield Sessions(unrestricted, public, resolver)
+
+
+async def resolve(sessions: Sessions, image: ImageReference, credentials: Sequence[str]) -> str:
     """Return the digest, trying each Basic authorization header in turn. Raises RegistryError."""
     try:
         for credential in credentials or ("",):
             try:
-                return await _resolve_with_any_scheme(session, image, credential)
+                return await _resolve_with_any_scheme(sessions, image, credential)
             except _DeniedError:
                 continue
     except aiohttp.ClientConnectorError as error:
@@ -85,12 +119,12 @@ async def resolve(
 
 
 async def _resolve_with_any_scheme(
-    session: aiohttp.ClientSession, image: ImageReference, credential: str
+    sessions: Sessions, image: ImageReference, credential: str
 ) -> str:
     """Registries in a private network may use plain HTTP, which carries no credentials."""
     url = URL(f"https://{image.registry}/v2/{image.repository}/manifests/{image.tag}")
     try:
-        return await _Lookup(session, image, credential).find_digest(url)
+        return await _Lookup(sessions, image, credential).find_digest(url)
     except aiohttp.ClientConnectorError as error:
         if isinstance(error, aiohttp.ClientConnectorCertificateError) or not addresses.is_private(
             url
@@ -98,17 +132,15 @@ async def _resolve_with_any_scheme(
             raise
     plain = URL(f"http://{image.registry}{url.path}")
     return await _Lookup(
-        session, image, credential if addresses.is_loopback(url) else ""
+        sessions, image, credential if addresses.is_loopback(url) else ""
     ).find_digest(plain)
 
 
 class _Lookup:
     """The requests for one image with one credential, which may be empty."""
 
-    def __init__(
-        self, session: aiohttp.ClientSession, image: ImageReference, credential: str
-    ) -> None:
-        self._session, self._image, self._credential = session, image, credential
+    def __init__(self, sessions: Sessions, image: ImageReference, credential: str) -> None:
+        self._sessions, self._image, self._credential = sessions, image, credential
 
     async def find_digest(self, url: URL) -> str:
         """HEAD does not count against pull limits, but some registries omit the digest from it."""
@@ -122,25 +154,28 @@ class _Lookup:
         return f"sha256:{hashlib.sha256(response.body).hexdigest()}"
 
     async def _fetch_manifest(self, method: str, url: URL) -> _Response:
-        credential, authorization = self._credential, ""
+        credential, authorization, is_public = self._credential, "", False
         for _ in range(MAX_REQUESTS):
-            response = await self._send(method, url, authorization, ",".join(_MANIFEST_TYPES))
+            response = await self._send(
+                method, url, authorization, _ACCEPT_MANIFEST, only_public=is_public
+            )
+            is_public = response.is_public
             if response.status in _REDIRECTS:
                 target = _check_target(url, response.headers.get("Location", ""))
                 if target.origin() != url.origin():
                     credential = authorization = ""
                 url = target
             elif response.status == HTTPStatus.UNAUTHORIZED and not authorization:
-                challenge = response.headers.get("WWW-Authenticate", "")
-                authorization = await self._answer_challenge(url, challenge, credential)
+                authorization = await self._answer_challenge(url, response, credential)
             elif response.status == HTTPStatus.NOT_FOUND:
                 raise RegistryError("the repository or tag does not exist (404 Not Found)")
             else:
                 return _check_status(response, url)
         raise RegistryError(f"{self._image.registry} redirected too often")
 
-    async def _answer_challenge(self, url: URL, challenge: str, credential: str) -> str:
+    async def _answer_challenge(self, url: URL, denial: _Response, credential: str) -> str:
         """Return the Authorization header, fetching a token if the registry asks for one."""
+        challenge = denial.headers.get("WWW-Authenticate", "")
         scheme = challenge.partition(" ")[0].lower()
         if scheme == "basic" and credential:
             return credential
@@ -150,25 +185,36 @@ class _Lookup:
         scope = given.get("scope") or f"repository:{self._image.repository}:pull"
         query = {"scope": scope, **({"service": given["service"]} if "service" in given else {})}
         realm = _check_target(url, given.get("realm", "")).update_query(query)
-        response = await self._send("GET", realm, credential, "application/json")
+        response = await self._send(
+            "GET", realm, credential, "application/json", only_public=denial.is_public
+        )
         fields = _parse_object(_check_status(response, realm).body)
         token = fields.get("token") or fields.get("access_token")
         if not isinstance(token, str) or not _TOKEN.fullmatch(token):
             raise RegistryError(f"{realm.host} did not send a token")
         return f"Bearer {token}"
 
-    async def _send(self, method: str, url: URL, authorization: str, accept: str) -> _Response:
+    async def _send(
+        self, method: str, url: URL, authorization: str, accept: str, *, only_public: bool
+    ) -> _Response:
         addresses.check(url.host or "")  # a proxy would connect to it on the controller's behalf
         headers = {"Accept": accept, **({"Authorization": authorization} if authorization else {})}
-        async with self._session.request(
-            method, url, headers=headers, allow_redirects=False, proxy=_find_proxy(url)
+        proxy, sessions = _find_proxy(url), self._sessions
+        is_public = bool(proxy) and await addresses.is_public_by_name(url, sessions.resolver)
+        if only_public and proxy and not is_public:
+            raise RegistryError(f"{url.host} {_PRIVATE}")
+        session = sessions.public if only_public and not proxy else sessions.unrestricted
+        async with session.request(
+            method, url, headers=headers, allow_redirects=False, proxy=proxy
         ) as response:
             body = bytearray()
             async for chunk in response.content.iter_any():
                 body += chunk
                 if len(body) > MAX_BODY_BYTES:
                     raise RegistryError(f"{url.host} sent more than {MAX_BODY_BYTES >> 20} MiB")
-            return _Response(response.status, response.headers, bytes(body))
+            if not proxy:
+                is_public = addresses.is_public(cast("_PeerResponse", response).peer)
+            return _Response(response.status, response.headers, bytes(body), is_public)
 
 
 def _describe_connect_error(error: aiohttp.ClientConnectorError) -> str:
@@ -176,6 +222,8 @@ def _describe_connect_error(error: aiohttp.ClientConnectorError) -> str:
         return f"cannot verify the certificate of {error.host}:{error.port}"
     if isinstance(error.os_error, ForbiddenAddressError):
         return f"{error.host} {_FORBIDDEN}"
+    if isinstance(error.os_error, PrivateAddressError):
+        return f"{error.host} {_PRIVATE}"
     return f"cannot connect to {error.host}:{error.port}"
 
 
@@ -192,12 +240,6 @@ def _check_target(url: URL, location: str) -> URL:
     target = url.join(URL(location)).with_user(None)
     if target.scheme != "https" and (target.scheme, target.host) != (url.scheme, url.host):
         raise RegistryError(f"{url.host} refers to a URL that does not use HTTPS")
-    if (
-        addresses.is_private(target)
-        and not addresses.is_private(url)
-        and addresses.parse(target.host)
-    ):
-        raise RegistryError(f"{url.host} refers to a private address")
     return target
 
 

@@ -9,14 +9,12 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from weakref import WeakValueDictionary
-
-import aiohttp
 
 from ingressctl.api.formats import image_references
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.images import pull_secrets, registry_client
 from ingressctl.cluster.images.pull_secrets import Credential
 from ingressctl.cluster.images.registry_client import NoCredentialsError, RegistryError
@@ -24,8 +22,8 @@ from ingressctl.core.serving.digests import DigestRequest, DigestResult
 
 MIN_RETRY_SECONDS, MAX_RETRY_SECONDS = 1.0, 300.0
 
-MAX_ATTEMPTS_PER_REGISTRY = 8
-"""The limit is per registry, so that one that does not answer cannot delay the others."""
+MAX_ATTEMPTS, MAX_ATTEMPTS_PER_NAMESPACE, MAX_ATTEMPTS_PER_REGISTRY = 256, 32, 8
+"""The last limit applies within a namespace, since a registry can be slow for one image only."""
 
 
 @dataclass(slots=True)
@@ -42,7 +40,9 @@ class DigestResolver:
     def __init__(self, client: RestClient, requeue: Callable[[Ref], None]) -> None:
         self._client, self._requeue = client, requeue
         self._owners: dict[Ref, _Resolution] = {}
-        self._slots: WeakValueDictionary[str, asyncio.Semaphore] = WeakValueDictionary()
+        self._slots = NestedLimiter(
+            MAX_ATTEMPTS, MAX_ATTEMPTS_PER_NAMESPACE, MAX_ATTEMPTS_PER_REGISTRY
+        )
 
     def get_result(self, owner: Raw, request: DigestRequest) -> DigestResult | None:
         """Return the latest result of an owner's request, or None if there is none yet."""
@@ -80,9 +80,7 @@ class DigestResolver:
         delay = MIN_RETRY_SECONDS
         registry = image_references.get_registry(resolution.request.images[0])
         while True:
-            async with self._slots.setdefault(
-                registry, asyncio.Semaphore(MAX_ATTEMPTS_PER_REGISTRY)
-            ):
+            async with self._slots.hold(ref.namespace, registry):
                 result = await self._attempt(ref.namespace, resolution.request)
             if result != resolution.result:
                 resolution.result = result
@@ -100,10 +98,10 @@ class DigestResolver:
         except (ApiStatusError, TransportError) as error:
             return DigestResult({}, f"Unable to read the imagePullSecrets: {error}")
         pinned, unauthorized = {}, []
-        async with registry_client.open_session() as session:
+        async with registry_client.open_sessions() as sessions:
             for image in request.images:
                 try:
-                    pinned[image] = await _pin(session, image, credentials, request.timeout)
+                    pinned[image] = await _pin(sessions, image, credentials, request.timeout)
                 except RegistryError as error:
                     if not (
                         isinstance(error, NoCredentialsError) and request.keeps_unauthorized_tags
@@ -114,13 +112,16 @@ class DigestResolver:
 
 
 async def _pin(
-    session: aiohttp.ClientSession, image: str, credentials: Sequence[Credential], seconds: float
+    sessions: registry_client.Sessions,
+    image: str,
+    credentials: Sequence[Credential],
+    seconds: float,
 ) -> str:
     try:
         reference = image_references.parse(image)
         async with asyncio.timeout(seconds):
             applicable = pull_secrets.select(credentials, reference)
-            return reference.pin(await registry_client.resolve(session, reference, applicable))
+            return reference.pin(await registry_client.resolve(sessions, reference, applicable))
     except ValueError as error:
         raise RegistryError(str(error)) from None
     except TimeoutError:

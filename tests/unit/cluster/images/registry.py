@@ -38,12 +38,12 @@ class Registry:
 
 
 @contextlib.asynccontextmanager
-async def run_registry(**options):
+async def run_registry(address="127.0.0.1", **options):
     registry, app = Registry(), web.Application()
     app.router.add_route("*", "/{path:.*}", registry.handle)
-    server = TestServer(app, host="127.0.0.1")
+    server = TestServer(app, host=address)
     await server.start_server(**options)
-    registry.host = f"127.0.0.1:{server.port}"
+    registry.host = f"{address}:{server.port}"
     try:
         yield registry
     finally:

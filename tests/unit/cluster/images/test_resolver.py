@@ -10,6 +10,7 @@ from aiohttp import web
 from ingressctl.cluster.images import addresses, registry_client, resolver
 from ingressctl.core import conditions
 from ingressctl.core.differences import KSERVE
+from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
@@ -170,6 +171,22 @@ async def test_a_silent_registry_times_out(controller, registry):
     registry.override = lambda _: asyncio.Event().wait()
     message = await controller.resolve(registry.image, {"digest-resolution-timeout": "50ms"})
     assert "digest-resolution-timeout of 0.05s" in message
+
+
+async def test_a_slow_image_in_another_namespace_causes_no_delay(controller, registry):
+    release = asyncio.Event()
+
+    async def handle(request):
+        if "slow" in request.path:
+            await release.wait()
+        return web.Response(body=MANIFEST)
+
+    registry.override = handle
+    request = DigestRequest((f"{registry.host}/slow",), "default", (), timeout=3600)
+    for number in range(2 * resolver.MAX_ATTEMPTS_PER_NAMESPACE):
+        controller.resolver.watch(build(REVISION, f"slow-{number}", "team-b"), request)
+    assert await controller.resolve(registry.image) == registry.pinned
+    release.set()
 
 
 async def test_an_untrusted_certificate_does_not_lead_to_plain_http(controller, tmp_path):

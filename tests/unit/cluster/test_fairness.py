@@ -1,0 +1,54 @@
+"""A backlog in one namespace does not delay another."""
+
+import asyncio
+
+import pytest
+
+from ingressctl.api.refs import Ref
+from ingressctl.cluster.fairness import NestedLimiter
+from ingressctl.cluster.workqueue import Priority, WorkQueue
+
+
+def fill(queue, namespace, count, priority):
+    for number in range(count):
+        queue.add(Ref("g", "Kind", namespace, str(number)), priority)
+
+
+async def take(queue, count):
+    return [(await asyncio.wait_for(queue.get(), 30))[0] for _ in range(count)]
+
+
+@pytest.mark.parametrize("backlog", Priority)
+@pytest.mark.parametrize("other", Priority)
+async def test_a_backlog_is_interleaved_with_other_namespaces(backlog, other):
+    queue = WorkQueue()
+    fill(queue, "busy", 100, backlog)
+    fill(queue, "quiet", 2, other)
+    assert [ref.namespace for ref in await take(queue, 4)].count("quiet") == 2
+
+
+async def test_a_slow_reconcile_pauses_only_its_namespace():
+    queue = WorkQueue()
+    fill(queue, "busy", 2, Priority.EDIT)
+    [slow] = await take(queue, 1)
+    queue.charge(slow, 3600)
+    fill(queue, "quiet", 3, Priority.BULK)
+    assert {ref.namespace for ref in await take(queue, 3)} == {"quiet"}
+    queue.charge(slow, 0.06)
+    assert [ref.name for ref in await take(queue, 1)] == ["1"]
+
+
+async def test_a_namespace_cannot_take_every_slot():
+    limiter, release, running = NestedLimiter(4, 2), asyncio.Event(), []
+
+    async def work(namespace):
+        async with limiter.hold(namespace):
+            running.append(namespace)
+            await release.wait()
+
+    tasks = [asyncio.create_task(work(name)) for name in ["busy"] * 50 + ["a", "b", "c"]]
+    await asyncio.sleep(0)
+    assert running == ["busy", "busy", "a", "b"]
+    release.set()
+    await asyncio.gather(*tasks)
+    assert running[4] == "c"

@@ -18,7 +18,7 @@ from typer.main import get_command
 
 from ingressctl import __version__
 from ingressctl.api.formats import pydantic_errors
-from ingressctl.cli import suggestions, typer_completion
+from ingressctl.cli import process_setup, suggestions, typer_completion
 from ingressctl.cli.exit_status import CommandError
 
 COMMANDS: Mapping[str, str] = MappingProxyType(
@@ -172,22 +172,11 @@ def main(arguments: Sequence[str] | None = None) -> None:
     """
     gc.disable()
     atexit.register(gc.freeze)  # skip the final collection at exit
-    _reopen_closed_streams()
+    process_setup.prepare()
     try:
         _run(arguments)
     finally:
         gc.enable()
-
-
-def _reopen_closed_streams() -> None:
-    """Point a closed stdout or stderr at /dev/null.
-
-    Some wrappers start programs without them. Printing must not fail, and a file opened later must
-    not reuse their descriptors.
-    """
-    for name in ("stdout", "stderr"):
-        if getattr(sys, name) is None:
-            setattr(sys, name, open(os.devnull, "w", encoding="utf-8"))  # noqa: SIM115 - kept open
 
 
 def _run(arguments: Sequence[str] | None) -> None:

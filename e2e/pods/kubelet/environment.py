@@ -18,7 +18,7 @@ def resolve_env(
     container: Mapping[str, Any], pod: Mapping[str, Any], *, data: sources.Data, address: str
 ) -> dict[str, str]:
     """Resolve all variables in order, expanding references. Raises MissingSourceError."""
-    env: dict[str, str] = {}
+    env = {name: value.decode() for name, value in data.get(sources.SERVICE_LINKS, {}).items()}
     for item in container.get("envFrom", ()):
         env.update(_resolve_env_from(item, data))
     for item in container.get("env", ()):

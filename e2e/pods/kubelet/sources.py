@@ -1,4 +1,4 @@
-"""Read the ConfigMaps, Secrets and ServiceAccount tokens that a pod references."""
+"""Read the ConfigMaps, Secrets, ServiceAccount tokens and Services that a pod needs."""
 
 from __future__ import annotations
 
@@ -8,11 +8,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from e2e.pods import api
-from e2e.pods.kubelet import service_accounts
+from e2e.pods.kubelet import service_accounts, service_links
 
 Data = Mapping[tuple[str, str], Mapping[str, bytes]]
 TOKENS = "tokens"
 """In `Data`, the resource of projected tokens, which are named by their audience."""
+SERVICE_LINKS = ("services", "")
+"""In `Data`, the key of the variables that describe the namespace's Services."""
 NOT_FOUND = 404
 # Each entry is (reference field, resource, name field).
 _ENV_FROM = (("configMapRef", "configmaps", "name"), ("secretRef", "secrets", "name"))
@@ -48,6 +50,10 @@ async def read(client: api.Client, pod: Mapping[str, Any]) -> Data:
     for audience in _list_audiences(pod["spec"]):
         token = await service_accounts.request_token(client, pod, audience)
         data[TOKENS, audience] = {"token": token.encode()}
+    if pod["spec"].get("enableServiceLinks", True):
+        services = await client.get(f"/api/v1/namespaces/{namespace}/services")
+        links = service_links.build_variables(services["items"])
+        data[SERVICE_LINKS] = {name: value.encode() for name, value in links.items()}
     return data
 
 

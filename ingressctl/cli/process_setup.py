@@ -1,0 +1,61 @@
+"""Correct the streams, variables and limits that the process inherits, before any command runs."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+
+MAX_OPEN_FILES = 1 << 20
+"""Linux's default ceiling. Some runtimes allow a billion, which slows down child processes."""
+
+_MACOS_OPEN_FILES = 10_240
+
+
+def prepare() -> None:
+    """Prepare the process for a command."""
+    _reopen_closed_streams()
+    _drop_service_links()
+    _raise_open_file_limit()
+
+
+def _reopen_closed_streams() -> None:
+    """Point a closed stdout or stderr at /dev/null.
+
+    Some wrappers start programs without them. Printing must not fail, and a file opened later must
+    not reuse their descriptors.
+    """
+    for name in ("stdout", "stderr"):
+        if getattr(sys, name) is None:
+            setattr(sys, name, open(os.devnull, "w", encoding="utf-8"))  # noqa: SIM115 - kept open
+
+
+def _drop_service_links() -> None:
+    """Remove the kubelet's variables that have the name of a flag's variable.
+
+    A Service `ingressctl-gateway` sets `INGRESSCTL_GATEWAY_PORT=tcp://...` in its namespace's pods.
+    """
+    for name, value in list(os.environ.items()):
+        is_port = name.startswith("INGRESSCTL_") and name.endswith("_PORT")
+        if is_port and value.startswith(("tcp://", "udp://", "sctp://")):
+            del os.environ[name]
+
+
+def _raise_open_file_limit() -> None:
+    """Raise the soft limit on open files to the hard limit.
+
+    containerd 2 and most shells set 1,024, and each proxied request needs two descriptors.
+    """
+    if sys.platform == "win32":
+        return
+    import resource
+
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    highest = MAX_OPEN_FILES if hard == resource.RLIM_INFINITY else min(hard, MAX_OPEN_FILES)
+    # macOS can report no hard limit and still refuse a large value.
+    for limit in (highest, min(highest, _MACOS_OPEN_FILES)):
+        if soft == resource.RLIM_INFINITY or soft >= limit:
+            return
+        with contextlib.suppress(ValueError, OSError):
+            resource.setrlimit(resource.RLIMIT_NOFILE, (limit, hard))
+            return

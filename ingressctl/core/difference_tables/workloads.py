@@ -224,6 +224,14 @@ DIFFERENCES = (
         "The configured defaults take effect.",
     ),
     Difference(
+        (Switch.RESTRICTED_POD_SECURITY,),
+        "The storage initializer has no securityContext, and graph routers have no seccomp "
+        "profile.",
+        "Injected containers get the model server's restrictions, and routers get the runtime's "
+        "default seccomp profile.",
+        "A namespace with the restricted Pod Security Standard would reject the pods.",
+    ),
+    Difference(
         (Switch.DEFAULT_AGENT_CONFIG,),
         "Every model pod is refused if the agent, logger or batcher key lacks a quantity.",
         "Missing quantities in the agent, logger and batcher keys have built-in defaults.",

@@ -53,8 +53,21 @@ def build_container(scope: GraphScope, stored: Raw | None) -> dict[str, Any]:
         **result,
         "resources": _resolve_resources(scope),
         "readinessProbe": _PROBE,
-        "securityContext": _SECURITY,
+        "securityContext": _build_security_context(scope, stored),
     }
+
+
+def _build_security_context(scope: GraphScope, stored: Raw | None) -> Raw:
+    """An existing router gets the seccomp profile with its next image, to avoid a restart."""
+    pod = (((stored or {}).get("spec") or {}).get("template") or {}).get("spec") or {}
+    is_deferred = any(
+        item.get("image") == scope.router.image
+        and "seccompProfile" not in (item.get("securityContext") or {})
+        for item in pod.get("containers") or ()
+    )
+    if is_deferred or not scope.reads.differs(Switch.RESTRICTED_POD_SECURITY):
+        return _SECURITY
+    return {**_SECURITY, "seccompProfile": {"type": "RuntimeDefault"}}
 
 
 def build_pod_spec(scope: GraphScope, router: Raw) -> dict[str, Any]:

@@ -20,6 +20,7 @@ from ingressctl.sources.kserve.pods import (
     istio_cni,
     metrics,
     names,
+    security,
     storage,
 )
 from ingressctl.sources.kserve.pods.context import NotFetchedError, PodContext, PodError
@@ -56,6 +57,8 @@ def _complete(original: Raw, context: PodContext) -> Raw:
     agent.add_agent(pod, context)
     storage.add_oci_uri(spec, context)
     istio_cni.set_initializer_user(spec, context.annotations)
+    if context.reads.differs(Switch.RESTRICTED_POD_SECURITY):
+        security.restrict_injected_containers(spec)
     metrics.add_annotations(pod, context)
     return pod
 

@@ -7,6 +7,7 @@ import re
 
 LABEL_LIMIT = 63
 SUBDOMAIN_LIMIT = 253
+DEFAULT_CLUSTER_DOMAIN = "cluster.local"
 
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
 _BOUNDED_LABEL = rf"[a-z0-9][-a-z0-9]{{0,{LABEL_LIMIT - 1}}}(?<!-)"
@@ -60,3 +61,13 @@ def cut(name: str, limit: int = LABEL_LIMIT) -> str:
         return name
     digest = hashlib.blake2b(name.encode(), digest_size=4).hexdigest()
     return f"{name[: limit - 9].rstrip('-.')}-{digest}"
+
+
+def move_to_cluster_domain(host: str, cluster_domain: str) -> str:
+    """Replace the default cluster domain in a Service's host, or in `svc.cluster.local` itself.
+
+    Stock configurations spell out the default, which does not resolve in another cluster domain.
+    """
+    if f".{host}".endswith(f".svc.{DEFAULT_CLUSTER_DOMAIN}"):
+        return host.removesuffix(DEFAULT_CLUSTER_DOMAIN) + cluster_domain
+    return host

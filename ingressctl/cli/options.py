@@ -131,6 +131,14 @@ class ReconcileFlags:
             "$POD_NAMESPACE, else kserve].",
         ),
     ] = ""
+    cluster_domain: Annotated[
+        str,
+        typer.Option(
+            "--cluster-domain",
+            metavar="DOMAIN",
+            help="DNS domain of the cluster [default: detected, else cluster.local].",
+        ),
+    ] = field(default="", kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)

@@ -178,3 +178,19 @@ class ProcessFlags:
             help="Prometheus server that evaluates the gates of progressive rollouts.",
         ),
     ] = ""
+    prometheus_token_file: Annotated[
+        str,
+        typer.Option(
+            "--prometheus-token-file",
+            metavar="FILE",
+            help="File with a bearer token for Prometheus.",
+        ),
+    ] = field(default="", kw_only=True)
+    prometheus_ca_file: Annotated[
+        str,
+        typer.Option(
+            "--prometheus-ca-file",
+            metavar="FILE",
+            help="File with the CA certificates of Prometheus [default: the system's].",
+        ),
+    ] = field(default="", kw_only=True)

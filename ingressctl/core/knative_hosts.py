@@ -44,7 +44,13 @@ def select_domain(labels: Mapping[str, str], *, reads: Reads) -> str:
 
 def list_domains(reads: Reads) -> tuple[Domain, ...]:
     """Return config-domain's entries. The default is the cluster domain. Raises ConfigError."""
-    known = network_config.parse_domains(_read_data("config-domain", reads))
+    known = tuple(
+        # `svc.cluster.local` asks for private hosts, whatever the cluster domain is.
+        Domain(
+            dns.move_to_cluster_domain(entry.name, reads.settings.cluster_domain), entry.selector
+        )
+        for entry in network_config.parse_domains(_read_data("config-domain", reads))
+    )
     if all(entry.selector for entry in known):
         return (*known, Domain(f"svc.{reads.settings.cluster_domain}"))
     return known

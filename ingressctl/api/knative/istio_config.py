@@ -146,7 +146,8 @@ class _Parser:
             example = "NAME.NAMESPACE.svc.cluster.local"
             self._report(key, f"needs a service such as {example}: {problem}")
         selector = entry.label_selector.compile() if entry.label_selector else None
-        return ConfiguredGateway(f"{entry.namespace}/{entry.name}", entry.service, selector)
+        host = dns.move_to_cluster_domain(entry.service, self._cluster_domain)
+        return ConfiguredGateway(f"{entry.namespace}/{entry.name}", host, selector)
 
     def _report(self, key: str, problem: str) -> None:
         self._problems.append(f"{NAME}: {key} {problem}")

@@ -22,11 +22,12 @@ from ingressctl.cli import (
 )
 from ingressctl.cli.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_reader, command_context
+from ingressctl.cli.inputs import cluster_domain, cluster_reader, command_context
 from ingressctl.cli.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
 from ingressctl.cli.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
 
 if TYPE_CHECKING:
+    from ingressctl.cluster.client.prometheus import Credentials
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
 
 
@@ -78,6 +79,8 @@ def _build_config(
     from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 
     settings, installed = command_context.resolve_settings(reconcile_flags, provider_flags)
+    if not reconcile_flags.cluster_domain:
+        settings = replace(settings, cluster_domain=cluster_domain.detect_in_pod())
     classes = ingress_classes.resolve(
         scope.knative_ingress_class, installed, settings, knative=scope.knative
     )
@@ -98,6 +101,7 @@ def _build_config(
             dry_run=process.dry_run,
             probes=_parse_probes(process.probe_gateway),
             prometheus_url=_check_prometheus_url(process.prometheus_url),
+            prometheus_credentials=_check_prometheus_credentials(process),
             guard=GuardOptions(
                 enabled=process.mass_change_guard,
                 percent=process.mass_change_percent,
@@ -126,6 +130,23 @@ def _check_prometheus_url(url: str) -> str:
         except prometheus.PrometheusError as error:
             raise CommandError.of("invalid --prometheus-url", str(error)) from None
     return url
+
+
+def _check_prometheus_credentials(process: ProcessFlags) -> Credentials:
+    from ingressctl.cluster.client import prometheus
+
+    credentials = prometheus.Credentials(process.prometheus_token_file, process.prometheus_ca_file)
+    if credentials.token_file and "@" in process.prometheus_url.partition("//")[2].split("/")[0]:
+        raise CommandError.of(
+            "--prometheus-token-file conflicts with the user in --prometheus-url", "remove one"
+        )
+    try:
+        credentials.load()
+    except prometheus.PrometheusError as error:
+        raise CommandError.of(
+            str(error), "correct --prometheus-token-file or --prometheus-ca-file"
+        ) from None
+    return credentials
 
 
 def _parse_probes(texts: list[str]) -> dict[str, str]:

@@ -15,6 +15,7 @@ from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import options, plugins, suggestions, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
+    cluster_domain,
     cluster_reader,
     config_location,
     git_base,
@@ -155,6 +156,9 @@ class _Loader:
         if self.on_cluster:
             installed = controllers.find(self.baseline.world)
             self.settings = controllers.adopt_activator(self.settings, installed)
+        if self.on_cluster and not self.reconcile_flags.cluster_domain:
+            domain = cluster_domain.detect_in_objects(self.baseline.world)
+            self.settings = replace(self.settings, cluster_domain=domain)
         has_config = config_location.has_config(self.sources.documents)
         if self.on_cluster and not (self.reconcile_flags.config_namespace or has_config):
             self.baseline, self.settings = installation_reader.use_controller_config(
@@ -350,6 +354,7 @@ def resolve_settings(
     settings = Settings(
         compat=compat,
         config_namespace=resolve_config_namespace(reconcile_flags),
+        cluster_domain=cluster_domain.parse(reconcile_flags.cluster_domain),
         provider=provider_flags.provider,
         assume=_parse_assume(assume),
         write=write,

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ssl
 from collections.abc import Mapping
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import aiohttp
@@ -22,6 +24,32 @@ class Sample(NamedTuple):
 
     labels: Mapping[str, str]
     value: float
+
+
+class Credentials(NamedTuple):
+    """Files with a bearer token and the server's CA certificates. Either may be ""."""
+
+    token_file: str = ""
+    ca_file: str = ""
+
+    def load(self) -> tuple[dict[str, str], ssl.SSLContext | bool]:
+        """Return the headers and TLS settings. Raises PrometheusError.
+
+        The files are read for each query, because the kubelet rotates them.
+        """
+        headers: dict[str, str] = {}
+        path = self.token_file
+        try:
+            if path:
+                headers["Authorization"] = f"Bearer {Path(path).read_text('ascii').strip()}"
+            path = self.ca_file
+            return headers, ssl.create_default_context(cafile=path) if path else True
+        except (OSError, UnicodeError) as error:
+            reason = getattr(error, "strerror", None) or "not a token"
+            raise PrometheusError(f"cannot read {path}: {reason}") from None
+
+
+NO_CREDENTIALS = Credentials()
 
 
 class _Series(msgspec.Struct):
@@ -53,15 +81,20 @@ def parse_url(url: str) -> URL:
     return parsed
 
 
-async def query(url: str, expression: str, *, timeout: float) -> list[Sample]:
+async def query(
+    url: str, expression: str, *, timeout: float, credentials: Credentials = NO_CREDENTIALS
+) -> list[Sample]:
     """Evaluate PromQL at the server `url` within `timeout` seconds. Raises PrometheusError."""
     base = parse_url(url)
     endpoint = (base / "api/v1/query").with_query(base.query)
     form = {"query": expression, "timeout": f"{timeout:g}"}
+    headers, tls = credentials.load()
     try:
         async with (
             aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=timeout)) as session,
-            session.post(endpoint, data=form, allow_redirects=False) as response,
+            session.post(
+                endpoint, data=form, headers=headers, ssl=tls, allow_redirects=False
+            ) as response,
         ):
             return _decode(response.status, await _read_body(response))
     except TimeoutError:
@@ -82,6 +115,8 @@ async def _read_body(response: aiohttp.ClientResponse) -> bytes:
 
 
 def _decode(status: int, body: bytes) -> list[Sample]:
+    if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+        raise PrometheusError(f"Prometheus refused the credentials (HTTP {status})")
     try:
         response = msgspec.json.decode(body, type=_Response)
         if status != HTTPStatus.OK or response.status != "success" or response.data is None:

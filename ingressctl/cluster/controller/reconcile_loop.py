@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
+from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
@@ -80,6 +81,7 @@ class ControllerOptions:
     probes: Mapping[str, str] = field(default_factory=dict)
     guard: GuardOptions = field(default_factory=GuardOptions)
     prometheus_url: str = field(default="", repr=False)
+    prometheus_credentials: prometheus.Credentials = prometheus.NO_CREDENTIALS
 
 
 class Controller:
@@ -145,7 +147,9 @@ class Controller:
         self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue)
         self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
-        self._rollouts = RolloutDriver(options.prometheus_url, self.requeue)
+        self._rollouts = RolloutDriver(
+            options.prometheus_url, self.requeue, options.prometheus_credentials
+        )
         self._config = cache_filter.get_config_map_ref(settings)
         self._serving: ServingRuntime | None = None
         if "serving" in settings.write:

@@ -32,8 +32,13 @@ class _PendingCheck(NamedTuple):
 class RolloutDriver:
     """Adds rollout progress to write plans. `requeue` is called when a gate check finishes."""
 
-    def __init__(self, prometheus_url: str, requeue: Callable[[Ref], None]) -> None:
-        self._url = prometheus_url
+    def __init__(
+        self,
+        prometheus_url: str,
+        requeue: Callable[[Ref], None],
+        credentials: prometheus.Credentials = prometheus.NO_CREDENTIALS,
+    ) -> None:
+        self._url, self._credentials = prometheus_url, credentials
         self._requeue = requeue
         self._checks: dict[Ref, _PendingCheck] = {}
         self._slots = asyncio.Semaphore(MAX_CONCURRENT_QUERIES)
@@ -97,4 +102,6 @@ class RolloutDriver:
                 "Prometheus is not configured; set --prometheus-url or the chart's prometheusUrl"
             )
         async with self._slots:
-            return await prometheus.query(self._url, expression, timeout=QUERY_TIMEOUT_SECONDS)
+            return await prometheus.query(
+                self._url, expression, timeout=QUERY_TIMEOUT_SECONDS, credentials=self._credentials
+            )

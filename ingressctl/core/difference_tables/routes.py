@@ -235,8 +235,10 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.CUSTOM_CLUSTER_DOMAIN,),
-        "The private domain is always svc.cluster.local.",
-        "The private domain is derived from the cluster domain.",
+        "Only an ingressDomain of svc.cluster.local is private, and localGatewayService is used "
+        "as written.",
+        "An ingressDomain of svc.CLUSTER_DOMAIN is private too, and a localGatewayService in "
+        "svc.cluster.local is moved to the cluster domain.",
         "Not every cluster uses cluster.local.",
     ),
     Difference(

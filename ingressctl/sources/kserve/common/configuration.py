@@ -10,6 +10,7 @@ import json
 from collections.abc import Mapping
 from functools import cache
 
+from ingressctl.api import dns
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.config_checks import InvalidKey
 from ingressctl.api.refs import Ref
@@ -73,6 +74,7 @@ def load_ingress(reads: Reads) -> configmaps.IngressConfig:
         "ingress",
         settings.config_namespace,
         settings.beside_kserve,
+        settings.cluster_domain,
         reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY),
     )
     return reads.derived(key, _parse_ingress)
@@ -81,8 +83,15 @@ def load_ingress(reads: Reads) -> configmaps.IngressConfig:
 def _parse_ingress(reads: Reads) -> configmaps.IngressConfig:
     text, optional = _read_key(reads, "ingress"), reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
     if reads.settings.beside_kserve:
-        return configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
-    return configmaps.parse_ingress(text, gateway_optional=optional)
+        config = configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
+    else:
+        config = configmaps.parse_ingress(text, gateway_optional=optional)
+    domain = reads.settings.cluster_domain
+    if domain == dns.DEFAULT_CLUSTER_DOMAIN or not reads.differs(Switch.CUSTOM_CLUSTER_DOMAIN):
+        return config
+    keys = ("localGatewayService", "knativeLocalGatewayService")
+    moved = {key: dns.move_to_cluster_domain(getattr(config, key), domain) for key in keys}
+    return config.model_copy(update=moved)
 
 
 def build_invalid_key_finding(configmap: Ref, error: InvalidKey) -> Finding:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ingressctl.api import dns
 from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -106,7 +107,9 @@ def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
 def _check_internal_gateway(reads: Reads) -> Obstacle | None:
     """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
     ingress = configuration.load_ingress(reads)
-    if ingress.localGatewayService == configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"]:
+    stock = str(configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"])
+    moved = dns.move_to_cluster_domain(stock, reads.settings.cluster_domain)
+    if ingress.localGatewayService in (stock, moved):
         namespace = reads.settings.config_namespace
         if not reads.exists(Ref("", "ConfigMap", namespace, configuration.NAME)):
             return None

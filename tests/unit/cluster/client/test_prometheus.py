@@ -1,13 +1,17 @@
 """Queries and gates against a real Prometheus."""
 
+import functools
 import socket
+import ssl
 
 import pytest
+from aiohttp import test_utils, web
 
 from ingressctl.api.formats import promql
 from ingressctl.api.kserve.rollout_plans import Gate
-from ingressctl.cluster.client.prometheus import PrometheusError, query
+from ingressctl.cluster.client.prometheus import Credentials, PrometheusError, query
 from ingressctl.plan.apply.rollout_steps import evaluate_gate
+from tests import tls
 from tests.prometheus import running_prometheus
 
 
@@ -67,3 +71,35 @@ async def test_names_stay_text(url, name, literal):
 def test_names_are_literal_in_regular_expressions():
     expression = promql.substitute('up{job =~ "${name}-.*"}', {"name": "a.b"})
     assert expression == r'up{job =~ "a\U0000005c.b-.*"}'
+
+
+async def test_the_token_and_the_ca_are_read_for_each_query(tmp_path):
+    async def respond(request):
+        if request.headers.get("Authorization") != "Bearer second":
+            raise web.HTTPForbidden
+        data = {"resultType": "scalar", "result": [0, "1"]}
+        return web.json_response({"status": "success", "data": data})
+
+    authority, token, ca = tls.Authority(), tmp_path / "token", tmp_path / "ca.crt"
+    (tmp_path / "server.pem").write_bytes(b"".join(authority.issue("localhost")))
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    context.load_cert_chain(tmp_path / "server.pem")
+    app = web.Application()
+    app.router.add_post("/api/v1/query", respond)
+    server = test_utils.TestServer(app)
+    await server.start_server(ssl=context)
+    credentials = Credentials(str(token), str(ca))
+    send = functools.partial(
+        query, f"https://localhost:{server.port}", "1", timeout=30, credentials=credentials
+    )
+    try:
+        with pytest.raises(PrometheusError, match=r"cannot read .*token"):
+            await send()
+        token.write_text("first\n")
+        ca.write_bytes(authority.pem)
+        with pytest.raises(PrometheusError, match=r"refused the credentials \(HTTP 403\)"):
+            await send()
+        token.write_text("second\n")
+        assert [sample.value for sample in await send()] == [1]
+    finally:
+        await server.close()

@@ -28,6 +28,12 @@ dryRun: false
 # the release namespace.
 configNamespace: kserve
 
+# -- The cluster's DNS domain, such as cluster.local. If empty, the controller detects it.
+clusterDomain: ""
+
+# -- Whether the cluster is OpenShift, which assigns the pods' user and group IDs. Null detects it.
+openShift: null
+
 # The inferenceservice-config ConfigMap, for clusters without KServe.
 configuration:
   # -- Create the ConfigMap in configNamespace. Leave disabled if KServe is installed.
@@ -49,9 +55,9 @@ configuration:
   # KServe's images that the pod webhook injects.
   images:
     # -- Image of the init container that downloads a storageUri.
-    storageInitializer: kserve/storage-initializer:v0.21.0
+    storageInitializer: docker.io/kserve/storage-initializer:v0.21.0
     # -- Image of the sidecar for loggers and batchers.
-    agent: kserve/agent:v0.21.0
+    agent: docker.io/kserve/agent:v0.21.0
   # -- Further keys of the ConfigMap, such as `credentials` or `storageInitializer`. Each is a map
   # that is merged over what the chart generates and stored as JSON.
   extra: {}
@@ -62,12 +68,12 @@ runtimes:
   create: false
   images:
     # -- Image of kserve-sklearnserver. Empty omits the runtime.
-    sklearn: kserve/sklearnserver:v0.21.0
+    sklearn: docker.io/kserve/sklearnserver:v0.21.0
     # -- Image of kserve-xgbserver. Empty omits the runtime.
-    xgboost: kserve/xgbserver:v0.21.0
+    xgboost: docker.io/kserve/xgbserver:v0.21.0
     # -- Image of kserve-huggingfaceserver. Empty omits the runtime. Services that request a GPU get
     # the tag with a -gpu suffix.
-    huggingface: kserve/huggingfaceserver:v0.21.0
+    huggingface: docker.io/kserve/huggingfaceserver:v0.21.0
 
 webhook:
   # -- Serve the admission webhooks. Without KServe, they also add the model download, logger and
@@ -157,6 +163,17 @@ knativeServing:
     # -- NetworkPolicy peers (`from`) that may send requests to the activator, which reaches every
     # revision. They must include the gateways. Empty allows all pods.
     allowFrom: []
+    # -- With an empty allowFrom, also allow sources that are not pods, such as host-network gateways,
+    # Cilium's gateway and cloud load balancers. Null does so for the gateway_api provider.
+    allowAllSources: null
+    # -- Additional environment variables for the activator container.
+    extraEnv: []
+    # -- Additional flags for `ingressctl activator`.
+    extraArgs: []
+    # -- Additional volumes for activator pods.
+    extraVolumes: []
+    # -- Additional volume mounts for the activator container.
+    extraVolumeMounts: []
 
 # -- Namespaces to watch, using Roles instead of ClusterRoles. Empty means all namespaces.
 namespaces: []
@@ -181,6 +198,12 @@ settleSeconds: null
 # -- Prometheus server that evaluates the gates of progressive rollouts, such as
 # `http://prometheus.monitoring:9090`.
 prometheusUrl: ""
+
+# -- File in the controller's container with a bearer token for Prometheus.
+prometheusTokenFile: ""
+
+# -- File in the controller's container with the CA certificates of Prometheus.
+prometheusCaFile: ""
 
 massChangeGuard:
   # -- Require approval before a configuration change, flag change or upgrade removes served hosts
@@ -221,8 +244,27 @@ leaderElection: true
 
 # -- Resource requests and limits for the controller container.
 resources:
-  requests: {cpu: 100m, memory: 256Mi}
+  requests: {cpu: 250m, memory: 256Mi}
   limits: {memory: 1Gi}
+
+# -- Additional environment variables for the controller container, such as HTTPS_PROXY.
+extraEnv: []
+
+# -- Additional flags for `ingressctl run`.
+extraArgs: []
+
+# -- Additional volumes for controller pods.
+extraVolumes: []
+
+# -- Additional volume mounts for the controller container.
+extraVolumeMounts: []
+
+# -- Fields that replace those of the security context of controller, gateway and activator pods.
+# An empty string removes a field.
+podSecurityContext: {}
+
+# -- The same for the security context of their containers.
+containerSecurityContext: {}
 
 # -- Node selector for controller, gateway and activator pods.
 nodeSelector: {}
@@ -271,7 +313,7 @@ gateway:
   # -- Deploy the gateway. Requires envoy in providers.
   enabled: false
   # -- Envoy image.
-  image: envoyproxy/envoy:distroless-v1.40.0
+  image: docker.io/envoyproxy/envoy:distroless-v1.40.0
   # -- Listen address: "::" for IPv4 and IPv6, or "0.0.0.0" on nodes without IPv6.
   address: "::"
   # -- Number of gateway replicas.
@@ -289,6 +331,22 @@ gateway:
     httpsPort: 443
     # -- Annotations for the public Service, such as cloud load balancer settings.
     annotations: {}
+    # -- SingleStack, PreferDualStack or RequireDualStack. Empty uses the cluster's default.
+    ipFamilyPolicy: ""
+    # -- Cluster or Local, which preserves client addresses. Not for the type ClusterIP.
+    externalTrafficPolicy: ""
+    # -- The load balancer implementation. It cannot be changed on an existing Service.
+    loadBalancerClass: ""
+    # -- Client networks that the load balancer admits. Empty allows all.
+    loadBalancerSourceRanges: []
+  # -- Additional environment variables for the Envoy container.
+  extraEnv: []
+  # -- Additional flags for Envoy.
+  extraArgs: []
+  # -- Additional volumes for gateway pods.
+  extraVolumes: []
+  # -- Additional volume mounts for the Envoy container.
+  extraVolumeMounts: []
   # -- Envoy worker threads per pod. 0 starts one per CPU, which uses more memory on large nodes.
   workers: 2
   # -- Log each request to stdout as JSON.

@@ -2,15 +2,15 @@
 # release lacks need a default here too. A test keeps the two files in sync.
 configuration:
   images:
-    storageInitializer: kserve/storage-initializer:v0.21.0
-    agent: kserve/agent:v0.21.0
+    storageInitializer: docker.io/kserve/storage-initializer:v0.21.0
+    agent: docker.io/kserve/agent:v0.21.0
   extra: {}
 runtimes:
   create: false
   images:
-    sklearn: kserve/sklearnserver:v0.21.0
-    xgboost: kserve/xgbserver:v0.21.0
-    huggingface: kserve/huggingfaceserver:v0.21.0
+    sklearn: docker.io/kserve/sklearnserver:v0.21.0
+    xgboost: docker.io/kserve/xgbserver:v0.21.0
+    huggingface: docker.io/kserve/huggingfaceserver:v0.21.0
 templateProviders: {}
 webhook:
   enabled: false

@@ -101,17 +101,48 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 
 {{/* Security contexts that satisfy the restricted Pod Security Standard. */}}
 {{- define "ingressctl.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
-seccompProfile: {type: RuntimeDefault}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- $isDetected := .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+{{- if not (kindIs "bool" .Values.openShift | ternary .Values.openShift $isDetected) -}}
+{{- range list "runAsUser" "runAsGroup" "fsGroup" }}{{ $_ := set $context . 65532 }}{{ end -}}
+{{- end -}}
+{{- include "ingressctl.override" (list $context .Values.podSecurityContext) -}}
 {{- end -}}
 
 {{- define "ingressctl.containerSecurity" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities: {drop: [ALL]}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+{{- include "ingressctl.override" (list $context .Values.containerSecurityContext) -}}
+{{- end -}}
+
+{{/* Render the first map with the fields of the second. A null or an empty string removes a field. */}}
+{{- define "ingressctl.override" -}}
+{{- $result := first . -}}
+{{- range $key, $value := last . -}}
+{{- if or (kindIs "invalid" $value) (eq (toString $value) "") -}}
+{{- $_ := unset $result $key -}}
+{{- else -}}
+{{- $_ := set $result $key $value -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $result -}}
+{{- end -}}
+
+{{/* Render the items of a list, or nothing if it is empty or absent. */}}
+{{- define "ingressctl.items" -}}
+{{- with . }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
+{{/* The suffix of Service hosts. The controller corrects the default if it detects another domain. */}}
+{{- define "ingressctl.serviceDomain" -}}
+svc.{{ .Values.clusterDomain | default "cluster.local" }}
+{{- end -}}
+
+{{/* Starting takes a few CPU seconds, which is long on a busy node. Allow five minutes. */}}
+{{- define "ingressctl.startupProbe" -}}
+httpGet: {path: /healthz, port: health}
+periodSeconds: 2
+timeoutSeconds: 2
+failureThreshold: 150
 {{- end -}}
 
 {{/* Spread the pods of each ReplicaSet across nodes where possible. */}}

@@ -67,7 +67,7 @@ def test_ci_calls_the_makefile() -> None:
 
 def test_python_is_one_that_the_project_is_checked_with() -> None:
     images = {rest.split()[0] for word, rest in LINES if word == "FROM"}
-    assert images == {f"python:{PROJECT['tool']['mypy']['python_version']}-slim"}
+    assert images == {f"docker.io/library/python:{PROJECT['tool']['mypy']['python_version']}-slim"}
 
 
 def test_the_entry_point_is_the_projects() -> None:
@@ -80,7 +80,8 @@ def test_the_entry_point_is_the_projects() -> None:
 
 def test_the_user_is_that_of_the_chart() -> None:
     helpers = (files.CHART / "templates/_helpers.tpl").read_text("utf-8")
-    assert last("USER") == ":".join(re.findall(r"runAs(?:User|Group): (\d+)", helpers))
+    (number,) = re.findall(r'"runAsUser" "runAsGroup" .* (\d+) ', helpers)
+    assert last("USER") == f"{number}:{number}"
 
 
 @pytest.fixture(scope="module")

@@ -34,6 +34,10 @@ SERVERLESS_SERVICE = Source(
             replace(permissions.allow_write(child, SERVING), verbs=("create", "patch"))
             for child in (resources.SERVICE, resources.ENDPOINTS)
         ),
+        # OpenShift requires this of whoever puts pod addresses into Endpoints.
+        permissions.PolicyRule(
+            "", "endpoints/restricted", ("create",), (permissions.WRITES, SERVING)
+        ),
     ),
     feature=_ISTIO,
     short_names=("sks",),

@@ -19,4 +19,5 @@ securityContext:
 volumeMounts:
 - {name: run, mountPath: /run/activator}
 - {name: tmp, mountPath: /tmp}
+{{ include "ingressctl.items" .Values.knativeServing.activator.extraVolumeMounts }}
 {{- end -}}

@@ -22,6 +22,7 @@ spec:
     spec:
       serviceAccountName: {{ include "ingressctl.activator.name" . }}
       automountServiceAccountToken: true
+      enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add .Values.knativeServing.activator.drain.delaySeconds .Values.knativeServing.activator.drain.timeoutSeconds }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -58,13 +59,17 @@ spec:
         - --compat={{ .Values.compat }}
         - --log-format={{ .Values.log.format }}
         - --log-level={{ .Values.log.level }}
+        {{- include "ingressctl.items" .Values.knativeServing.activator.extraArgs | nindent 8 }}
         env:
         - name: POD_IP
           valueFrom: {fieldRef: {fieldPath: status.podIP}}
+        {{- include "ingressctl.items" .Values.knativeServing.activator.extraEnv | nindent 8 }}
         ports:
         - {name: stats, containerPort: 8014}
         - {name: health, containerPort: 8081}
         - {name: metrics, containerPort: 9090}
+        startupProbe:
+          {{- include "ingressctl.startupProbe" . | nindent 10 }}
         # A restart fails every held request, so a busy activator gets a minute to answer.
         livenessProbe:
           httpGet: {path: /healthz, port: health}
@@ -103,6 +108,7 @@ spec:
       volumes:
       - {name: run, emptyDir: {}}
       - {name: tmp, emptyDir: {}}
+      {{- include "ingressctl.items" .Values.knativeServing.activator.extraVolumes | nindent 6 }}
       topologySpreadConstraints:
         {{- include "ingressctl.spread" $component | nindent 8 }}
       {{- with .Values.nodeSelector }}

@@ -31,6 +31,7 @@ spec:
     spec:
       serviceAccountName: {{ include "ingressctl.serviceAccountName" . }}
       automountServiceAccountToken: true
+      enableServiceLinks: false
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -49,6 +50,9 @@ spec:
         args:
         - run
         - --config-namespace={{ include "ingressctl.configNamespace" . }}
+        {{- with .Values.clusterDomain }}
+        - --cluster-domain={{ . }}
+        {{- end }}
         - --write={{ join "," .Values.write }}
         {{- with .Values.beside }}
         - --beside={{ . }}
@@ -91,6 +95,12 @@ spec:
         {{- with .Values.prometheusUrl }}
         - {{ printf "--prometheus-url=%s" . | quote }}
         {{- end }}
+        {{- with .Values.prometheusTokenFile }}
+        - {{ printf "--prometheus-token-file=%s" . | quote }}
+        {{- end }}
+        {{- with .Values.prometheusCaFile }}
+        - {{ printf "--prometheus-ca-file=%s" . | quote }}
+        {{- end }}
         {{- if hasKey .Values "massChangeGuard" }}
         - --{{ if not .Values.massChangeGuard.enabled }}no-{{ end }}mass-change-guard
         - --mass-change-percent={{ int .Values.massChangeGuard.percent }}
@@ -112,11 +122,13 @@ spec:
         {{- end }}
         - --log-format={{ .Values.log.format }}
         - --log-level={{ .Values.log.level }}
+        {{- include "ingressctl.items" .Values.extraArgs | nindent 8 }}
         env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: POD_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+        {{- include "ingressctl.items" .Values.extraEnv | nindent 8 }}
         ports:
         - {name: health, containerPort: 8081}
         - {name: metrics, containerPort: 9090}
@@ -126,11 +138,16 @@ spec:
         {{- if .Values.webhook.enabled }}
         {{- include "ingressctl.webhook.ports" . | nindent 8 }}
         {{- end }}
+        startupProbe:
+          {{- include "ingressctl.startupProbe" . | nindent 10 }}
         livenessProbe:
           httpGet: {path: /healthz, port: health}
+          timeoutSeconds: 5
+          failureThreshold: 6
         readinessProbe:
           httpGet: {path: /readyz, port: health}
           periodSeconds: 5
+          timeoutSeconds: 5
         resources:
           {{- toYaml .Values.resources | nindent 10 }}
         securityContext:
@@ -143,6 +160,7 @@ spec:
         {{- if .Values.webhook.enabled }}
         {{- include "ingressctl.webhook.volumeMounts" . | nindent 8 }}
         {{- end }}
+        {{- include "ingressctl.items" .Values.extraVolumeMounts | nindent 8 }}
       volumes:
       - name: tmp
         emptyDir: {}
@@ -152,6 +170,7 @@ spec:
       {{- if .Values.webhook.enabled }}
       {{- include "ingressctl.webhook.volumes" . | nindent 6 }}
       {{- end }}
+      {{- include "ingressctl.items" .Values.extraVolumes | nindent 6 }}
       topologySpreadConstraints:
         {{- include "ingressctl.spread" $mine | nindent 8 }}
       {{- with .Values.nodeSelector }}

@@ -2,7 +2,7 @@
 {{- define "ingressctl.gateway.internalHost" -}}
 {{- include "ingressctl.applyDefaults" . -}}
 {{- if and .Values.gateway.enabled .Values.gateway.internal.enabled -}}
-{{ include "ingressctl.fullname" . }}-gateway-internal.{{ .Release.Namespace }}.svc.cluster.local
+{{ include "ingressctl.fullname" . }}-gateway-internal.{{ .Release.Namespace }}.{{ include "ingressctl.serviceDomain" . }}
 {{- end -}}
 {{- end -}}
 

@@ -22,6 +22,7 @@ spec:
         checksum/bootstrap: {{ include (print $.Template.BasePath "/gateway/bootstrap.yaml") . | sha256sum }}
     spec:
       automountServiceAccountToken: false
+      enableServiceLinks: false
       # The extra seconds cover starting the preStop hook and stopping Envoy.
       terminationGracePeriodSeconds: {{ add .Values.gateway.drain.delaySeconds .Values.gateway.drain.timeoutSeconds 10 }}
       {{- with .Values.imagePullSecrets }}
@@ -52,6 +53,7 @@ spec:
         - {{ max 600 .Values.gateway.drain.timeoutSeconds | quote }}
         - --file-flush-interval-msec
         - "1000"
+        {{- include "ingressctl.items" .Values.gateway.extraArgs | nindent 8 }}
         env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -59,6 +61,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         - {name: DRAIN_DELAY_SECONDS, value: {{ quote .Values.gateway.drain.delaySeconds }}}
         - {name: DRAIN_TIMEOUT_SECONDS, value: {{ quote .Values.gateway.drain.timeoutSeconds }}}
+        {{- include "ingressctl.items" .Values.gateway.extraEnv | nindent 8 }}
         ports:
         - {name: http, containerPort: 8080}
         {{- if include "ingressctl.gateway.servesHttps" . }}
@@ -96,6 +99,7 @@ spec:
         - {name: bootstrap, mountPath: /etc/ingressctl/bootstrap, readOnly: true}
         - {name: certificates, mountPath: /etc/ingressctl/certificates, readOnly: true}
         - {name: tmp, mountPath: /tmp}
+        {{- include "ingressctl.items" .Values.gateway.extraVolumeMounts | nindent 8 }}
       volumes:
       - name: bootstrap
         configMap:
@@ -111,6 +115,7 @@ spec:
           - {key: client.key, path: client.key}
       - name: tmp
         emptyDir: {}
+      {{- include "ingressctl.items" .Values.gateway.extraVolumes | nindent 6 }}
       topologySpreadConstraints:
         {{- include "ingressctl.spread" $mine | nindent 8 }}
       {{- with .Values.nodeSelector }}

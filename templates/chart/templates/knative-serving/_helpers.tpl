@@ -13,7 +13,7 @@
 {{- define "ingressctl.serving.istioLocalGateway" -}}
 {{- $name := printf "%s-local" (include "ingressctl.gatewayResource.name" . | trunc 57) -}}
 {{- $namespace := include "ingressctl.gatewayNamespace" . -}}
-{{- dict "name" $name "namespace" $namespace "service" (printf "%s.%s.svc.cluster.local" $name $namespace) | toYaml -}}
+{{- dict "name" $name "namespace" $namespace "service" (printf "%s.%s.%s" $name $namespace (include "ingressctl.serviceDomain" .)) | toYaml -}}
 {{- end -}}
 
 {{/*
@@ -27,10 +27,10 @@ localGateway: {{ $local.namespace }}/{{ $local.name }}
 localGatewayService: {{ $local.service }}
 {{- else if has .Values.provider (list "istio" "gateway_api") -}}
 localGateway: {{ eq .Values.provider "istio" | ternary "knative-serving" "istio-system" }}/knative-local-gateway
-localGatewayService: knative-local-gateway.istio-system.svc.cluster.local
+localGatewayService: knative-local-gateway.istio-system.{{ include "ingressctl.serviceDomain" . }}
 {{- else if eq .Values.provider "contour" -}}
 localGateway: knative-serving/knative-local-gateway
-localGatewayService: envoy.contour-internal.svc.cluster.local
+localGatewayService: envoy.contour-internal.{{ include "ingressctl.serviceDomain" . }}
 {{- end -}}
 {{- end -}}
 
@@ -48,7 +48,7 @@ localGatewayService: envoy.contour-internal.svc.cluster.local
 {{- $name := include "ingressctl.gatewayResource.name" . -}}
 {{- $namespace := include "ingressctl.gatewayNamespace" . -}}
 {{- if eq .Values.provider "istio" -}}
-{{- $public := dict "name" $name "namespace" $namespace "service" (printf "istio-ingressgateway.%s.svc.cluster.local" $namespace) -}}
+{{- $public := dict "name" $name "namespace" $namespace "service" (printf "istio-ingressgateway.%s.%s" $namespace (include "ingressctl.serviceDomain" .)) -}}
 {{- $local := include "ingressctl.serving.istioLocalGateway" . | fromYaml -}}
 {{- $_ := set $config "istio" (dict "external-gateways" (list $public) "local-gateways" (list $local)) -}}
 {{- else -}}

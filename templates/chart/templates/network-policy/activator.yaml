@@ -15,12 +15,18 @@ spec:
   ingress:
   - ports:
     - port: health
-  # The activator forwards to any revision, cluster-local ones included, so only pods may call it.
+  # The activator forwards to any revision, cluster-local ones included, so only pods may call it
+  # unless the gateway may be something else. No peer of a NetworkPolicy selects Cilium's gateway.
   - ports:
     - port: http
     - port: http2
+    {{- $peers := .Values.knativeServing.activator.allowFrom }}
+    {{- $setting := .Values.knativeServing.activator.allowAllSources }}
+    {{- $allowsAll := kindIs "bool" $setting | ternary $setting (has "gateway-api" .Values.knative.ingressClasses) }}
+    {{- if or $peers (not $allowsAll) }}
     from:
-      {{- .Values.knativeServing.activator.allowFrom | default (list (dict "namespaceSelector" dict)) | toYaml | nindent 4 }}
+      {{- $peers | default (list (dict "namespaceSelector" dict)) | toYaml | nindent 4 }}
+    {{- end }}
   - ports:
     - port: http
     - port: http2

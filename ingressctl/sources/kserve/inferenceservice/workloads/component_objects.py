@@ -32,6 +32,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
     collectors,
     deployments,
+    image_names,
     knative_services,
     knative_traffic,
     model_list,
@@ -90,6 +91,7 @@ def _add_workers(
         deployments.build_rollout_fields(worker, config=scope.config)
     )
     deployment = deployments.build_deployment(worker, rollout, replicas=worker.replicas)
+    deployment = image_names.keep_short_names(deployment, scope)
     for body in (*multi_node.build_services(head, worker), deployment):
         result.add(body, ref_of(body))
     return head
@@ -178,7 +180,8 @@ def _add_standard_objects(
             else None
         )
         _add_collector(scope, result, work)
-        result.add(deployments.build_deployment(work, rollout, replicas=replicas), deployment, ref)
+        body = deployments.build_deployment(work, rollout, replicas=replicas)
+        result.add(image_names.keep_short_names(body, scope), deployment, ref)
         scaler = autoscalers.build_autoscaler(work, reads=scope.reads)
         if scaler is not None:
             result.add(scaler[1], scaler[0], deployment)
@@ -211,6 +214,7 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         )
         result.findings.extend(findings)
         body["spec"]["traffic"] = table
+    body = image_names.keep_short_names(body, scope)
     result.add(body, ref, assumed=next_revision.predict_status(scope, work.component, body))
     workload_status.update_knative_status(scope, work.component, body)
 

@@ -23,10 +23,11 @@ from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient,
 from ingressctl.cluster.controller.write_result import REJECTION_REASONS as REJECTION_REASONS  # noqa: PLC0414 - re-export
 from ingressctl.cluster.controller.write_result import WriteResult as WriteResult  # noqa: PLC0414 - re-export
 from ingressctl.cluster.controller.write_result import select_status
-from ingressctl.core.drift import managed_fields
+from ingressctl.core.drift import leftovers, managed_fields
 from ingressctl.core.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
+from ingressctl.core.values import replace
 from ingressctl.plan import kinds, rbac
 from ingressctl.plan.apply.safe_pruning import Delete
 from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
@@ -259,11 +260,12 @@ class PlanWriter:
         return stored is not None and not owner.controls(stored)
 
     async def _apply_over_stale_fields(self, apply: Apply, manager: str) -> StoreItem:
-        """Apply an object that may still have fields of a previous field manager.
+        """Apply an object that may have fields of other field managers.
 
         Server-side apply keeps those fields. The merged workload can be invalid (two ports with
         one name, two handlers in a probe) or wrong (a REST port with a gRPC appProtocol).
         """
+        apply = await self._take_over_leftovers(apply, manager)
         if apply.changes_ports:
             await self._replace_spec(apply, manager)
             return await self._send_apply(apply, manager)
@@ -275,6 +277,24 @@ class PlanWriter:
                 raise
         await self._replace_spec(apply, manager)
         return await self._send_apply(apply, manager)
+
+    async def _take_over_leftovers(self, apply: Apply, manager: str) -> Apply:
+        """Take ownership of the previous controller's fields that this apply must remove."""
+        if not (apply.stored and apply.whole) or apply.is_shared:
+            return apply
+        if not leftovers.take_over(apply.stored, apply.whole, manager):
+            return apply
+        api_version, path = self._resolve_path(apply.ref, str(apply.body.get("apiVersion")))
+        current = await self._client.get(path)  # the cache has only a digest of managedFields
+        entries = leftovers.take_over(current, apply.whole, manager)
+        if entries is None:
+            return apply
+        version = apply.version or version_of(current)
+        meta = {"uid": apply.uid, "resourceVersion": version, "managedFields": entries}
+        query = {"fieldManager": manager}
+        response = await self._send("PATCH", path, query, {"metadata": meta}, MERGE_PATCH)
+        _, version, _ = serialization.get_identity(_decode_item(response, api_version, apply.ref))
+        return replace(apply, version=version) if apply.version else apply
 
     async def _replace_spec(self, apply: Apply, manager: str) -> None:
         """Write the spec as a JSON merge patch, which replaces lists instead of merging them."""

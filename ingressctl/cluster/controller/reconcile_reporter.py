@@ -22,6 +22,7 @@ from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
 from ingressctl.core.outcome import Event, Finding
 from ingressctl.plan.apply.planner import WritePlan
+from ingressctl.plan.apply.write_conflicts import digest
 
 LOG = logging.getLogger("ingressctl.controller")
 
@@ -44,6 +45,7 @@ class ReconcileReporter:
         self._recorder = recorder
         self._metrics = metrics
         self._reported: dict[Ref, frozenset[Finding]] = {}
+        self._dry_run_plans: dict[Ref, bytes] = {}
         self._results = cache(metrics.reconciles.labels)
         self._series: dict[str, _Series] = {}
 
@@ -113,6 +115,8 @@ class ReconcileReporter:
 
     def log_plan(self, ref: Ref, plan: WritePlan, *, dry_run: bool, leading: bool) -> None:
         """Log the planned writes, or those that a dry run or non-leader would make."""
+        if dry_run and self._is_repeated(ref, plan):
+            return
         if plan.is_empty:
             if LOG.isEnabledFor(logging.DEBUG):
                 LOG.debug("no changes needed", extra=_build_log_extra(ref))
@@ -132,6 +136,18 @@ class ReconcileReporter:
                 waiting=[str(pending) for pending in plan.waiting],
             ),
         )
+
+    def _is_repeated(self, ref: Ref, plan: WritePlan) -> bool:
+        """A dry run never applies a plan, so every requeue would log the same writes again."""
+        summary = {
+            "apply": [apply.body for stage in plan.stages for apply in stage],
+            "patch": [(str(patch.ref), patch.body) for patch in plan.patches],
+            "delete": [str(delete.ref) for delete in plan.deletes],
+            "status": plan.status is not None,
+        }
+        before, now = self._dry_run_plans.get(ref), digest(summary)
+        self._dry_run_plans[ref] = now
+        return before == now
 
     def report_completion(
         self,
@@ -159,6 +175,7 @@ class ReconcileReporter:
 
     def forget(self, ref: Ref) -> None:
         """Drop the state of a deleted object."""
+        self._dry_run_plans.pop(ref, None)
         self._reported.pop(ref, None)
 
     def forget_events(self) -> None:

@@ -26,14 +26,16 @@ def select_events(
 def _select_source_events(
     obj: Raw, result: ReconcileResult, status: Mapping[str, Any] | None
 ) -> tuple[Event, ...]:
-    """Return the source's Events, withholding Normal ones until Ready is as it reported."""
+    """Return the source's Events, withholding routine ones until Ready is as it reported."""
     if not result.outcome.events:
         return ()
     desired_ready = conditions.get_status(result.outcome.status or {}, "Ready")
     reported = obj.get("status") or {} if status is None else status
     if result.outcome.status is None or conditions.get_status(reported, "Ready") == desired_ready:
         return result.outcome.events
-    return tuple(event for event in result.outcome.events if event.type == "Warning")
+    warnings = (event for event in result.outcome.events if event.type == "Warning")
+    is_ready = conditions.get_status(reported, "Ready") == "True"
+    return tuple(event for event in warnings if not (is_ready and event.topic == "Ready"))
 
 
 def build_warning_events(

@@ -115,7 +115,7 @@ def build_events(graph: GraphView, status: Mapping[str, Any]) -> tuple[Event, ..
     if ready and not was_ready:
         text = f"InferenceGraph [{graph.name}] is Ready"
         emitted.append(Event("Normal", "InferenceGraphReady", text, topic="Ready"))
-    if was_ready and not ready:
+    if was_ready and now.get("Ready", {}).get("status") == "False":
         detail = str(now.get("Ready", {}).get("message") or "")
         text = f"InferenceGraph [{graph.name}] is no longer Ready: {detail}".rstrip(": ")
         emitted.append(Event("Warning", "InferenceGraphNotReady", text, topic="Ready"))

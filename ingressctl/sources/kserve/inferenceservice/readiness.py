@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Raw
 from ingressctl.core.conditions import Conditions, get_status
 from ingressctl.core.outcome import Event
 
@@ -35,7 +36,10 @@ def format_not_created_reason(component: str) -> str:
 
 
 def build_events(service: InferenceService, conditions: Conditions) -> tuple[Event, ...]:
-    """Return an Event if the service became ready or stopped being ready."""
+    """Return an Event if the service became ready, or if a failure ends its readiness.
+
+    A healthy update makes conditions Unknown, not False, and so emits no Warning.
+    """
     was_ready = get_status(service.status, "Ready") == "True"
     ready = conditions.is_true("Ready")
     if was_ready == ready:
@@ -46,7 +50,17 @@ def build_events(service: InferenceService, conditions: Conditions) -> tuple[Eve
     failing = sorted(
         kind
         for kind, condition in conditions.by_type.items()
-        if kind != "Ready" and condition.get("status") == "False"
+        if kind != "Ready" and _is_failure(condition, conditions)
     )
+    if not failing:
+        return ()
     text = f"InferenceService [{service.name}] is no longer Ready because of: {', '.join(failing)}"
     return (Event("Warning", "InferenceServiceNotReady", text, topic="Ready"),)
+
+
+def _is_failure(condition: Raw, conditions: Conditions) -> bool:
+    """Informational conditions do not count, nor do routes that wait for a component's update."""
+    if condition.get("status") != "False" or condition.get("severity"):
+        return False
+    awaited = (name for name in READY if condition.get("reason") == format_not_created_reason(name))
+    return all(conditions.status(READY[name]) == "False" for name in awaited)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ingressctl.api import dns
 from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.kserve import derived_names
+from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.models.inferenceservices import InferenceService, Predictor
 from ingressctl.api.switches import Switch
 
@@ -36,4 +38,36 @@ def validate_predictor_name(predictor: Predictor, path: str) -> Iterator[Refusal
             f"{path}.name",
             "use only lowercase letters, digits and hyphens",
             Switch.VALIDATE_PREDICTOR_NAMES,
+        )
+
+
+def list_derived_names(service: InferenceService, mode: str) -> Iterator[DerivedName]:
+    """Yield the length-limited names that the service's components and canaries need."""
+    spec, meta = service.spec, service.metadata
+    predictors = (spec.predictor, *(canary.predictor for canary in spec.canary or ()))
+    components = (
+        *((f"{one.name}-predictor" if one.name else "predictor", one) for one in predictors),
+        ("transformer", spec.transformer),
+        ("explainer", spec.explainer),
+    )
+    for suffix, component in components:
+        if component is not None:
+            is_canary = isinstance(component, Predictor) and component is not spec.predictor
+            yield from derived_names.list_for_workload(
+                f"{meta.name}-{suffix}",
+                mode,
+                {} if is_canary else {**(meta.annotations or {}), **(component.annotations or {})},
+                has_workers=component is spec.predictor and spec.predictor.workerSpec is not None,
+            )
+
+
+def validate_lengths(names: Iterable[DerivedName], switch: Switch) -> Iterator[Refusal]:
+    """Reject a name that makes a generated name or label too long for the API server."""
+    if found := derived_names.find_too_long(names):
+        yield Refusal(
+            f"the name is too long: {found.role} {found.name} has {len(found.name)} characters; "
+            f"the limit is {dns.LABEL_LIMIT}",
+            "metadata.name",
+            f"shorten the name by {found.excess} characters",
+            switch,
         )

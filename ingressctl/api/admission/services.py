@@ -33,6 +33,8 @@ def validate(
     yield from names.validate_service_name(service)
     if differs(Switch.VALIDATE_PREDICTOR_NAMES):
         yield from names.validate_predictor_name(service.spec.predictor, "spec.predictor")
+        derived = names.list_derived_names(service, _resolve_mode(service, config))
+        yield from names.validate_lengths(derived, Switch.VALIDATE_PREDICTOR_NAMES)
     yield from scaling.validate_autoscaler_class(service)
     yield from containers.validate_env(service)
     yield from multinode.validate(service, differs=differs, peers=peers)

@@ -32,7 +32,7 @@ DEFINITIONS = (
         "IC2003",
         "error",
         "name too long",
-        "object name {name} has {length} characters: must be no more than 63 characters",
+        "{role} {name} has {length} characters: must be no more than 63 characters",
         "shorten the name of the service",
         ("F91",),
     ),

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
+from ingressctl.api.admission import names
 from ingressctl.api.admission.refusals import Differs, Refusal
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION, KNATIVE_CLASS_ANNOTATION
+from ingressctl.api.kserve.derived_names import APP_PREFIX, list_for_workload
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.switches import Switch
-
-APP_PREFIX = "isvc."
-"""Precedes the graph's name in the `app` label."""
 
 MAX_NAME_LENGTH = dns.LABEL_LIMIT - len(APP_PREFIX)
 KPA = "kpa.autoscaling.knative.dev"
@@ -32,6 +31,9 @@ def validate(
             "choose a shorter name",
             Switch.GRAPH_VALIDATE_NAME,
         )
+    elif differs(Switch.GRAPH_VALIDATE_NAME):
+        derived = list_for_workload(name, mode, annotations)
+        yield from names.validate_lengths(derived, Switch.GRAPH_VALIDATE_NAME)
     if differs(Switch.GRAPH_VALIDATE_NUMBERS):
         yield from _validate_timeouts(spec)
         yield from _validate_replicas(spec)

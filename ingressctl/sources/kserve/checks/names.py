@@ -2,34 +2,60 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import combinations
 from urllib.parse import urlsplit
 
 from ingressctl.api import dns
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.admission import modes
+from ingressctl.api.kserve import derived_names, inferencegraphs
+from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import Owner, Ref, owner_of, ref_of
+from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.outcome import Finding
+from ingressctl.core.source.checks import get_spec
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.common import configuration
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report name problems that did not already fail the reconcile."""
     for service in context.services:
-        yield from _check_name_lengths(service)
+        yield from _check_name_lengths(service.ref, _list_derived_names(service, context))
         yield from _check_hosts(service, context)
         yield from _check_scheme(service, context)
+    for ref, graph in context.list_objects(inferencegraphs.KIND):
+        mode = _resolve_mode(graph, context)
+        derived = derived_names.list_for_workload(ref.name, mode, annotations_of(graph))
+        yield from _check_name_lengths(ref, derived)
     yield from _check_collisions(context)
 
 
-def _check_name_lengths(service: InferenceService) -> Iterator[Finding]:
-    names = [service.object_name(component) for component, _ in service.components]
-    names += [service.canary_name(canary) for canary in service.canaries]
-    for name in names:
-        if len(name) > dns.LABEL_LIMIT:
-            yield Finding.of("IC2003", service.ref, name=name, length=len(name))
+def _resolve_mode(obj: Raw, context: KServeContext) -> str:
+    """An object that fails to reconcile may have no mode in its status."""
+    deploy = context.reads.config(context.settings.config_namespace, configuration.NAME, "deploy")
+    stored = (obj.get("status") or {}).get("deploymentMode")
+    return modes.resolve(stored, annotations_of(obj), {"deploy": deploy} if deploy else {})
+
+
+def _list_derived_names(service: InferenceService, context: KServeContext) -> Iterator[DerivedName]:
+    mode = _resolve_mode(service.raw, context)
+    for name, _ in service.components:
+        raw = get_spec(service.raw).get(name) or {}
+        yield from derived_names.list_for_workload(
+            service.object_name(name),
+            mode,
+            {**service.annotations, **(raw.get("annotations") or {})},
+            has_workers=raw.get("workerSpec") is not None,
+        )
+    for canary in service.canaries:
+        yield from derived_names.list_for_workload(service.canary_name(canary), mode, {})
+
+
+def _check_name_lengths(ref: Ref, names: Iterable[DerivedName]) -> Iterator[Finding]:
+    if found := derived_names.find_too_long(names):
+        yield Finding.of("IC2003", ref, role=found.role, name=found.name, length=len(found.name))
 
 
 def _check_hosts(service: InferenceService, context: KServeContext) -> Iterator[Finding]:

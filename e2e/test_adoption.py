@@ -58,11 +58,11 @@ def test_beside_then_alone(bed):
     controllers.start_controller(bed, *FLAGS, "--write=routes,workloads", values=RBAC)
     eventually("own status", lambda: READY not in status()["annotations"])
     assert get_condition_status({"status": status()}, "Ready") == "True", status()
-    assert routed_ports() == {80}
+    assert routed_ports() == {8080}
     ports = get(bed, "service", "iris-predictor")["spec"]["ports"]
     assert {(one["port"], one["targetPort"], one.get("appProtocol")) for one in ports} == {
-        (80, 8080, None),
-        (9000, 9000, "kubernetes.io/h2c"),
+        (80, 9000, "kubernetes.io/h2c"),
+        (8080, 8080, None),
     }
     pod = get(bed, "deployment", "iris-predictor")["spec"]["template"]["spec"]
     assert "tcpSocket" not in pod["containers"][0]["readinessProbe"]

@@ -7,9 +7,9 @@ from urllib.parse import urlsplit
 
 from ingressctl.api import dns
 from ingressctl.api.kserve.configmaps import IngressConfig
-from ingressctl.api.refs import Owner
+from ingressctl.api.refs import Owner, Raw, owner_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming, stored_routes
+from ingressctl.core import naming, route_record, stored_routes
 from ingressctl.core.model import Host
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common.routable import RoutableObject
@@ -92,6 +92,23 @@ def list_former_hosts(
     if not _is_routed(name, owner, provider, reads):
         return ()
     return (Host(name, "exact", "public", "former"),)
+
+
+def list_inherited_hosts(names: Iterable[str], service: Raw, reads: Reads) -> tuple[Host, ...]:
+    """Return those of KServe's hosts for a service that its routes already serve.
+
+    Where a compatibility switch names a host differently, clients still use KServe's name. It is
+    served until another object claims it.
+    """
+    owner = owner_of(service)
+    unclaimed = [name for name in names if not reads.claims(name)]
+    routes = route_record.read(service) or () if unclaimed else ()
+    recorded = {host.name for route in routes for host in route.hosts()}
+    return tuple(
+        Host(name, "exact", "public", "alias")
+        for name in unclaimed
+        if name in recorded or stored_routes.has_host(owner, name, reads)
+    )
 
 
 def _is_routed(name: str, owner: Owner, provider: str, reads: Reads) -> bool:

@@ -37,8 +37,17 @@ def derive_knative_host(
         return next(
             (_strip_component_name(host, service, name) for name, host in hosts if host), ""
         )
-    component = service.entry
-    host = _parse_host(component_url(component))
+    return _remove_suffix(_parse_host(component_url(service.entry)), service.entry)
+
+
+def derive_kserve_host(service: InferenceService, component_url: Callable[[str], str]) -> str:
+    """Return the service host as KServe derives it, or "" if that is the component's own."""
+    own = _parse_host(component_url(service.entry))
+    host = _remove_suffix(own, service.entry)
+    return "" if host == own else host
+
+
+def _remove_suffix(host: str, component: str) -> str:
     if "-default" in host:
         return host.replace(f"-{component}-default", "", 1)
     return host.replace(f"-{component}", "", 1)

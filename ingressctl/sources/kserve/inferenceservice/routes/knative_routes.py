@@ -37,7 +37,11 @@ from ingressctl.sources.kserve.common import (
     public_access,
 )
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
-from ingressctl.sources.kserve.inferenceservice.routes import knative_tags, patterns
+from ingressctl.sources.kserve.inferenceservice.routes import (
+    component_hosts,
+    knative_tags,
+    patterns,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +100,10 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[Group, .
         shared = Group(_list_shared_hosts(context), public, path_rules, "path", dead=exposure.local)
         groups += _add_forwarded_host(shared, context)
     if not exposure.local:
-        extra = _list_additional_hosts(context, exposure.host)
+        extra = (
+            *_list_additional_hosts(context, exposure.host),
+            *_list_inherited_hosts(context, exposure.host),
+        )
         groups += (
             _add_forwarded_host(Group(extra, public, rules, "additional"), context) if extra else []
         )
@@ -161,6 +168,15 @@ def _list_additional_hosts(context: RoutingContext, host: str) -> tuple[Host, ..
         context.ingress.additionalIngressDomains,
         context.reads,
     )
+
+
+def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...]:
+    """KServe keeps predictor.name in the service's host, and may drop a `-default` from it."""
+    kserve = component_hosts.derive_kserve_host(context.service, context.draft.get_component_url)
+    if kserve in ("", host):
+        return ()
+    names = (kserve, *(one.name for one in _list_additional_hosts(context, kserve)))
+    return domain_templates.list_inherited_hosts(names, context.service.raw, context.reads)
 
 
 def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:

@@ -58,9 +58,22 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
         tagged = tuple(tag_hosts.build_groups(rules, context))
         rules = canary_weights.apply_weights(rules, context)
     stored = (context.service.status.get("components") or {}).get(component) or {}
-    names = (Host(host), *_list_former_hosts(context, stored.get("url"), (host,)))
+    names = (Host(host), *_list_inherited_hosts(context, component, name))
+    names = (*names, *_list_former_hosts(context, stored.get("url"), [one.name for one in names]))
     group = Group(names, gateways.select_gateways(context.ingress, context.provider), rules)
     return build_route(context, f"{context.service.name}-{component}", (group, *tagged))
+
+
+def _list_inherited_hosts(context: RoutingContext, component: str, name: str) -> tuple[Host, ...]:
+    """KServe's Ingress includes predictor.name in the component's host."""
+    service, reads = context.service, context.reads
+    if (named := service.object_name(component)) == name:
+        return ()
+    try:
+        host = domain_templates.render_host(service, named, context.ingress, reads)
+    except naming.NameFault:
+        return ()
+    return domain_templates.list_inherited_hosts((host,), service.raw, reads)
 
 
 def _list_former_hosts(

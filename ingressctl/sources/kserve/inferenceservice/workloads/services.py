@@ -34,21 +34,31 @@ def _build_ports(workload: Workload, reads: Reads) -> list[dict[str, Any]]:
     elif len(container_ports) > 1 and reads.differs(Switch.NAME_UNNAMED_PORTS):
         container_ports = _name_ports(container_ports)
     exposed = [_build_port(entry, int(entry["containerPort"])) for entry in container_ports]
-    first = exposed[_select_primary_port(container_ports, reads)]
+    first = exposed[_select_primary_port(workload, container_ports, reads)]
     first["port"] = service_ports.COMMON_PORT
     if workload.has_agent:
         first["targetPort"] = AGENT_PORT
     return exposed
 
 
-def _select_primary_port(container_ports: Sequence[Raw], reads: Reads) -> int:
+def _select_primary_port(workload: Workload, container_ports: Sequence[Raw], reads: Reads) -> int:
     """Return the index of the port to expose as 80. A switch prefers HTTP over gRPC."""
     if len(container_ports) == 1 or not reads.differs(Switch.SELECT_HTTP_PORT):
         return 0
     http_indexes = (
         index for index, entry in enumerate(container_ports) if not service_ports.is_grpc(entry)
     )
-    return next(http_indexes, 0)
+    index = next(http_indexes, 0)
+    if index and _has_kserve_ports(workload, container_ports[index], reads):
+        return 0
+    return index
+
+
+def _has_kserve_ports(workload: Workload, http_port: Raw, reads: Reads) -> bool:
+    """Return whether callers already find gRPC at port 80, and HTTP at its container's number."""
+    stored = reads.get(workload.build_ref("", "Service")) or {}
+    ports = service_ports.detect(stored)
+    return (ports.grpc, ports.rest) == (service_ports.COMMON_PORT, int(http_port["containerPort"]))
 
 
 def _name_ports(container_ports: Sequence[Raw]) -> list[Raw]:

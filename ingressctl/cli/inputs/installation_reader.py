@@ -12,10 +12,16 @@ from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.settings import Settings
-from ingressctl.core.source.installation import Access, Installation, InstalledController
+from ingressctl.core.source.installation import (
+    Access,
+    Installation,
+    InstalledController,
+    get_service_ref,
+)
 from ingressctl.core.source.permissions import SERVING
 from ingressctl.core.world import Kind, World
 from ingressctl.plan import kinds
+from ingressctl.plan.checks.installation import can_block_models
 from ingressctl.plan.installation import access, controllers
 
 if TYPE_CHECKING:
@@ -81,7 +87,9 @@ def read(
         leases = result.objects
         if result.refused:
             unchecked["Knative's own controller"] = "no permission to list its leases"
-    return Installation(found, denied, webhooks, CONFIG_MAP not in forbidden, unchecked, leases)
+    endpoints = _list_webhook_endpoints(webhooks or (), base)
+    has_config = CONFIG_MAP not in forbidden
+    return Installation(found, denied, webhooks, has_config, unchecked, leases, endpoints)
 
 
 def _find_denied(
@@ -101,6 +109,17 @@ def _find_denied(
 
 def _list_webhook_configurations(base: options.BaselineFlags) -> tuple[Raw, ...] | None:
     result = _list(WEBHOOK_CONFIGURATIONS, base)
+    return None if result.refused else result.objects
+
+
+def _list_webhook_endpoints(
+    configurations: Iterable[Raw], base: options.BaselineFlags
+) -> tuple[Raw, ...] | None:
+    webhooks = (webhook for obj in configurations for webhook in obj.get("webhooks") or ())
+    services = filter(None, map(get_service_ref, filter(can_block_models, webhooks)))
+    if not (namespaces := sorted({ref.namespace for ref in services})):
+        return None
+    result = _list((kinds.BY_IDENTITY["discovery.k8s.io", "EndpointSlice"],), base, *namespaces)
     return None if result.refused else result.objects
 
 

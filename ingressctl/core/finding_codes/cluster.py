@@ -204,6 +204,38 @@ DEFINITIONS = (
         "set the chart value webhook.enabled",
     ),
     FindingDefinition(
+        "IC5720",
+        "error",
+        "webhook without a backend",
+        "Service {service} has no ready pod, so the API server rejects the model pods and edits "
+        "that this webhook covers",
+        "start the webhook's pods, or delete the webhook configuration if ingressctl replaces it",
+    ),
+    FindingDefinition(
+        "IC5721",
+        "error",
+        "KServe also writes the routes",
+        "KServe and the controller both write the routes of {mode} mode, and overwrite each other",
+        "set {setting} in the ingress key of inferenceservice-config, and KServe's chart value "
+        "kserve.controller.gateway.{setting}",
+    ),
+    FindingDefinition(
+        "IC5722",
+        "info",
+        "handing over the routes changes the URL",
+        "with disableIstioVirtualHost, KServe changes status.url to {url} and status.address to "
+        "match; the current hosts stay routed",
+        "to keep the status, replace KServe in one step instead of running beside it",
+    ),
+    FindingDefinition(
+        "IC5723",
+        "warning",
+        "handing over the routes restarts the router",
+        "with disableIstioVirtualHost, KServe changes the address of {services} and restarts the "
+        "router; it restarts again when KServe is removed",
+        "to avoid both restarts, replace KServe in one step instead of running beside it",
+    ),
+    FindingDefinition(
         "IC5801",
         "warning",
         "host without a certificate",

@@ -63,6 +63,14 @@ class Installation:
     """The aspects that could not be checked, each with the reason."""
     knative_leases: tuple[Raw, ...] = ()
     """The Leases in Knative's namespace, which are read only if ingressctl is to replace it."""
+    webhook_endpoints: tuple[Raw, ...] | None = None
+    """The EndpointSlices in the webhooks' namespaces, or None if they were not read."""
+
+
+def get_service_ref(webhook: Raw) -> Ref | None:
+    """Return the Service that a webhook calls, or None if it has a URL."""
+    service = (webhook.get("clientConfig") or {}).get("service")
+    return Ref("", "Service", service["namespace"], service["name"]) if service else None
 
 
 def list_selected_labels(webhook: Raw) -> tuple[str, ...]:

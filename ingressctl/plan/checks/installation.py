@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
@@ -12,6 +12,7 @@ from ingressctl.core.source.installation import (
     Access,
     Installation,
     InstalledController,
+    get_service_ref,
     list_selected_labels,
 )
 from ingressctl.core.source.permissions import KINGRESS, SERVING
@@ -22,6 +23,7 @@ from ingressctl.plan.installation.controllers import DEPLOYMENT
 from ingressctl.sources import registry
 
 CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")
+_SERVICE_NAME = "kubernetes.io/service-name"
 OWN_CRDS = "run kubectl apply --server-side -f crds/ in a checkout of ingressctl"
 SERVING_CRDS = (
     "run kubectl apply --server-side --field-manager=ingressctl -f crds/knative/ "
@@ -128,20 +130,42 @@ def _check_envoy_gateway(
 
 
 def _check_webhook_services(installation: Installation, context: CheckContext) -> Iterator[Finding]:
-    """Report webhooks for model serving that block writes because their Service was deleted."""
+    """Report webhooks for model serving that block writes because nothing answers them."""
     if SERVICE not in context.settings.listed:
         return
     for obj in installation.webhook_configurations or ():
-        for webhook in filter(_can_block_models, obj.get("webhooks") or ()):
-            service = (webhook.get("clientConfig") or {}).get("service")
-            if service and not context.base.get(
-                Ref(*SERVICE, service["namespace"], service["name"])
-            ):
-                name = f"{service['namespace']}/{service['name']}"
+        for webhook in filter(can_block_models, obj.get("webhooks") or ()):
+            if (ref := get_service_ref(webhook)) is None:
+                continue
+            service, name = context.base.get(ref), f"{ref.namespace}/{ref.name}"
+            if not service:
                 yield Finding.of("IC5709", ref_of(obj), service=name)
+            elif _lacks_backend(service, installation.webhook_endpoints, context):
+                yield Finding.of("IC5720", ref_of(obj), service=name)
 
 
-def _can_block_models(webhook: Raw) -> bool:
+def _lacks_backend(service: Raw, slices: tuple[Raw, ...] | None, context: CheckContext) -> bool:
+    """Without the EndpointSlices, only the Deployments that the Service selects can tell."""
+    ref, selector = ref_of(service), get_spec(service).get("selector")
+    if not selector:
+        return False
+    available = [
+        (obj.get("status") or {}).get("availableReplicas")
+        for obj in context.base.list(DEPLOYMENT, ref.namespace)
+        if selector.items() <= labels_of(get_spec(obj).get("template") or {}).items()
+    ]
+    if slices is None or any(available):
+        return bool(available) and not any(available)
+    return not any(
+        (endpoint.get("conditions") or {}).get("ready") is not False
+        for obj in slices
+        if (ref_of(obj).namespace, labels_of(obj).get(_SERVICE_NAME)) == ref[2:]
+        for endpoint in obj.get("endpoints") or ()
+    )
+
+
+def can_block_models(webhook: Raw) -> bool:
+    """Return whether a failure of the webhook rejects model pods or KServe's kinds."""
     groups = (group for rule in webhook.get("rules") or () for group in rule.get("apiGroups") or ())
     labels = list_selected_labels(webhook)
     return webhook.get("failurePolicy") != "Ignore" and (

@@ -97,13 +97,15 @@ HEALTHY = {
 }
 
 
-def check(*, absent=(), webhooks=(webhook(),), denied=(), **changes):  # noqa: B008
+def check(*, absent=(), webhooks=(webhook(),), denied=(), slices=None, **changes):  # noqa: B008
     """Return the installation's messages by code, after replacing or removing (None) objects."""
     world = World.of(filter(None, (HEALTHY | changes).values()))
     listed = frozenset(kinds.BY_IDENTITY)
     settings = Settings(assume="ready", absent=frozenset(absent), listed=listed)
     found = controllers.find(world)
-    installed = Installation(found, {item.ref: denied for item in found}, webhooks)
+    installed = Installation(
+        found, {item.ref: denied for item in found}, webhooks, webhook_endpoints=slices
+    )
     simulation = engine.run(world, settings, now=datetime(2026, 1, 1, tzinfo=UTC))
     result = runner.collect_findings(simulation, base=world, settings=settings, installed=installed)
     return {
@@ -115,13 +117,30 @@ ENVOY = controller("--write=routes,workloads", "--providers=envoy", "--provider=
 GATEWAY_LABELS = controllers.build_labels("gateway")
 ENVOY_PODS = deployment("gateway", GATEWAY_LABELS)
 BESIDE = controller("--beside=kserve", "--providers=gateway_api")
+HANDED_OVER = config(enableGatewayApi=True, disableIngressCreation=True)
+HANDED_OVER["data"]["deploy"] = CONFIG["data"]["deploy"]
+SELECTING = service("ingressctl-webhook", selector={"app": "webhook"})
+
+
+def webhook_pods(available):
+    obj = deployment("webhook", {}, available=available)
+    obj["spec"]["template"]["metadata"] = {"labels": {"app": "webhook"}}
+    return obj
+
+
+def endpoints(*, ready):
+    labels = {"kubernetes.io/service-name": "ingressctl-webhook"}
+    metadata = {"name": "webhook-1", "namespace": "ingressctl", "labels": labels}
+    return {"metadata": metadata, "endpoints": [{"conditions": {"ready": ready}}]}
 
 
 @pytest.mark.parametrize(
     "changes",
     [
         {},
-        {"controller": BESIDE, "kserve": KSERVE},
+        {"controller": BESIDE, "kserve": KSERVE, "config": HANDED_OVER},
+        {"webhook_service": SELECTING, "slices": (endpoints(ready=True),)},
+        {"webhook_service": SELECTING, "pods": webhook_pods(1), "slices": ()},
         {"controller": ENVOY, "envoy": ENVOY_PODS, "gateway": None},
         {"controller": controller(*STANDALONE, "--dry-run"), "kserve": KSERVE},
         {"webhooks": None},
@@ -165,6 +184,10 @@ def test_a_working_installation_has_no_findings(changes):
         ("IC5712", {"controller": controller("--providers=istio")}),
         ("IC5713", {"runtime": None}),
         ("IC5714", {"webhooks": ()}),
+        ("IC5720", {"webhook_service": SELECTING, "pods": webhook_pods(0)}),
+        ("IC5720", {"webhook_service": SELECTING, "slices": (endpoints(ready=False),)}),
+        ("IC5720", {"webhook_service": SELECTING, "slices": ()}),
+        ("IC5721", {"controller": BESIDE, "kserve": KSERVE}),
     ],
 )
 def test_each_problem_has_one_finding(code, changes):

@@ -19,6 +19,7 @@ from ingressctl.core.source.installation import (
 )
 from ingressctl.core.source.permissions import WORKLOADS, WRITES
 from ingressctl.core.world import Kind, Reads
+from ingressctl.sources.kserve.checks import handover
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
@@ -45,12 +46,14 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _check_kserve(controller: InstalledController, context: KServeContext) -> Iterator[Finding]:
-    """Report workloads that no controller manages, or that two do."""
+    """Report workloads that no controller manages, and workloads or routes that two do."""
     managers = context.base.list(DEPLOYMENT, None, KSERVE_MANAGER)
     running = [ref_of(obj) for obj in managers if get_spec(obj).get("replicas") != 0]
     if running and {WORKLOADS, WRITES} <= controller.features:
         yield Finding.of("IC5711", controller.ref, *running)
-    elif not running and controller.beside_kserve and DEPLOYMENT in context.settings.listed:
+    elif running:
+        yield from handover.check_route_writers(controller, context)
+    elif controller.beside_kserve and DEPLOYMENT in context.settings.listed:
         yield Finding.of("IC5710", controller.ref)
 
 

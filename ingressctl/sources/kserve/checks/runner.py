@@ -14,6 +14,7 @@ from ingressctl.sources.kserve.checks import (
     configuration,
     gateway_settings,
     graphs,
+    handover,
     https,
     in_cluster_split,
     installation,
@@ -28,6 +29,7 @@ from ingressctl.sources.kserve.checks.context import extend_context
 _CHECKS = (
     configuration.check,
     installation.check,
+    handover.check,
     names.check,
     visibility.check,
     canaries.check,

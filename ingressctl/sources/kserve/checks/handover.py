@@ -1,0 +1,75 @@
+"""Check the settings with which KServe hands its routes to ingressctl."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.outcome import Finding
+from ingressctl.core.source.installation import InstalledController
+from ingressctl.core.source.permissions import ROUTES, WRITES
+from ingressctl.core.world import Reads
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.common import configuration
+
+_SETTINGS = {"Standard": "disableIngressCreation", "Knative": "disableIstioVirtualHost"}
+"""For each deployment mode, the setting that stops KServe from writing routes."""
+
+
+def check_route_writers(
+    controller: InstalledController, context: KServeContext
+) -> Iterator[Finding]:
+    """Report each mode in which a running KServe writes the same routes as the controller."""
+    ingress = _load_as_kserve(context)
+    if ingress is None or not {ROUTES, WRITES} <= controller.features:
+        return
+    standard = "gateway_api" if ingress.enableGatewayApi else "ingress"
+    for mode in sorted(_SETTINGS.keys() & set(map(context.get_mode, context.services))):
+        provider = standard if mode == "Standard" else "istio"
+        is_shared = provider in controller.providers or not controller.providers
+        if is_shared and not getattr(ingress, _SETTINGS[mode]):
+            config = Ref(*CONFIG_MAP, context.settings.config_namespace, configuration.NAME)
+            yield Finding.of("IC5721", controller.ref, config, mode=mode, setting=_SETTINGS[mode])
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Predict what KServe does to running services once disableIstioVirtualHost is set.
+
+    A service whose address is already its component's has been through that change.
+    """
+    if not context.settings.beside_kserve:
+        return
+    moved: set[Ref] = set()
+    for service in context.services:
+        status = (context.base.get(service.ref) or {}).get("status") or {}
+        url = ((status.get("components") or {}).get(service.entry) or {}).get("url")
+        address = str((status.get("address") or {}).get("url"))
+        if url and context.get_mode(service) == "Knative" and f"//{service.name}." in address:
+            moved.add(service.ref)
+            yield Finding.of("IC5722", service.ref, url=url)
+    for ref, graph in context.list_objects(inferencegraphs.KIND) if moved else ():
+        called = sorted(moved.intersection(_list_called_services(ref, graph)))
+        if called and uid_of(graph):
+            yield Finding.of("IC5723", ref, services=", ".join(one.name for one in called))
+
+
+def _list_called_services(ref: Ref, graph: Raw) -> Iterator[Ref]:
+    spec = inferencegraphs.parse_lenient(graph)
+    for target in inferencegraphs.iter_targets(spec) if spec else ():
+        if target.serviceName and not target.serviceUrl:
+            yield Ref(*inferenceservices.KIND, ref.namespace, target.serviceName)
+
+
+def _load_as_kserve(context: KServeContext) -> IngressConfig | None:
+    """Return the `ingress` key with the settings that ingressctl ignores beside KServe."""
+    settings = replace(context.settings, beside_kserve=False)
+    try:
+        return configuration.load_ingress(
+            Reads(context.world, settings, providers=context.reads.providers)
+        )
+    except configmaps.ConfigError:
+        return None

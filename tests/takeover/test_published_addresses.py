@@ -1,0 +1,84 @@
+"""Replacing KServe with the default switches removes no host or port that it published."""
+
+from dataclasses import replace
+
+import pytest
+
+from ingressctl.api.refs import Ref
+from ingressctl.core import findings
+from ingressctl.core.differences import BETTER
+from ingressctl.plan.checks import runner
+from ingressctl.plan.simulate import engine
+from tests.apiserver import builders
+from tests.controller.test_foreign_objects import graph
+from tests.controller.test_service_ports import grpc_first
+from tests.unit.plan.simulate.simulation import MODEL, Simulation, service
+from tests.unit.sources.kserve.inferencegraph.builders import NOW
+
+NAMED = {**MODEL, "name": "v2"}
+HOSTS = [
+    ("Standard", "ingress", "iris-v2-predictor-team-a.example.com"),
+    ("Knative", "istio", "iris-v2.team-a.example.com"),
+    ("Knative", "istio", "iris-v2.team-a.example.org"),
+]
+
+
+def take_over(mode, provider):
+    obj = service(mode, predictor=NAMED)
+    cluster = Simulation(obj, provider, "kserve", additionalIngressDomains=["example.org"])
+    cluster.restart(compat=BETTER)
+    return cluster
+
+
+@pytest.mark.parametrize(("mode", "provider", "host"), HOSTS)
+def test_the_host_of_a_named_predictor_stays(mode, provider, host):
+    cluster = take_over(mode, provider)
+    cluster.restart()
+    assert cluster.mentions(host)
+    assert cluster.mentions(host.replace("-v2", ""))
+    assert not Simulation(service(mode, predictor=NAMED), provider).mentions(host)
+
+
+@pytest.mark.parametrize(("mode", "provider", "host"), HOSTS)
+def test_an_inherited_host_is_removed_when_the_service_becomes_private(mode, provider, host):
+    cluster = take_over(mode, provider)
+    cluster.patch({"metadata": {"labels": {"networking.kserve.io/visibility": "cluster-local"}}})
+    assert not cluster.mentions(host)
+
+
+def test_an_inherited_host_goes_to_the_service_that_it_belongs_to():
+    cluster = take_over("Knative", "istio")
+    other = {**service("Knative"), "metadata": {**service("Knative")["metadata"]}}
+    other["metadata"] |= {"name": "iris-v2", "uid": "other"}
+    cluster.world = cluster.world.overlay([other])
+    cluster.reconcile()
+    route = cluster.specs[Ref("networking.istio.io", "VirtualService", "team-a", "iris")]
+    assert "iris-v2.team-a.example.com" not in route["hosts"]
+
+
+def test_the_ports_of_an_existing_service_stay():
+    def list_ports(cluster):
+        spec = cluster.specs[Ref("", "Service", "team-a", "iris-predictor")]
+        return {port["port"]: port["targetPort"] for port in spec["ports"]}
+
+    cluster = Simulation(grpc_first(), "ingress", "kserve")
+    cluster.restart(compat=BETTER)
+    assert list_ports(cluster) == {80: 9000, 8080: 8080}
+    assert list_ports(Simulation(grpc_first(), "ingress")) == {80: 8080, 9000: 9000}
+
+
+@pytest.mark.parametrize("is_handed_over", [False, True])
+def test_what_kserve_does_at_the_handover_is_predicted(is_handed_over):
+    cluster = Simulation(service("Knative"), "istio", "kserve")
+    if is_handed_over:
+        cluster.configure(disableIstioVirtualHost=True)
+    caller = graph("pipeline")
+    caller["metadata"]["uid"] = "graph"
+    caller["spec"]["nodes"]["root"]["steps"] = [{"serviceName": "iris"}]
+    world = cluster.world.overlay([caller, builders.config()] if is_handed_over else [caller])
+    settings = replace(cluster.settings, write=frozenset({"routes"}), beside_kserve=True)
+    simulation = engine.run(world, settings, now=NOW)
+    found = runner.collect_findings(simulation, base=world, settings=settings)
+    texts = {one.code: findings.format_message(one) for one in found if one.code[:5] == "IC572"}
+    assert texts.keys() == (set() if is_handed_over else {"IC5722", "IC5723"})
+    assert is_handed_over or "http://iris-predictor.team-a.example.com" in texts["IC5722"]

@@ -45,8 +45,9 @@ def list_derived_names(service: InferenceService, mode: str) -> Iterator[Derived
     """Yield the length-limited names that the service's components and canaries need."""
     spec, meta = service.spec, service.metadata
     predictors = (spec.predictor, *(canary.predictor for canary in spec.canary or ()))
+    valid = (one for one in predictors if not (one.name and dns.label_fault(one.name)))
     components = (
-        *((f"{one.name}-predictor" if one.name else "predictor", one) for one in predictors),
+        *((f"{one.name}-predictor" if one.name else "predictor", one) for one in valid),
         ("transformer", spec.transformer),
         ("explainer", spec.explainer),
     )

@@ -14,6 +14,10 @@ from ingressctl.providers.envoy.options import GatewayOptions
 
 HTTP2_MAX_STREAMS = 1024
 
+_CLOSE_DELAY_SECONDS = 5
+"""Closing a connection with an unread upload resets it, so a busy client needs this time to read
+the response that refused the upload."""
+
 _LOG_FIELDS = {
     "time": "%START_TIME%",
     "client": "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
@@ -43,6 +47,7 @@ def apply_limits(manager: hcm.HttpConnectionManager, options: GatewayOptions) ->
         (manager.request_headers_timeout, options.header_timeout_seconds),
         (manager.stream_idle_timeout, options.stream_idle_timeout_seconds),
         (common.idle_timeout, options.idle_timeout_seconds),
+        (manager.delayed_close_timeout, _CLOSE_DELAY_SECONDS),
     ):
         timeout.FromTimedelta(timedelta(seconds=seconds))
     manager.http2_protocol_options.max_concurrent_streams.value = HTTP2_MAX_STREAMS

@@ -65,6 +65,8 @@ data:
     - name: envoy.bootstrap.internal_listener
       typed_config:
         "@type": type.googleapis.com/envoy.extensions.bootstrap.internal_listener.v3.InternalListener
+        # The default lets each upload queue 1 MiB between the two hops of a request.
+        buffer_size_kb: 32
     static_resources:
       clusters:
       - name: xds

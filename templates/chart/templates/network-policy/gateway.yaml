@@ -18,7 +18,13 @@ spec:
     {{- if include "ingressctl.gateway.servesHttps" . }}
     - port: https
     {{- end }}
+  # This port serves the metrics, which name every backend. A policy never blocks the kubelet's probes.
+  - ports:
     - port: health
+    {{- with .Values.networkPolicy.metricsFrom }}
+    from:
+      {{- toYaml . | nindent 4 }}
+    {{- end }}
   {{- if include "ingressctl.gateway.internalHost" . }}
   # Only pods may reach cluster-local hosts, even where pod IPs are routable from outside.
   - ports:

@@ -194,6 +194,9 @@ class Rule(Value, frozen=True):
     """Whether the rule bypasses a canary split and has one backend, chosen by tag or cookie."""
     tag: str = ""
     """The tag that the rule selects, by host or by header."""
+    start_timeout: str = ""
+    """The time from the end of the request to the start of the response, as a Go duration. Only
+    providers with the trait `has_start_timeout` get one."""
 
     def filter(self, kind: type[F]) -> F | None:
         """Return the filter of the given type, or None."""

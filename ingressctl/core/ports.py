@@ -122,6 +122,8 @@ class Traits(Value, frozen=True):
     """Route kinds that `read` understands, but that the controller neither writes nor watches."""
     route_certificates: bool = False
     """Whether each route brings its own certificate (`Route.tls`), instead of the Gateway."""
+    has_start_timeout: bool = False
+    """Whether the gateway can limit the wait for a response without limiting its duration."""
 
 
 _DEFAULT_TRAITS = Traits()

@@ -143,6 +143,8 @@ class TableRule:
     """The additional filters of each of `splits`. Empty if no backend has any."""
     derives_port: bool = False
     """Whether a redirect without a port uses that of its scheme, or else of the listener."""
+    start_timeout: str = ""
+    """The timeout for the start of the response."""
     cors_origins: tuple[HeaderMatch, ...] = ()
     """The origins whose CORS preflight requests the gateway answers itself."""
 

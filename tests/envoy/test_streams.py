@@ -9,9 +9,10 @@ from collections.abc import AsyncIterator
 import aiohttp
 import grpc
 import pytest
+from aiohttp import web
 
 from ingressctl.core.model import External, HeaderMatch, Match, Redirect, RewriteHost, Route, Split
-from tests.envoy import route_builders
+from tests.envoy import backends, route_builders
 from tests.envoy.rig import Rig
 
 HOST = "m.ns.example.com"
@@ -121,7 +122,7 @@ async def test_bodies_have_no_limit(rig: Rig) -> None:
 
 
 async def test_many_requests_at_once_are_not_refused(rig: Rig) -> None:
-    """Envoy's default of 1,024 requests to a cluster is lifted."""
+    """Envoy's default is 1,024 requests per cluster."""
     await rig.serve(*direct())
     connector = aiohttp.TCPConnector(limit=1200)
     async with aiohttp.ClientSession(connector=connector) as client:
@@ -154,6 +155,29 @@ async def test_only_a_wanted_time_limit_holds(rig: Rig) -> None:
         "none.example.com": "0s",
         "unsaid.example.com": "0s",
     }
+
+
+async def test_a_start_timeout_ends_a_silent_request_but_not_a_stream(rig: Rig) -> None:
+    stream, silent = backends.TokenStream(), []
+
+    async def handle(request):
+        if request.path == "/stream":
+            return await stream.handle(request)
+        silent.append(request.path)
+        await stream.finish.wait()
+        return web.Response()
+
+    rule = route_builders.to("m", start_timeout="2s")
+    route = route_builders.route("m", route_builders.group(HOST, rule))
+    async with backends.serve(handle) as address:
+        changes = rig.book.replace({route.owner.ref: (route,)}, backends.Endpoints(address))
+        await rig.gateway.publish(changes)
+        async with rig.client.post(f"{rig.base}/stream", headers={"Host": HOST}) as response:
+            assert await response.content.readline() == b"first\n"
+            assert await backends.infer(rig) == 504  # so the stream is older than the timeout
+            stream.finish.set()
+            assert await response.read() == b"last\n"
+    assert silent == ["/"], "the request is not repeated"
 
 
 async def test_redirects_and_rules_without_backend_answer_themselves(rig: Rig) -> None:

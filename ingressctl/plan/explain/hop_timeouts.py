@@ -21,6 +21,9 @@ REVISION_SECONDS = 300
 
 def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
     """Return the timeout that a gateway applies for a rule."""
+    if rule.start_timeout and not parse_seconds(rule.timeout):
+        text = f"{rule.start_timeout} without a response"
+        return HopTimeout(entry, text, parse_seconds(rule.start_timeout))
     if not rule.timeout:
         return HopTimeout(entry, get_traits(registry.load_providers().get(provider)).unset_timeout)
     duration = parse_seconds(rule.timeout)

@@ -215,6 +215,7 @@ def _format_target(target: Target) -> str:
 def _format_actions(rule: TableRule) -> str:
     words = [_format_filter(item) for item in rule.filters]
     words += [f"timeout {rule.timeout}"] if rule.timeout else []
+    words += [f"start timeout {rule.start_timeout}"] if rule.start_timeout else []
     return f" ({'; '.join(words)})" if words else ""
 
 

@@ -45,6 +45,7 @@ class Envoy:
         extra_reads=(("discovery.k8s.io", "EndpointSlice"),),
         in_cluster_split="gateway",
         route_certificates=True,
+        has_start_timeout=True,
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 

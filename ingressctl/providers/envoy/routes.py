@@ -206,6 +206,8 @@ def _build_action(rule: Rule, match: Match, resolver: BackendResolver) -> compon
         retry_policy=_build_retry_policy(rule),
         host_rewrite_literal=_get_host_rewrite(rule),
     )
+    if rule.start_timeout:  # Envoy stops this timer when the response starts
+        action.retry_policy.per_try_timeout.CopyFrom(build_duration(rule.start_timeout))
     splits = [split for split in rule.splits if split.weight != 0]
     if len(splits) == 1 and not splits[0].headers:
         action.cluster = resolve_upstream(splits[0], rule, resolver).name

@@ -14,6 +14,7 @@ from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.config.route.v3 import route_pb2
 from envoy.extensions.filters.http.cors.v3 import cors_pb2
 from envoy.type.matcher.v3 import string_pb2
+from google.protobuf.message import Message
 
 from ingressctl.api.formats import durations
 from ingressctl.core.model import (
@@ -94,14 +95,19 @@ def _read_rule(route: components.Route) -> TableRule:
         matches=(_read_table_match(route),),
         splits=tuple(_read_splits(route)),
         filters=tuple(_read_filters(route)),
-        timeout=durations.format_nanoseconds(route.route.timeout.ToNanoseconds())
-        if route.route.HasField("timeout")
-        else "",
+        timeout=_read_duration(route.route, "timeout"),
+        start_timeout=_read_duration(route.route.retry_policy, "per_try_timeout"),
         retries=_read_retries(route.route.retry_policy),
         direct_status=route.direct_response.status,
         mirrors=tuple(_read_mirrors(route.route)),
         cors_origins=_read_cors_origins(route),
     )
+
+
+def _read_duration(message: Message, field: str) -> str:
+    if not message.HasField(field):
+        return ""
+    return durations.format_nanoseconds(getattr(message, field).ToNanoseconds())
 
 
 def _read_cors_origins(route: components.Route) -> tuple[HeaderMatch, ...]:

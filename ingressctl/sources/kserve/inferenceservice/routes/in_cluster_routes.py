@@ -82,7 +82,7 @@ def _build_alias_group(context: RoutingContext, name: str) -> Group:
 
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     if context.service.spec.predictor.timeout is None:  # direct calls have no default timeout
-        rules = tuple(replace(rule, timeout="") for rule in rules)
+        rules = tuple(replace(rule, timeout="", start_timeout="") for rule in rules)
     return canary_weights.apply_weights(rules, context)
 
 

@@ -56,6 +56,7 @@ PROVIDERS = {
     "xds": "envoy",
 }
 WORKLOADS = re.compile(r"select: '?\"?(KService|Deployment|HorizontalPodAutoscaler|ScaledObject)")
+KNATIVE_STATUS = "apiVersion: serving.knative.dev/v1\nkind: Service"
 ROOT = Path(__file__).parents[2]
 QUICK_RENDERS = 4
 """The most processes that a determinism check starts, unless INGRESSCTL_SOAK=1."""
@@ -156,8 +157,14 @@ def _run_steps(block: Mapping[str, Any], state: State, settle: Any) -> list[str]
         failures.append(f"start: {block['start']!r} is neither input nor empty")
     for number, entry in enumerate(block.get("steps") or ()):
         title = entry.get("name") or f"step {number}"
-        world = field_state.apply_changes(state.after, entry, keep_status=True)
         excerpt = state.excerpt and state.excerpt.after(entry)
+        if not excerpt and KNATIVE_STATUS in (entry.get("observe") or ""):
+            # Knative can report only on a Service that the controller has written.
+            settle = functools.partial(settle, computes_status=True)
+            edit = {"apply": entry.get("apply")}
+            edited = field_state.apply_changes(state.after, edit, keep_status=True)
+            state = settle(title, edited, state.settings)
+        world = field_state.apply_changes(state.after, entry, keep_status=True)
         state = settle(title, world, field_state.override_settings(state.settings, entry), excerpt)
         for _ in range(int(entry.get("reconcile") or 0)):
             again = settle(title, state.after, state.settings, excerpt)

@@ -117,7 +117,13 @@ class State:
 
 
 def converge(
-    name: str, world: World, settings: Settings, excerpt: Excerpt | None = None, *, workloads: bool
+    name: str,
+    world: World,
+    settings: Settings,
+    excerpt: Excerpt | None = None,
+    *,
+    workloads: bool,
+    computes_status: bool = False,
 ) -> State:
     """Reconcile until a pass writes nothing. Record an error if none does."""
     sources = {
@@ -125,6 +131,8 @@ def converge(
         GRAPH: graph.reconcile,
         KNATIVE_INGRESS: engine.SOURCES[KNATIVE_INGRESS],
     }
+    if computes_status:
+        sources[ISVC] = reconcile_fully
     if workloads:
         settings = replace(settings, write=frozenset({"routes", "workloads"}))
     if excerpt:
@@ -190,10 +198,15 @@ def _list_warning_events(steps: Iterable[engine.ReconcileResult]) -> list[str]:
     ]
 
 
+def reconcile_fully(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Reconcile a service's workloads, status and routes."""
+    return kserve.reconcile(obj, reads=reads.over(_load_runtimes()), now=now)
+
+
 def reconcile_with_workloads(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     """Reconcile routes from the stored status and add the service's workloads."""
     routes = kserve.reconcile_routes(obj, reads=reads, now=now)
-    full = kserve.reconcile(obj, reads=reads.over(_load_runtimes()), now=now)
+    full = reconcile_fully(obj, reads=reads, now=now)
     return values.replace(
         routes,
         children=full.children,

@@ -39,7 +39,7 @@ def settings_of(run: CaseRun) -> Settings:
 
 def _crd_kind(name: str) -> Kind:
     plural, _, group = name.partition(".")
-    kinds = {"virtualservices": "VirtualService"}
+    kinds = {"virtualservices": "VirtualService", "services": "Service"}
     return (group, kinds[plural])
 
 

@@ -82,6 +82,8 @@ class Window:
         second = math.floor(now)
         if not self._buckets or second - self._last >= self.seconds:
             self._buckets, self._first, self._last = {}, second, second
+        elif self._last - second >= self.seconds:
+            return
         self._first, self._last = min(self._first, second), max(self._last, second)
         self._buckets[second] = self._buckets.get(second, 0) + value
         self._drop_expired()

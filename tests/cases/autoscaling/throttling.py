@@ -58,6 +58,7 @@ class Breaker:
         return {
             "outcome": describe(self.requests[name]) if name in self.requests else outcome,
             "capacity": self.capacity,
+            "refused": sum(describe(task) == "queue-full" for task in self.requests.values()),
             **dict.fromkeys(("running", "acquired"), self.throttler.running),
             **dict.fromkeys(("queued", "waiting"), self.throttler.waiting),
         }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.knative import ingresses
 from ingressctl.providers.gateway_api.knative import config, http_routes, rules
+from ingressctl.sources.knative.ingress.reconcile import FINALIZER
 from tests.cases import comparison
 from tests.cases.kingress import runner, takeover
 from tests.cases.kingress.runner import Case
@@ -12,6 +13,9 @@ GROUP = "gateway.networking.k8s.io"
 LEFT_OUT = {
     "httproute-.*(add-endpoint|add-old|remove-endpoint|update-probe).*": (
         "calls one of net-gateway-api's editing helpers; the probing cases cover the same steps"
+    ),
+    "probing-stale-informer-cache": (
+        "it needs a cache that lags behind the controller's own write; ours stores each response"
     ),
 }
 
@@ -84,6 +88,9 @@ def check_without_probes(case: Case) -> list[str]:
 
 def check_reconcile(case: Case) -> list[str]:
     """Replay the recorded probe results, and require the same version to be probed next."""
+    metadata = case.ingress["metadata"]
+    if "deletionTimestamp" in metadata:  # without one, the API server would have removed it
+        metadata.setdefault("finalizers", [FINALIZER])
     answers = (case.extras.get("ProbeAnswers") or {}).get("answers") or ()
     passed = {
         (answer["key"].partition("/")[2], answer.get("version") or answer.get("resultVersion"))

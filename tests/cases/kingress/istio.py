@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
+from functools import partial
 
 import msgspec
 
@@ -17,7 +19,12 @@ from tests import tls
 from tests.cases.kingress import runner
 from tests.cases.kingress.runner import Case
 
-LEFT_OUT: dict[str, str] = {}
+LEFT_OUT = {
+    "reconcile-if-ingress-is-already-ready-.*": (
+        "it injects a configuration without a local gateway, which config-istio cannot express"
+    ),
+}
+_MISSING_SERVICE = re.compile(r"Service \S+/(\S+) does not exist")
 
 
 def evaluate(case: Case) -> list[str]:
@@ -102,7 +109,9 @@ def check_reconcile(case: Case) -> list[str]:
     case = replace(case, expected=[obj for obj in case.expected if obj not in case.objects])
     if "The API server refuses every VirtualService update" in case.run.case.get("notes", ""):
         return check_rejected_update(case)
-    return runner.check_reconcile(case)
+    return runner.check_reconcile(
+        case, reword=partial(_MISSING_SERVICE.sub, r'service "\1" not found')
+    )
 
 
 def check_rejected_update(case: Case) -> list[str]:

@@ -135,8 +135,12 @@ def check_reconcile(
     passed: bool | HasPassed | InjectedGateways = True,
     *,
     ignore: Callable[[Ref], bool] = lambda _: False,
+    reword: Callable[[str], str] = str,
 ) -> list[str]:
-    """Compare one reconcile with the case's writes, status and error, in any order."""
+    """Compare one reconcile with the case's writes, status and error, in any order.
+
+    `reword` translates an error into upstream's words.
+    """
     result, plan = reconcile(case, passed)
     written = [apply.body for stage in plan.stages for apply in stage]
     written += [{**edit.stored, "spec": edit.spec} for edit in plan.edits]
@@ -152,7 +156,7 @@ def check_reconcile(
         *compare_objects(expected, (obj for obj in written if not ignore(ref_of(obj)))),
         *comparison.diff_values(sorted(deleted), sorted(wanted), "deletes"),
         *check_status(case, result.status),
-        *check_error(case, "; ".join(error.message for error in result.errors)),
+        *check_error(case, "; ".join(reword(error.message) for error in result.errors)),
     ]
 
 

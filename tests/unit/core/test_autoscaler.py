@@ -10,6 +10,7 @@ from ingressctl.api.knative import autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.autoscaler import Autoscaler
+from ingressctl.core.autoscaling.load import Window
 
 
 class Simulation:
@@ -64,6 +65,13 @@ def test_missing_metrics_keep_the_size():
     assert revision.run(20).replicas == 5
     assert revision.run(600, has_metrics=False)[:2] == (5, "no metrics")
     assert revision.run(2).replicas == 5
+
+
+def test_a_sample_older_than_the_window_does_not_dilute_the_average():
+    window = Window(6)
+    window.record(20, 3)
+    window.record(14, 50)
+    assert window.compute_average(20) == 3
 
 
 def test_a_restart_keeps_the_replicas_for_a_stable_window():

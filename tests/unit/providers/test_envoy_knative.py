@@ -45,6 +45,11 @@ def test_only_kourier_waits_for_idle_backends_or_drops_a_ready_kingress(obj):
     assert not translate(obj, (*BACKEND, COLD), "kserve").routes
 
 
+def test_a_port_name_that_an_external_name_service_lacks_means_port_80():
+    obj = kingress(rule(HOST, path(split("out", port="http"))))
+    assert get_split(translate(obj, (build.alias("out", "example.org", port=8080),))).port == 80
+
+
 def test_a_port_that_the_service_lacks_is_an_error():
     obj = kingress(rule(HOST, path(split(port=81))))
     with pytest.raises(TranslationError, match="Service ns/m has no port 81"):

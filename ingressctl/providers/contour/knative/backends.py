@@ -45,15 +45,17 @@ def list_missing(names: Iterable[str], namespace: str, reads: Reads) -> list[str
 
 
 def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) -> str:
-    """A DomainMapping leads to the cluster-local Envoys, which accept cleartext HTTP/2."""
-    is_mapping = ORIGINAL_HOST_HEADER in split.append_headers
-    if path.rewrite_host and is_mapping:
-        return "h2c"
+    """A DomainMapping of a Route leads to the cluster-local Envoys, which accept cleartext HTTP/2.
+
+    One of a Kubernetes Service leads to its pods, which may speak only HTTP/1.
+    """
     service = reads.get(Ref(*SERVICE, ingress.namespace, split.service_name))
     names = [port.get("name") for port in service_protocols.list_ports(service)]
-    if not lookups.has_internal_tls(reads) or (
-        path.rewrite_host and labels.is_endpoint_probe(ingress)
-    ):
+    has_tls = lookups.has_internal_tls(reads)
+    is_mapping = path.rewrite_host and ORIGINAL_HOST_HEADER in split.append_headers
+    if is_mapping and (has_tls or service is None):
+        return "h2c"
+    if not has_tls or (path.rewrite_host and labels.is_endpoint_probe(ingress)):
         return "h2c" if H2C_PORT_NAME in names else ""
     considered = names if reads.differs(Switch.CONTOUR_ANY_HTTP2_PORT) else names[:1]
     return "h2" if H2C_PORT_NAME in considered else "tls"

@@ -138,7 +138,9 @@ def _build_tls(ingress: KIngress, rules: list[Raw], config: ContourConfig) -> Ra
         return {"httpOption": "Enabled"}
     hosts = [host for rule in rules for host in rule["hosts"]]
     tls = [
-        {"hosts": hosts, "secretName": entry.secret_name, "secretNamespace": entry.secret_namespace}
+        omit_empty(
+            hosts=hosts, secretName=entry.secret_name, secretNamespace=entry.secret_namespace
+        )
         for entry in entries
     ]
     return omit_empty(httpOption="Redirected", tls=tls)

@@ -18,6 +18,7 @@ from ingressctl.providers.envoy import service_discovery
 from ingressctl.providers.envoy.knative import gateways
 
 DISABLE_HTTP2 = "kourier.knative.dev/disable-http2"
+_HTTP_PORT = 80
 
 
 def resolve(
@@ -34,7 +35,9 @@ def resolve(
     ports = spec.get("ports") or ()
     selected = next((port for port in ports if port.get("port") == split.port), None)
     if is_alias(service):
-        split = replace(split, target=_build_external(ref, spec, path, reads))
+        # An ExternalName Service need not declare ports, so a port name may not resolve.
+        target = _build_external(ref, spec, path, reads)
+        split = replace(split, target=target, port=split.port or _HTTP_PORT)
     elif selected is None:
         split = _handle_missing_port(split, ref, reads)
     is_disabled = ingress.annotations.get(DISABLE_HTTP2, "").lower() == "true"

@@ -123,6 +123,16 @@ def test_internal_tls_with_a_late_http2_port(compat, protocol):
     )
 
 
+@pytest.mark.parametrize(("port", "protocol"), [("http", None), ("http2", "h2c")])
+def test_a_domain_mapping_uses_the_protocol_of_its_service(port, protocol):
+    mapping = path("app", rewriteHost="app.shop.svc.cluster.local")
+    mapping["splits"][0]["appendHeaders"] = {"K-Original-Host": HOST}
+    cluster = start(service("app", port))
+    cluster.settle(rule(mapping))
+    (proxy,) = cluster.world.list(HTTP_PROXY)
+    assert {route["services"][0].get("protocol") for route in proxy["spec"]["routes"]} == {protocol}
+
+
 def test_rules_with_the_same_host_are_merged_and_the_first_wins():
     cluster = start()
     cluster.settle(rule(path("first")), rule(path("api", "/api"), path("second")))

@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from ingressctl.api.formats import image_references
 from ingressctl.cli import xds_options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.ingress_classes import FLAG as CLASS_FLAG
@@ -35,6 +36,28 @@ class ServingFlags:
             help="Service of the activator, which holds requests for revisions without capacity.",
         ),
     ] = Settings().activator_service
+    allowed_registries: Annotated[
+        str,
+        typer.Option(
+            "--allowed-registries",
+            metavar="HOST[:PORT],...",
+            help="Resolve image tags only at these registries; *.example.com matches subdomains. "
+            "Other images keep their tags [default: any registry].",
+        ),
+    ] = ""
+
+
+def parse_registries(flags: ServingFlags) -> tuple[str, ...]:
+    """Return the allowed registries, or () for any. Raises CommandError."""
+    text = flags.allowed_registries
+    patterns = tuple(item.strip() for item in text.split(",")) if text else ()
+    for pattern in patterns:
+        if not image_references.is_registry_pattern(pattern):
+            raise CommandError.of(
+                f"invalid --allowed-registries value {pattern!r}",
+                "use a host without a scheme or a path, such as ghcr.io or *.example.com:5000",
+            )
+    return patterns
 
 
 def apply_flags(settings: Settings, flags: ServingFlags, *, knative: bool) -> Settings:

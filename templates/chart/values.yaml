@@ -136,6 +136,9 @@ knativeServing:
   # -- Image of the queue-proxy sidecar, if createConfig is set. Changing it restarts the pods of
   # every revision.
   queueProxyImage: gcr.io/knative-releases/knative.dev/serving/cmd/queue:v1.21.1
+  # -- Registries that the controller may contact to resolve image tags, such as `ghcr.io` or
+  # `*.example.com:5000`. Other images keep their tags. If empty, it contacts any registry.
+  allowedRegistries: []
   # -- Keys of Knative's ConfigMaps, by name without the `config-` prefix, such as
   # `autoscaler: {stable-window: 120s}`. They are merged over what the chart generates.
   config: {}

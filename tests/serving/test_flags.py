@@ -27,6 +27,7 @@ from tests.serving.cluster import SETTINGS, lease
         ("--selector=team=a", "conflicts with --selector"),
         ("--provider=envoy", "add --knative-ingress-class kourier"),
         ("--activator-service=activator", "use NAMESPACE/NAME"),
+        ("--allowed-registries=ghcr.io,https://quay.io", "a host without a scheme"),
     ],
 )
 def test_invalid_flags(tmp_path, flag, message):

@@ -38,6 +38,17 @@ def normalize_registry(host: str) -> str:
     return DOCKER_HUB if host.lower() in _DOCKER_HUB_ALIASES else host.lower()
 
 
+def is_registry_pattern(pattern: str) -> bool:
+    """Return whether the text is a host with an optional port and an optional leading ``*.``."""
+    return bool(_REGISTRY.fullmatch(pattern.removeprefix("*.")))
+
+
+def matches_registry(image: str, pattern: str) -> bool:
+    """Return whether an image's registry matches a pattern. ``*.`` matches any subdomain."""
+    registry, pattern = get_registry(image), normalize_registry(pattern)
+    return registry.endswith(pattern[1:]) if pattern.startswith("*.") else registry == pattern
+
+
 def get_registry(image: str) -> str:
     """Return the host, and port if any, of an image's registry."""
     return _split_registry(image)[0]

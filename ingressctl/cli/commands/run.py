@@ -102,6 +102,7 @@ def _build_config(
             probes=_parse_probes(process.probe_gateway),
             prometheus_url=_check_prometheus_url(process.prometheus_url),
             prometheus_credentials=_check_prometheus_credentials(process),
+            allowed_registries=serving_options.parse_registries(serving),
             guard=GuardOptions(
                 enabled=process.mass_change_guard,
                 percent=process.mass_change_percent,

@@ -72,7 +72,7 @@ class ControllerOptions:
 
     `settle` is the time in seconds that a route change is given to reach the gateway. `probes`
     holds the addresses of gateways to probe before reporting Ready. `prometheus_url` is the server
-    that evaluates rollout gates.
+    that evaluates rollout gates. If there are `allowed_registries`, no other is asked for a digest.
     """
 
     settle: float = 5.0
@@ -82,6 +82,7 @@ class ControllerOptions:
     guard: GuardOptions = field(default_factory=GuardOptions)
     prometheus_url: str = field(default="", repr=False)
     prometheus_credentials: prometheus.Credentials = prometheus.NO_CREDENTIALS
+    allowed_registries: tuple[str, ...] = ()
 
 
 class Controller:
@@ -161,6 +162,7 @@ class Controller:
                 recorder=recorder,
                 metrics=metrics,
                 dry_run=options.dry_run,
+                allowed_registries=options.allowed_registries,
             )
         self._writer = PlanWriter(
             client,
@@ -352,7 +354,7 @@ class Controller:
 
     def _run_reconciler(self, ref: Ref, obj: Raw, reconcile: Reconcile) -> ReconcileResult:
         """Run a reconciler and record the objects it read as dependencies."""
-        cache = self.cache
+        cache, began = self.cache, time.thread_time()
         result = engine.reconcile_one(
             obj,
             reconcile,
@@ -364,6 +366,7 @@ class Controller:
         if ref[:2] in self._guarded:
             result = self._guard.protect(obj, result, reconcile, self._now())
         cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
+        self.queue.charge(ref, time.thread_time() - began)
         return result
 
     def _probe(self, result: ReconcileResult, plan: planner.WritePlan) -> None:

@@ -12,6 +12,7 @@ from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client import prometheus
+from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.values import replace
 from ingressctl.plan.apply import rollout_steps, rollout_writes
@@ -20,7 +21,7 @@ from ingressctl.plan.apply.rollout_steps import GateCheck, GateResult
 from ingressctl.plan.simulate.engine import ReconcileResult
 
 QUERY_TIMEOUT_SECONDS = 10.0
-MAX_CONCURRENT_QUERIES = 16
+MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE = 32, 8
 MAX_ERROR_LENGTH = 300
 
 
@@ -41,7 +42,7 @@ class RolloutDriver:
         self._url, self._credentials = prometheus_url, credentials
         self._requeue = requeue
         self._checks: dict[Ref, _PendingCheck] = {}
-        self._slots = asyncio.Semaphore(MAX_CONCURRENT_QUERIES)
+        self._slots = NestedLimiter(MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE)
 
     def advance(
         self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, delay: float, now: datetime
@@ -54,7 +55,7 @@ class RolloutDriver:
         state = rollout_writes.wait_for_routes(state, result, delay)
         decision = rollout_steps.decide(state, self._take_check(ref, state), now)
         if decision.needs_check and ref not in self._checks:
-            task = asyncio.create_task(self._check_gates(state, now))
+            task = asyncio.create_task(self._check_gates(ref.namespace, state, now))
             task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
             self._checks[ref] = _PendingCheck(state, task)
         remaining = (decision.due - now).total_seconds() if decision.due else None
@@ -85,23 +86,23 @@ class RolloutDriver:
             return None
         return self._checks.pop(ref).task.result() if pending.task.done() else None
 
-    async def _check_gates(self, state: RolloutState, now: datetime) -> GateCheck:
-        queries = (self._check_gate(gate, state.names) for gate in state.plan.gates)
+    async def _check_gates(self, namespace: str, state: RolloutState, now: datetime) -> GateCheck:
+        queries = (self._check_gate(namespace, gate, state.names) for gate in state.plan.gates)
         return GateCheck(now, tuple(await asyncio.gather(*queries)))
 
-    async def _check_gate(self, gate: Gate, names: Mapping[str, str]) -> GateResult:
+    async def _check_gate(self, namespace: str, gate: Gate, names: Mapping[str, str]) -> GateResult:
         try:
-            samples = await self._query(promql.substitute(gate.query, names))
+            samples = await self._query(namespace, promql.substitute(gate.query, names))
         except prometheus.PrometheusError as error:
             return GateResult("inconclusive", f"gate {gate.name}: {error}"[:MAX_ERROR_LENGTH])
         return rollout_steps.evaluate_gate(gate, [sample.value for sample in samples])
 
-    async def _query(self, expression: str) -> list[prometheus.Sample]:
+    async def _query(self, namespace: str, expression: str) -> list[prometheus.Sample]:
         if not self._url:
             raise prometheus.PrometheusError(
                 "Prometheus is not configured; set --prometheus-url or the chart's prometheusUrl"
             )
-        async with self._slots:
+        async with self._slots.hold(namespace):
             return await prometheus.query(
                 self._url, expression, timeout=QUERY_TIMEOUT_SECONDS, credentials=self._credentials
             )

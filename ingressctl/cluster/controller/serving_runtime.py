@@ -30,6 +30,7 @@ class ServingRuntime:
         recorder: EventRecorder,
         metrics: Metrics,
         dry_run: bool,
+        allowed_registries: tuple[str, ...] = (),
     ) -> None:
         self._store = cache.store
         self._queue = queue
@@ -44,7 +45,9 @@ class ServingRuntime:
             expedite=lambda ref: queue.add(ref, Priority.EDIT),  # requests may be waiting
             registry=metrics.registry,
         )
-        self._resolver = DigestResolver(client, lambda ref: queue.add(ref, Priority.CHANGE))
+        self._resolver = DigestResolver(
+            client, lambda ref: queue.add(ref, Priority.CHANGE), allowed_registries
+        )
         cache.store.digests = None if dry_run else self._resolver
 
     async def run(self) -> None:

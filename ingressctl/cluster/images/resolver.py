@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import filterfalse
 
 from ingressctl.api.formats import image_references
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
@@ -35,10 +36,18 @@ class _Resolution:
 
 
 class DigestResolver:
-    """Carries out the requests of reconcilers and keeps their results."""
+    """Carries out the requests of reconcilers and keeps their results.
 
-    def __init__(self, client: RestClient, requeue: Callable[[Ref], None]) -> None:
-        self._client, self._requeue = client, requeue
+    If there are `allowed_registries`, the images of all others keep their tags.
+    """
+
+    def __init__(
+        self,
+        client: RestClient,
+        requeue: Callable[[Ref], None],
+        allowed_registries: Sequence[str] = (),
+    ) -> None:
+        self._client, self._requeue, self._allowed = client, requeue, allowed_registries
         self._owners: dict[Ref, _Resolution] = {}
         self._slots = NestedLimiter(
             MAX_ATTEMPTS, MAX_ATTEMPTS_PER_NAMESPACE, MAX_ATTEMPTS_PER_REGISTRY
@@ -99,7 +108,7 @@ class DigestResolver:
             return DigestResult({}, f"Unable to read the imagePullSecrets: {error}")
         pinned, unauthorized = {}, []
         async with registry_client.open_sessions() as sessions:
-            for image in request.images:
+            for image in filter(self._is_allowed, request.images):
                 try:
                     pinned[image] = await _pin(sessions, image, credentials, request.timeout)
                 except RegistryError as error:
@@ -108,7 +117,12 @@ class DigestResolver:
                     ):
                         return DigestResult({}, _describe_failure(image, error))
                     unauthorized.append(image)
-        return DigestResult(pinned, unauthorized=tuple(unauthorized))
+        disallowed = tuple(filterfalse(self._is_allowed, request.images))
+        return DigestResult(pinned, unauthorized=tuple(unauthorized), disallowed=disallowed)
+
+    def _is_allowed(self, image: str) -> bool:
+        matches = (image_references.matches_registry(image, item) for item in self._allowed)
+        return not self._allowed or any(matches)
 
 
 async def _pin(

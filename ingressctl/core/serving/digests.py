@@ -29,12 +29,14 @@ class DigestRequest(Value, frozen=True):
 class DigestResult(Value, frozen=True):
     """The pinned references, or the reason why an image could not be resolved.
 
-    `unauthorized` lists the images that keep their tag because the registry requires credentials.
+    `unauthorized` lists the images that keep their tag because the registry requires credentials,
+    and `disallowed` those that keep it because the controller may not contact the registry.
     """
 
     pinned: Mapping[str, str]
     error: str = ""
     unauthorized: tuple[str, ...] = ()
+    disallowed: tuple[str, ...] = ()
 
 
 class DigestLog(Protocol):

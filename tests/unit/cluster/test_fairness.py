@@ -5,6 +5,8 @@ import asyncio
 import pytest
 
 from ingressctl.api.refs import Ref
+from ingressctl.cluster.client import prometheus
+from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 
@@ -36,6 +38,21 @@ async def test_a_slow_reconcile_pauses_only_its_namespace():
     assert {ref.namespace for ref in await take(queue, 3)} == {"quiet"}
     queue.charge(slow, 0.06)
     assert [ref.name for ref in await take(queue, 1)] == ["1"]
+
+
+async def test_slow_gates_of_another_namespace_cause_no_delay(monkeypatch):
+    async def query(_url, expression, **_):
+        await asyncio.sleep(3600 * int(expression))
+        return []
+
+    monkeypatch.setattr(prometheus, "query", query)
+    driver = RolloutDriver("http://127.0.0.1", lambda _: None)
+    slow = [asyncio.create_task(driver._query("busy", "1")) for _ in range(100)]
+    await asyncio.sleep(0)
+    assert await asyncio.wait_for(driver._query("quiet", "0"), 30) == []
+    for task in slow:
+        task.cancel()
+    await asyncio.wait(slow)
 
 
 async def test_a_namespace_cannot_take_every_slot():

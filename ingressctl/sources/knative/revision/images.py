@@ -15,6 +15,8 @@ from ingressctl.sources.knative.revision import deployment, readiness
 from ingressctl.sources.knative.revision.view import Revision
 
 _FIELDS = {"containerStatuses": "containers", "initContainerStatuses": "initContainers"}
+_UNAUTHORIZED = ("requires credentials, and no imagePullSecret applies", "add an imagePullSecret")
+_DISALLOWED = ("is not one of the controller's allowed registries", "use an allowed registry")
 
 
 def get_digests(status: Raw) -> dict[str, str]:
@@ -47,15 +49,16 @@ def pin(
     else:
         images = revision.images.items()
         _record(state, revision, {name: result.pinned.get(image, image) for name, image in images})
-        state.events.extend(map(_warn_of_tag, result.unauthorized))
+        state.events.extend(_warn_of_tag(image, *_UNAUTHORIZED) for image in result.unauthorized)
+        state.events.extend(_warn_of_tag(image, *_DISALLOWED) for image in result.disallowed)
     return request
 
 
-def _warn_of_tag(image: str) -> Event:
+def _warn_of_tag(image: str, cause: str, remedy: str) -> Event:
     message = (
         f'Image "{image}" is not pinned to a digest: {image_references.get_registry(image)} '
-        "requires credentials, and no imagePullSecret applies. The node pulls the tag, so later "
-        "pods may run another image. To pin it, add an imagePullSecret or name the image by digest"
+        f"{cause}. The node pulls the tag, so later pods may run another image. To pin it, "
+        f"{remedy} or name the image by digest"
     )
     return Event("Warning", "ImageNotPinned", message, f"image {image}", announces_write=True)
 

@@ -71,6 +71,9 @@ spec:
         {{- if .Values.knativeServing.enabled }}
         - --knative-serving
         - --activator-service={{ .Release.Namespace }}/{{ include "ingressctl.activator.name" . }}
+        {{- with .Values.knativeServing.allowedRegistries }}
+        - {{ printf "--allowed-registries=%s" (join "," .) | quote }}
+        {{- end }}
         {{- end }}
         - --compat={{ .Values.compat }}
         {{- range .Values.namespaces }}

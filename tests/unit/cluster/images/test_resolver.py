@@ -7,6 +7,7 @@ import pytest
 import pytest_asyncio
 from aiohttp import web
 
+from ingressctl.api.formats import image_references
 from ingressctl.cluster.images import addresses, registry_client, resolver
 from ingressctl.core import conditions
 from ingressctl.core.differences import KSERVE
@@ -30,9 +31,9 @@ from tests.unit.sources.knative_revisions.cluster import CONFIG_MAP, NOW, build,
 class Controller:
     """Reconciles one Revision as the controller does, without writing anything."""
 
-    def __init__(self, client):
+    def __init__(self, client, *allowed):
         self.requeued, self.settings = asyncio.Event(), Settings()
-        self.resolver = resolver.DigestResolver(client, lambda _: self.requeued.set())
+        self.resolver = resolver.DigestResolver(client, lambda _: self.requeued.set(), allowed)
 
     def reconcile(self, image, config=None):
         spec = {
@@ -115,6 +116,32 @@ async def test_a_private_image_without_a_pull_secret_keeps_its_tag(controller, r
     [event] = outcome.events
     assert (event.type, event.reason) == ("Warning", "ImageNotPinned")
     assert registry.image in event.message
+
+
+async def test_only_allowed_registries_are_contacted(client, registry):
+    controller = Controller(client, "docker.io", "*.example.com", "127.0.0.1")
+    controller.reconcile(registry.image)
+    await asyncio.wait_for(controller.requeued.wait(), 30)
+    outcome = controller.reconcile(registry.image)
+    assert not registry.authorizations
+    assert outcome.children
+    assert "not one of the controller's allowed registries" in outcome.events[0].message
+    assert await Controller(client, registry.host).resolve(registry.image) == registry.pinned
+
+
+@pytest.mark.parametrize(
+    ("image", "pattern", "matches"),
+    [
+        ("python:3", "docker.io", True),
+        ("A.b.example.com/x", "*.example.com", True),
+        ("example.com/x", "*.example.com", False),
+        ("notexample.com/x", "*.example.com", False),
+        ("a.example.com:5000/x", "*.example.com", False),
+        ("example.org/a.example.com", "*.example.com", False),
+    ],
+)
+def test_registry_patterns(image, pattern, matches):
+    assert image_references.matches_registry(image, pattern) == matches
 
 
 async def test_a_failure_is_retried(server, controller, registry, monkeypatch):

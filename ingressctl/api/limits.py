@@ -18,11 +18,25 @@ MAX_CHARACTERS = 512 * 1024
 MAX_KEY_LENGTH = 512
 MAX_DEPTH = 32
 MAX_MODEL_FORMATS = 256
+MAX_CANARIES = 32
+MAX_TRAFFIC_TARGETS = 200
+
+MAX_FINDINGS = 100
+"""The errors, warnings or unknown fields of one object after which no more are looked for."""
+MAX_MESSAGE_LENGTH = 2_048
 
 REASON = "LimitExceeded"
 """The reason of the Ready condition, for kinds that have no other for an invalid spec."""
 REMEDY = "reduce it, or split the object; see docs/limits.md"
 
+_GROUPS = frozenset(
+    (
+        "serving.kserve.io",
+        "serving.knative.dev",
+        "autoscaling.internal.knative.dev",
+        "networking.internal.knative.dev",
+    )
+)
 _METADATA_FIELDS = ("labels", "annotations", "ownerReferences", "finalizers")
 
 Path = tuple[str | int, ...]
@@ -56,14 +70,14 @@ _HEADERS = tuple(
     for parent in ("", f"{_STEPS}.*.")
     for field in ("requestHeaders", "responseHeaders")
 )
-_TRAFFIC = (Total(("traffic",), 200, "traffic targets"),)
+_TRAFFIC = (Total(("traffic",), MAX_TRAFFIC_TARGETS, "traffic targets"),)
 _RUNTIME = (Total(("supportedModelFormats",), MAX_MODEL_FORMATS, "model formats"),)
 _PATHS = "rules.*.http.paths"
 
 TOTALS: Mapping[Kind, tuple[Total, ...]] = {
-    ("serving.kserve.io", "InferenceService"): (Total(("canary",), 32, "canaries"),),
+    ("serving.kserve.io", "InferenceService"): (Total(("canary",), MAX_CANARIES, "canaries"),),
     ("serving.kserve.io", "InferenceGraph"): (
-        Total((_STEPS,), MAX_ITEMS, "steps"),
+        Total((_STEPS,), 1_024, "steps"),
         Total((f"{_STEPS}.*.condition",), 32_768, "characters of conditions"),
         Total(
             tuple(f"{path}.*" for path in _HEADERS), 4_096, "characters of header patterns", True
@@ -80,6 +94,11 @@ TOTALS: Mapping[Kind, tuple[Total, ...]] = {
     ),
 }
 """The limits of each kind's spec, on fields whose items cost more than reading them."""
+
+
+def applies_to(api_version: str) -> bool:
+    """Return whether an API version belongs to KServe or Knative Serving."""
+    return group_of(api_version) in _GROUPS
 
 
 def find_violation(obj: Raw) -> Violation | None:
@@ -186,6 +205,14 @@ def _select(value: Any, pattern: list[str], path: Path) -> Iterator[tuple[Path, 
 
 def _describe_excess(part: str, limit: int, noun: str) -> str:
     return f"takes the {part} past its limit of {limit:,} {noun}"
+
+
+def shorten(message: str) -> str:
+    """Cut the middle out of a message that quotes a long value."""
+    if len(message) <= MAX_MESSAGE_LENGTH:
+        return message
+    half = (MAX_MESSAGE_LENGTH - len("...")) // 2
+    return f"{message[:half]}...{message[-half:]}"
 
 
 def format_path(path: Path) -> str:

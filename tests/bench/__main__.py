@@ -247,6 +247,20 @@ BENCHMARKS = (
         seconds=3600,
     ),
     Benchmark(
+        "oversized",
+        ("-m", "tests.bench.oversized"),
+        tuple(
+            row
+            for reader in ("webhook", "update", "controller", "check")
+            for row in (
+                (f"{reader}_cpu", f"most expensive object, {reader}: CPU", "s", "<= 1"),
+                (f"{reader}_mb", f"most expensive object, {reader}: added memory", "MB", "<= 100"),
+            )
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
         "file",
         ("-m", "tests.bench.file_change"),
         (("p50", "up: file change to first response: p50", "ms", "< 100"),),

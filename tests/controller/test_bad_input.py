@@ -66,6 +66,24 @@ async def test_odd_services_do_not_stop_the_others(
     assert not [text for text in messages(caplog) if "internal error" in text]
 
 
+async def test_an_oversized_service_fails_and_keeps_its_route(server, kubeconfig) -> None:
+    def get_status():
+        return server.get("InferenceService", "iris").get("status") or {}
+
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig):
+        served = await eventually("iris", lambda: hosts(server, "iris"))
+        container = {"name": "kserve-container", "image": "stub", "args": ["a"] * 10_000}
+        server.patch(
+            "InferenceService", "iris", {"spec": {"predictor": {"containers": [container]}}}
+        )
+        server.put(builders.service("rose", "team-b"))
+        await eventually("rose", lambda: server.get("HTTPRoute", "rose", "team-b"))
+        await eventually("the error", lambda: "args has 10,000 items" in json.dumps(get_status()))
+        await wait_until_stable(lambda: server.work)
+        assert hosts(server, "iris") == served
+
+
 async def test_odd_objects_of_others_are_left_out(
     server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from itertools import islice
 
+from ingressctl.api import limits
 from ingressctl.api.admission import graphs, implementations, schema
 from ingressctl.api.admission.defaulting import default
 from ingressctl.api.admission.refusals import Differs, Operation, Refusal
@@ -64,7 +66,11 @@ def _collect_warnings(stored: Raw, differs: Differs) -> tuple[Refusal, ...]:
     if stored.get("kind") != "InferenceGraph":
         return ()
     spec = inferencegraphs.parse_lenient(stored)
-    return () if spec is None else tuple(graphs.warnings(spec, differs=differs))
+    return (
+        ()
+        if spec is None
+        else tuple(islice(graphs.warnings(spec, differs=differs), limits.MAX_FINDINGS))
+    )
 
 
 def _has_empty_predictor(new: Raw) -> bool:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from itertools import islice
 from typing import Literal
+
+from ingressctl.api import limits
 
 Operation = Literal["create", "update", "delete"]
 Differs = Callable[[str], bool]
@@ -24,3 +27,22 @@ class Refusal:
     path: str
     remedy: str
     difference: str = ""
+
+    def __post_init__(self) -> None:
+        """A quoted value must not make a response or a status too large to be stored."""
+        if len(self.message) + len(self.remedy) > limits.MAX_MESSAGE_LENGTH:
+            object.__setattr__(self, "message", limits.shorten(self.message))
+            object.__setattr__(self, "remedy", limits.shorten(self.remedy))
+
+
+def take_errors(refusals: Iterable[Refusal]) -> tuple[Refusal, ...]:
+    """Stop validating after `MAX_FINDINGS` errors.
+
+    The last error then refers to the whole spec, so that no update of the spec passes as one that
+    leaves the existing errors alone.
+    """
+    found = tuple(islice(refusals, limits.MAX_FINDINGS + 1))
+    if len(found) <= limits.MAX_FINDINGS:
+        return found
+    message = f"validation stopped after {limits.MAX_FINDINGS} errors"
+    return (*found[:-1], Refusal(message, "spec", "fix these errors to see the others"))

@@ -13,7 +13,7 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from ingressctl.api.admission.graphs import hints
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import Refusal, take_errors
 from ingressctl.api.formats import pydantic_errors
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
@@ -43,7 +43,9 @@ def parse(model: type[M], obj: Raw) -> tuple[M | None, tuple[Refusal, ...]]:
         return model.model_validate(obj), ()
     except ValidationError as error:
         title = _describe_object(obj)
-        return None, tuple(_to_refusal(detail, title) for detail in error.errors(include_url=False))
+        return None, take_errors(
+            _to_refusal(detail, title) for detail in error.errors(include_url=False)
+        )
 
 
 def _describe_object(obj: Raw) -> str:

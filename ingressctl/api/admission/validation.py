@@ -11,7 +11,7 @@ import itertools
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import graphs, runtimes, schema, services, updates
-from ingressctl.api.admission.refusals import Differs, Operation, Refusal
+from ingressctl.api.admission.refusals import Differs, Operation, Refusal, take_errors
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
@@ -60,11 +60,11 @@ def _validate_service(
         return errors
     stored = schema.parse(InferenceService, old)[0] if old is not None else None
     if stored is None:
-        return tuple(services.validate(service, config=config, differs=differs, peers=peers))
+        return take_errors(services.validate(service, config=config, differs=differs, peers=peers))
     check = functools.partial(services.validate, config=config, differs=differs)
     peers, old_peers = itertools.tee(peers)
     found = _drop_preexisting(check(service, peers=peers), check(stored, peers=old_peers))
-    return (*updates.validate(service, stored), *found)
+    return take_errors((*updates.validate(service, stored), *found))
 
 
 def _is_terminating(obj: Raw) -> bool:
@@ -92,7 +92,7 @@ def _validate_runtime(
     runtime, errors = schema.parse(ServingRuntime, new)
     if runtime is None:
         return errors
-    return tuple(runtimes.validate(runtime, kind=kind, differs=differs, peers=peers))
+    return take_errors(runtimes.validate(runtime, kind=kind, differs=differs, peers=peers))
 
 
 def _validate_graph(
@@ -117,7 +117,7 @@ def _validate_graph(
     stored = None if old is None else inferencegraphs.parse_lenient(old)
     check = functools.partial(graphs.validate_object, config=config, differs=differs)
     if old is None or stored is None:
-        return tuple(check(new, spec, peers=peers))
+        return take_errors(check(new, spec, peers=peers))
     peers, old_peers = itertools.tee(peers)
     previous = check(old, stored, peers=old_peers)
-    return tuple(_drop_preexisting(check(new, spec, peers=peers), previous))
+    return take_errors(_drop_preexisting(check(new, spec, peers=peers), previous))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-MAX_STEPS = 200_000
-"""A step is about half a microsecond of work."""
+MAX_STEPS = 100_000
+"""A step is about a microsecond of work."""
 
 
 class BudgetExceededError(ValueError):

@@ -7,10 +7,14 @@ IDNA form, so a host that has none is invalid.
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import NamedTuple
 from urllib.parse import SplitResult, urlsplit
 
 DEFAULT_PORTS = {"http": 80, "https": 443}
+_MAX_CACHED_LENGTH = 256
+_MAX_HOST_LENGTH = 254
+"""The longest DNS name, with its final dot. Encoding a longer one takes quadratic time."""
 
 
 class InvalidUrlError(ValueError):
@@ -65,10 +69,17 @@ def parse(url: str) -> ParsedUrl:
 
 def get_host(url: str) -> str:
     """Return the URL's normalized host, or "" if the URL is invalid."""
+    return _get_host_cached(url) if len(url) <= _MAX_CACHED_LENGTH else _get_host(url)
+
+
+def _get_host(url: str) -> str:
     try:
         return parse(url).host.lower().removesuffix(".")
     except InvalidUrlError:
         return ""
+
+
+_get_host_cached = lru_cache(maxsize=8192)(_get_host)
 
 
 def redact(url: str) -> str:
@@ -79,12 +90,13 @@ def redact(url: str) -> str:
     try:
         parse(url)
     except InvalidUrlError:
-        return _MAYBE_LOGIN.sub("***@", url)
+        scheme, slashes, rest = url.partition("//")
+        _, at, after = rest.rpartition("@")
+        return f"{scheme}{slashes}***@{after}" if at else url
     return _LOGIN.sub("***@", url)
 
 
 _LOGIN = re.compile("(?<=//)[^/?#]*@")
-_MAYBE_LOGIN = re.compile("(?<=//).*@", re.DOTALL)
 _ESCAPE = re.compile("%(?![0-9A-Fa-f]{2}).{0,2}", re.DOTALL)
 
 
@@ -97,6 +109,8 @@ def _check_escapes(parts: SplitResult) -> None:
 
 def _encode_host(host: str) -> str:
     """Return the IDNA form. Raises InvalidUrlError for an empty, long or invalid label."""
+    if len(host) > _MAX_HOST_LENGTH:
+        raise InvalidUrlError(f"its host has {len(host):,} characters, more than a DNS name can")
     try:
         name = host.encode("idna").decode()
     except UnicodeError as error:

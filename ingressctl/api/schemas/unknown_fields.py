@@ -7,8 +7,10 @@ inlined Kubernetes pod and container types. Fields nested inside other pod field
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from itertools import islice
 from typing import Any, NamedTuple
 
+from ingressctl.api import limits
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.kserve.models import inferencegraphs as graphs
@@ -63,7 +65,8 @@ class UnknownField(NamedTuple):
 
 def find(obj: Raw, tree: FieldTree | None = None) -> Iterator[UnknownField]:
     """Yield the object's unknown fields in document order. KServe kinds need no `tree`."""
-    return _find_in(obj, tree or FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
+    found = _find_in(obj, tree or FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
+    return islice(found, limits.MAX_FINDINGS)
 
 
 def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_fields, unknown_fields
 from ingressctl.core.outcome import Finding
@@ -26,6 +27,8 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
     for obj in objects:
         ref = ref_of(obj)
         yield from _check_kind(ref)
+        if limits.applies_to(str(obj["apiVersion"])) and limits.find_violation(obj):
+            continue  # admission reports it
         source = registry.BY_KIND.get(ref[:2])
         if source and source.check_manifest:
             yield from source.check_manifest(obj)

@@ -6,21 +6,21 @@ so that one run reports every error.
 
 from __future__ import annotations
 
-import itertools
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 import orjson
 
-from ingressctl.api import dns
+from ingressctl.api import dns, limits
 from ingressctl.api.formats import integers
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes
 from ingressctl.core.outcome import Origin
-from ingressctl.plan.manifests import yaml_parser
+from ingressctl.plan.manifests import yaml_parser, yaml_size
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,15 +99,20 @@ def find_field_line(data: bytes, line: int, path: str) -> int:
 
     This parses the text again, so use it only to report errors.
     """
-    try:
-        nodes = [parsed.node for parsed in yaml_parser.load(data)]
-    except yaml_parser.YamlError:
-        return line
-    inside = [node for node in nodes if node.start_mark.line + 1 <= line]
+    inside = [node for node in _load_nodes(data) if node.start_mark.line + 1 <= line]
     if not inside:
         return line
     node = yaml_parser.find_list_item(inside[-1], line)
     return yaml_parser.find_line(node, parse_path(path))
+
+
+@lru_cache(maxsize=1)
+def _load_nodes(data: bytes) -> list[Any]:
+    """Findings are sorted by object, so those of one file mostly follow each other."""
+    try:
+        return [parsed.node for parsed in yaml_parser.load(data)]
+    except yaml_parser.YamlError:
+        return []
 
 
 _PART = re.compile(
@@ -163,7 +168,7 @@ def _parse_yaml(data: bytes, collector: _Collector) -> None:
     try:
         _read_yaml(data, 0, whole)
     except yaml_parser.YamlError:
-        for chunk, line in _split_documents(data):
+        for chunk, line in yaml_size.split_documents(data):
             _read_chunk(chunk, line, collector)
     else:
         collector.extend(whole)
@@ -172,6 +177,8 @@ def _parse_yaml(data: bytes, collector: _Collector) -> None:
 def _read_chunk(chunk: bytes, offset: int, collector: _Collector) -> None:
     try:
         _read_yaml(chunk, offset, collector)
+    except yaml_parser.OversizedError as error:
+        collector.add_error(error.text, limits.REMEDY, offset + error.line, error.path)
     except yaml_parser.YamlError as error:
         text = f"is not valid YAML: {error}"
         collector.add_error(text, _suggest_yaml_fix(chunk), offset + error.line)
@@ -183,17 +190,6 @@ def _suggest_yaml_fix(chunk: bytes) -> str:
     if b"\t" in chunk:
         return "indent with spaces; tabs are not allowed"
     return "fix the syntax at that line"
-
-
-_SEPARATOR = re.compile(rb"^---(?=[ \t\r\n]|$)", re.MULTILINE)
-
-
-def _split_documents(data: bytes) -> Iterator[tuple[bytes, int]]:
-    """Yield each YAML document with its line offset."""
-    starts = [0, *(match.start() for match in _SEPARATOR.finditer(data)), len(data)]
-    for start, end in itertools.pairwise(starts):
-        if data[start:end].strip():
-            yield data[start:end], data.count(b"\n", 0, start)
 
 
 def _read_yaml(data: bytes, offset: int, collector: _Collector) -> None:
@@ -253,7 +249,8 @@ def _add_object(
         error_line = lines((*prefix, *error.path))
         collector.add_error(error.text, error.remedy, error_line, format_path(error.path))
     if not errors:
-        stored = integers.normalize_document(value)
+        is_oversized = limits.applies_to(value["apiVersion"]) and limits.find_violation(value)
+        stored = value if is_oversized else integers.normalize_document(value)
         collector.documents.append(Document(stored, Origin(collector.file, line)))
 
 

@@ -15,6 +15,8 @@ from typing import Any
 
 import yaml
 
+from ingressctl.plan.manifests import yaml_size
+
 MAX_VALUES = 2_000_000
 """The maximum number of values in one document after aliases are expanded."""
 
@@ -26,6 +28,14 @@ class YamlError(ValueError):
         super().__init__(text)
         self.text = text
         self.line = line
+
+
+class OversizedError(YamlError):
+    """An object is so far beyond the size limits that it is not read. `path` is the field."""
+
+    def __init__(self, found: yaml_size.Excess) -> None:
+        super().__init__(found.problem, found.line)
+        self.path = found.path
 
 
 @dataclass(slots=True)
@@ -65,6 +75,8 @@ for _tag, _pattern, _first in (
 
 def load(data: bytes) -> Iterator[YamlDocument]:
     """Yield the documents of a YAML stream. Raises YamlError at the first syntax error."""
+    if excess := yaml_size.find_excess(data):
+        raise OversizedError(excess)
     try:
         loader = _Loader(data)
     except yaml.YAMLError as error:

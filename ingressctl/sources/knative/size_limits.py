@@ -32,7 +32,7 @@ def enforce(source: Source) -> Source:
 def _reject(obj: Raw, violation: limits.Violation, reads: Reads, now: datetime) -> Outcome:
     fault = Fault(str(violation), "admission", violation.path)
     if "serving" not in reads.settings.write:  # the status is Knative's
-        keep = Keep(everything=True, hidden=cluster_local.is_marked_private(obj))
+        keep = Keep(everything=True, frozen=True, hidden=cluster_local.is_marked_private(obj))
         return Outcome(faults=(fault,), keep=keep)
     state = Reconciliation(obj, (READY,), reads, now)
     state.conditions.set(READY, "False", limits.REASON, f"{violation} ({limits.REMEDY})")

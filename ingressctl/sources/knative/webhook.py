@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from ingressctl.api.admission import Admitted, Refusal
+from ingressctl.api.admission.refusals import take_errors
 from ingressctl.api.knative import autoscaler_config, autoscaling_admission, serving_config
 from ingressctl.api.knative.admission import defaulting, networking, users, validation, warnings
 from ingressctl.api.knative.admission.fields import Node, WrongTypeError
@@ -66,7 +67,7 @@ def _review_metric(obj: Raw, _: Raw | None, config: validation.Config) -> Admitt
 
 
 def _review_ingress(obj: Raw, *_: object) -> Admitted:
-    return Admitted(obj, tuple(networking.validate_ingress(Node(dict(obj)))))
+    return Admitted(obj, take_errors(networking.validate_ingress(Node(dict(obj)))))
 
 
 def _review_serverless_service(obj: Raw, *_: object) -> Admitted:

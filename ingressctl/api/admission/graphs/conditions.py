@@ -17,7 +17,7 @@ from ingressctl.api.switches import Switch
 _BRACKETS = re.compile(r"^[\w.]*\w\[\d+\]")
 """A bracket index such as ``a[0]``, which gjson treats as part of the key."""
 _COMPARES = re.compile(r"""[=!<>]=|[<>]\s*[-\d"']""")
-_JOINED = re.compile(r"#\([^()\"]*[=<>%][^()\"]*\s(?:and|or)\s")
+_JOINED = re.compile(r"#\([^()\"=<>%]*[=<>%][^()\"]*\s(?:and|or)\s")
 _TEXT = re.compile(r'''\\.|"(?:[^"\\]|\\.)*"''', re.DOTALL)
 """An escaped character or a quoted string."""
 

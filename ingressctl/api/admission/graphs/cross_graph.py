@@ -21,7 +21,7 @@ from ingressctl.api.kserve.inferencegraphs import KIND
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 
-MAX_CALLED_BYTES = 512 * 1024
+MAX_CALLED_BYTES = 256 * 1024
 """The limit on the specs of all graphs that one graph calls, directly or not."""
 
 _MAX_REPORTED_LOOPS = 20
@@ -186,6 +186,8 @@ def is_model_url(url: str) -> bool:
     Such a URL is assumed to target a model even if a graph has the same name. The name conflict is
     left to `check` and does not block admission.
     """
+    if "/v" not in url and "/openai/" not in url:
+        return False
     try:
         return urlsplit(url).path.startswith(("/v1/models/", "/v2/models/", "/openai/"))
     except ValueError:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import Refusal, take_errors
 from ingressctl.api.knative.admission import (
     defaulting,
     fields,
@@ -33,13 +33,16 @@ class Config:
 
 def validate(obj: Raw, *, old: Raw | None, config: Config) -> tuple[Refusal, ...]:
     """Return the errors of a create, or of an update of `old`. Raises WrongTypeError."""
+    return take_errors(_iter_errors(obj, old, config))
+
+
+def _iter_errors(obj: Raw, old: Raw | None, config: Config) -> Iterator[Refusal]:
     root, kind = Node(dict(obj)), obj["kind"]
-    refusals = list(_VALIDATORS[kind](root, config))
+    yield from _VALIDATORS[kind](root, config)
     if kind == "Revision" and old is None:
-        refusals += pods.validate(root.get_child("spec"), config.defaults, config.features)
+        yield from pods.validate(root.get_child("spec"), config.defaults, config.features)
     if old is not None:
-        refusals += _validate_update(root, Node(dict(old)), config)
-    return tuple(refusals)
+        yield from _validate_update(root, Node(dict(old)), config)
 
 
 def is_spec_changed(obj: Raw, old: Raw, config: Config) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
+from ingressctl.api import limits
 from ingressctl.api.admission import Refusal
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, FieldTypeError
@@ -98,6 +99,8 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
     graph, reads = scope.graph, scope.reads
     detailed_status = reads.differs(Switch.GRAPH_CONDITIONS)
     violations = validation.validate(graph, scope.mode, reads)
+    if violations and limits.find_violation(graph.raw):
+        return _reconcile_blocked(scope, violations, ())
     resolved = targets.resolve(graph.namespace, graph.spec, reads)
     if violations or resolved.problems:
         return _reconcile_blocked(scope, violations, resolved.problems)

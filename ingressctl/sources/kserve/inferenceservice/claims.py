@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
+from ingressctl.api import limits
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
@@ -30,6 +31,8 @@ from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, t
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
     """Return a claim for each public host of the service."""
+    if limits.find_violation(obj):
+        return claim_priority.build_claims(obj, (), reads, kept=True)
     try:
         config, ingress = configuration.load(reads), configuration.load_ingress(reads)
         service = views.get_view(obj, reads.world)

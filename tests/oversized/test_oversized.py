@@ -1,0 +1,164 @@
+"""Oversized objects are refused by field, and stored ones fail without losing their routes.
+
+tests/bench/oversized.py measures what they cost. INGRESSCTL_FUZZ_SEED selects other cases.
+"""
+
+import json
+import os
+from functools import cache
+
+import pytest
+
+from ingressctl.api import limits
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import conditions, findings
+from ingressctl.plan.admission import registration
+from ingressctl.sources import registry
+from tests.oversized import combinations, generator, readers
+from tests.oversized.generator import SEEDS, put
+
+SEED = int(os.environ.get("INGRESSCTL_FUZZ_SEED", "0"))
+NEIGHBOR = Ref("serving.kserve.io", "InferenceService", "team-b", "neighbor")
+PROVIDER = "istio"
+MAX_STATUS_BYTES = 256 * 1024
+
+
+@cache
+def deploy(seed):
+    return readers.reconcile(SEEDS[seed], PROVIDER).world
+
+
+def edit(seed, objects):
+    """Store a new version of a deployed object, past the webhook, and reconcile it."""
+    before = deploy(seed)
+    stored = before.get(ref_of(objects[0]))
+    edited = {**stored, **objects[0]}
+    return before, readers.reconcile([edited, *objects[1:]], PROVIDER, before)
+
+
+def get_step(simulation, ref):
+    return next(step for step in simulation.steps if step.ref == ref)
+
+
+def assert_fails_and_keeps_everything(seed, objects, field):
+    before, simulation = edit(seed, objects)
+    ref = ref_of(objects[0] if ref_of(objects[0])[:2] in registry.BY_KIND else objects[1])
+    step = get_step(simulation, ref)
+    assert conditions.get_status(step.status, "Ready") == "False"
+    assert json.dumps(field)[1:-1] in json.dumps(step.status)
+    assert not step.outcome.children
+    assert not step.settlement.deleted
+    assert step.outcome.keep.everything or not step.outcome.route_kinds
+    for obj in before:
+        if ref_of(obj) != ref_of(objects[0]):
+            assert simulation.world.get(ref_of(obj)).get("spec") == obj.get("spec")
+    assert get_step(simulation, NEIGHBOR).emission.objects
+
+
+def run_case(case):
+    objects = case.build()
+    violation, decision = limits.find_violation(objects[0]), readers.admit(objects)
+    assert len(decision.errors) <= limits.MAX_FINDINGS + 1
+    assert all(len(findings.format_message(error)) < 4096 for error in decision.errors)
+    result = readers.check(readers.to_yaml(objects), PROVIDER)
+    assert "unexpected" not in result.err
+    if violation:
+        assert [error.path for error in decision.errors] == [violation.path]
+        assert result.code
+    if readers.is_malformed(objects[0]):
+        return
+    if violation:
+        assert "limit" in result.out + result.err
+        assert_fails_and_keeps_everything(case.seed, objects, violation.path)
+    else:
+        _, simulation = edit(case.seed, objects)
+        assert get_step(simulation, NEIGHBOR).emission.objects
+        assert all(len(json.dumps(step.status)) < MAX_STATUS_BYTES for step in simulation.steps)
+
+
+@pytest.mark.parametrize("case", generator.sample_cases(SEED, per_kind=2), ids=str)
+def test_a_sample_of_fields(case):
+    run_case(case)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_field(seed):
+    for case in generator.iter_cases(SEED, fills_per_string=1):
+        if case.seed == seed:
+            print(case)
+            run_case(case)
+
+
+def test_there_is_a_valid_seed_of_every_admitted_kind():
+    admitted = {
+        *registration.list_admitted_kinds(registry.SOURCES),
+        *registry.SERVING_WEBHOOK.admission,
+    }
+    assert {ref_of(objects[0])[:2] for objects in SEEDS.values()} == admitted
+    assert not any(readers.admit(objects).errors for objects in SEEDS.values())
+
+
+@pytest.mark.parametrize("name", combinations.REFUSED)
+def test_the_webhook_names_the_field(name):
+    field, build = combinations.REFUSED[name]
+    assert field in readers.admit(build()).errors[0].path
+
+
+@pytest.mark.parametrize("name", ["doubling variable", "10,000 loops", "1,000 loops"])
+def test_a_stored_template_fails_its_service(name):
+    field, build = combinations.REFUSED[name]
+    before, simulation = edit("InferenceService", build())
+    step = get_step(simulation, ref_of(combinations.SERVICE))
+    assert field in json.dumps(step.status)
+    assert step.errors
+    assert step.outcome.keep.everything
+    assert {*map(ref_of, simulation.world)} == {*map(ref_of, before)}
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_stored_object_of_any_kind_fails_and_keeps_its_children(seed):
+    obj, *users = SEEDS[seed]
+    many = {f"n{number}": "a" for number in range(limits.MAX_ITEMS)}
+    annotations = obj["metadata"].get("annotations", {}) | many | {"last": "a"}
+    oversized = put(obj, ("metadata", "annotations"), annotations)
+    assert_fails_and_keeps_everything(seed, [oversized, *users], "metadata.annotations")
+
+
+def test_a_stored_object_can_be_relabeled_and_repaired_but_not_changed():
+    [old] = combinations.with_args(*["a"] * (limits.MAX_ITEMS + 1))
+    relabeled = readers.admit([put(old, ("metadata", "labels", "team"), "b")], old)
+    assert (len(relabeled.errors), len(relabeled.existing)) == (0, 1)
+    assert not readers.admit([combinations.SERVICE], old).errors
+    assert readers.admit([put(old, (*combinations.ARGS, 0), "b")], old).errors
+
+
+def test_errors_beyond_the_last_reported_one_do_not_pass_as_existing():
+    pod = ("spec", "template", "spec")
+    old = combinations.KSERVICE
+    for number in range(limits.MAX_FINDINGS + 1):
+        old = put(old, (*pod, f"unknown{number}"), "a")
+    assert readers.admit([put(old, (*pod, "hostNetwork"), True)], old).errors
+
+
+def test_large_objects_of_real_use_are_admitted():
+    script, env = "x = 1\n" * 20_000, [{"name": f"A{n}", "value": "a"} for n in range(1000)]
+    [obj] = combinations.with_args(script, *(f'{{{{index .Labels "k{n}"}}}}' for n in range(100)))
+    obj = put(obj, ("spec", "predictor", "model", "env"), env)
+    assert not readers.admit([obj]).errors
+    assert not get_step(readers.reconcile([obj], PROVIDER), ref_of(obj)).errors
+
+
+def test_a_graph_may_call_only_so_many_others():
+    steps = [{"serviceUrl": "http://backend.team-a/" + "a" * 100}] * 1000
+    inner = [combinations.build_graph(f"inner-{number}", steps) for number in range(3)]
+    calls = [{"graphName": graph["metadata"]["name"]} for graph in inner]
+    assert not readers.admit([combinations.build_graph("large", calls[:1]), *inner]).errors
+    [error] = readers.admit([combinations.build_graph("large", calls), *inner]).errors
+    assert error.path == "spec.nodes"
+
+
+def test_check_stops_reading_an_object_that_is_far_too_large():
+    result = readers.check(readers.to_yaml(combinations.with_args(*["a"] * 300_000)), PROVIDER)
+    assert result.code == 2
+    assert "standard input:2: spec.predictor.model.args: the object has more than" in result.err

@@ -17,7 +17,7 @@ from typer.core import TyperCommand, TyperGroup
 from typer.main import get_command
 
 from ingressctl import __version__
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats import pydantic_errors, terminal_text
 from ingressctl.cli import process_setup, suggestions, typer_completion
 from ingressctl.cli.exit_status import CommandError
 
@@ -218,7 +218,7 @@ def _get_program_name() -> str:
 def _report_os_error(error: OSError, *, debug: bool) -> int:
     if debug:
         traceback.print_exception(error)
-    where = f" ({error.filename})" if error.filename else ""
+    where = terminal_text.escape_line(f" ({error.filename})") if error.filename else ""
     sys.stderr.write(f"error: system call failed: {error.strerror or error}{where}\n")
     sys.stderr.write("  help: fix the problem and run the command again\n")
     return 2
@@ -227,7 +227,7 @@ def _report_os_error(error: OSError, *, debug: bool) -> int:
 def _report_internal_error(error: Exception, *, debug: bool) -> int:
     if debug:
         traceback.print_exception(error)
-    text = str(error).splitlines()[0] if str(error) else ""
+    text = terminal_text.escape_line(str(error).partition("\n")[0])
     sys.stderr.write(f"error: unexpected {type(error).__name__}: {text}\n")
     sys.stderr.write("  help: run again with --debug and include the output in a bug report\n")
     return 2

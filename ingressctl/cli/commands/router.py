@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from ingressctl.api.formats import terminal_text
 from ingressctl.api.switches import Switch
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import ERROR, CommandError, Problem
@@ -134,7 +135,8 @@ def command(*, graph: GraphFlags, process: ServerFlags, output_flags: options.Ou
         code = _serve(plan, process)
     except CommandError as error:
         for problem in error.problems:
-            sys.stderr.write(f"error: {problem.cause}\n  help: {problem.remedy}\n")
+            for line in (f"error: {problem.cause}", f"  help: {problem.remedy}"):
+                sys.stderr.write(f"{terminal_text.escape_line(line)}\n")
         raise typer.Exit(ERROR) from None
     raise typer.Exit(code)
 

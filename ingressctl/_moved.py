@@ -2385,7 +2385,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "plan.checks.visibility": (
         "sources.kserve.checks.visibility",
         {
-            "PUBLIC": "PUBLIC_VALUES",
+            "PUBLIC": "core.source.visibility_mistakes:PUBLIC_VALUES",
             "Labelled": "LabeledObject",
             "find": "check",
             "find(picture)": "context",

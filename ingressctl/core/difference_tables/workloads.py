@@ -13,6 +13,12 @@ DIFFERENCES = (
         "An object that was stored before a rule applied can still be labelled and repaired.",
     ),
     Difference(
+        (Switch.REJECT_IGNORED_VISIBILITY,),
+        "An object with a misspelled or misplaced visibility label is admitted and is public.",
+        "The webhook denies a request that introduces such a mistake.",
+        "A mistake in a label must not publish a private model.",
+    ),
+    Difference(
         (Switch.REJECT_TWO_IMPLEMENTATIONS,),
         "A framework field such as sklearn overwrites the model field.",
         "A predictor with both a framework field and model is rejected.",

@@ -91,6 +91,8 @@ class Source:
     """Checks of a simulation. A check that several sources list runs once."""
     check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
     """Checks one object as it was written."""
+    check_visibility: Callable[[Raw, Reads], Iterable[Finding]] | None = None
+    """Finds ineffective visibility settings, for the webhook and for Events."""
     check_configuration: Callable[[Raw, Reads], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
 

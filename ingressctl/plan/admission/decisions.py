@@ -21,7 +21,7 @@ from ingressctl.core import findings
 from ingressctl.core.outcome import Finding
 from ingressctl.core.world import Reads
 from ingressctl.plan import cache_filter
-from ingressctl.plan.admission import registration
+from ingressctl.plan.admission import registration, visibility
 from ingressctl.plan.simulate import admission_review
 from ingressctl.sources import registry
 
@@ -64,13 +64,16 @@ def review_object(obj: Raw, old: Raw | None, reads: Reads) -> Decision:
         violations = tuple(
             dict.fromkeys((*violations, *_admit(result.stored, None, reads).rejections))
         )
-    violations = violations or _find_spec_errors(result.stored, reads)
+    mistakes = visibility.find_mistakes(result.stored, reads)
+    denied = tuple(mistake for mistake in mistakes if visibility.is_denied(mistake, reads))
+    warnings = (*_exclude(mistakes, denied), *result.warnings)
+    violations = (*(violations or _find_spec_errors(result.stored, reads)), *denied)
     if old is None or not violations:
-        return Decision(violations, warnings=result.warnings)
+        return Decision(violations, warnings=warnings)
     is_lenient = reads.differs(Switch.WARN_ON_EXISTING_VIOLATIONS)
     candidates = violations if is_lenient else _exclude(violations, result.rejections)
     existing = tuple(_select_existing(candidates, result.stored, _count_violations(old, reads)))
-    return Decision(_exclude(violations, existing), existing, result.warnings)
+    return Decision(_exclude(violations, existing), existing, warnings)
 
 
 def _select_existing(
@@ -107,6 +110,7 @@ def _count_violations(obj: Raw, reads: Reads) -> Counter[_Identity]:
         *result.rejections,
         *_admit(obj, None, reads).rejections,
         *_find_spec_errors(result.stored, reads),
+        *visibility.find_mistakes(result.stored, reads),
     }
     return Counter(_identify(finding, result.stored) for finding in found)
 

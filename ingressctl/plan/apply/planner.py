@@ -18,6 +18,7 @@ from ingressctl.core.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace
 from ingressctl.core.world import World
+from ingressctl.plan.admission import visibility
 from ingressctl.plan.apply import (
     event_selection,
     exact_writes,
@@ -66,6 +67,8 @@ def build_plan(
         )
     else:
         plan = _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
+    if warnings := visibility.build_events(obj, world, settings):
+        plan = replace(plan, events=(*plan.events, *warnings))
     return _add_route_record(shared_writes.add_to_plan(plan, obj, step, world, context), obj, step)
 
 

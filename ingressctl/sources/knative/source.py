@@ -11,7 +11,7 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.world import Reads
-from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks
+from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks, visibility
 from ingressctl.sources.knative.canary_edits import actions
 from ingressctl.sources.knative.service import reconcile as service_reconcile
 from ingressctl.sources.knative.service.source import PERMISSIONS
@@ -30,7 +30,8 @@ SERVICE = Source(
     permissions=(permissions.allow_read(KSERVICE, permissions.KNATIVE), *PERMISSIONS),
     short_names=("ksvc", "kservice"),
     simulated_admission=dict.fromkeys(admission.KINDS, admission.admit),
-    checks=(checks.check, admission.check_config_maps, resolution_checks.check),
+    checks=(checks.check, admission.check_config_maps, resolution_checks.check, visibility.check),
+    check_visibility=visibility.check_object,
     is_second_hop=True,
     edit_canaries=actions.apply,
     columns=(

@@ -9,6 +9,7 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative import visibility
 from ingressctl.sources.knative.route import reconcile
 
 _CHILDREN = (resources.KINGRESS, resources.CERTIFICATE, resources.SERVICE, resources.ENDPOINTS)
@@ -27,6 +28,7 @@ ROUTE = Source(
         ),
     ),
     feature=SERVING,
+    check_visibility=visibility.check_object,
     short_names=("rt",),
     columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
 )

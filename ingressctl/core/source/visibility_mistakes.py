@@ -1,0 +1,96 @@
+"""Find the visibility settings that were meant to make an object private but have no effect.
+
+There are three visibility label keys, and each applies in a different context. All of them ignore
+values other than `cluster-local`, and none works as an annotation or on a pod template.
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator, Mapping
+from functools import lru_cache
+
+from ingressctl.api.formats import field_paths
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+    RETIRED_VISIBILITY,
+)
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.outcome import Finding
+from ingressctl.core.values import Value
+
+KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
+ALL_KEYS = (*KEYS, RETIRED_VISIBILITY)
+PUBLIC_VALUES = frozenset(
+    {"public", "exposed", "external", "externalip", "cluster-external", "false"}
+)
+"""Values that ask for public visibility, which is the default."""
+
+_OWN_LABELS = "metadata.labels"
+
+
+class LabeledObject(Value, frozen=True):
+    """An object and how its visibility is read.
+
+    `right` is the effective key; with `both`, either key works. `nested` has the paths of other
+    fields with `labels` and `annotations`, in which the settings have no effect.
+    """
+
+    obj: Raw
+    right: str
+    both: bool = False
+    nested: tuple[str, ...] = ()
+
+
+def find(subject: LabeledObject) -> Iterator[Finding]:
+    """Report the ineffective settings of an object, unless its own labels make it private."""
+    labels = _read_strings(subject.obj, _OWN_LABELS)
+    if labels.get(subject.right) == CLUSTER_LOCAL:
+        return
+    other = next(key for key in KEYS if key != subject.right)
+    if labels.get(other) == CLUSTER_LOCAL:
+        code, path = "IC1112" if subject.both else "IC1111", f'{_OWN_LABELS}["{other}"]'
+        yield Finding.of(code, ref_of(subject.obj), path=path, written=other, right=subject.right)
+        return
+    for parent in ("metadata", *subject.nested):
+        for field in (f"{parent}.labels", f"{parent}.annotations"):
+            for key, value in _read_strings(subject.obj, field).items():
+                if key in ALL_KEYS or _is_misspelled_visibility(key, value):
+                    yield _report_ignored(subject, field, key, value)
+
+
+def _read_strings(obj: Raw, path: str) -> Mapping[str, str]:
+    """The object may be malformed, which is reported separately."""
+    found = field_paths.get_value(obj, path)
+    items = found.items() if isinstance(found, Mapping) else ()
+    return {key: text for key, text in items if isinstance(key, str) and isinstance(text, str)}
+
+
+def _report_ignored(subject: LabeledObject, field: str, key: str, value: str) -> Finding:
+    """Report an ignored key, at a lower severity if it asks for public visibility."""
+    hints = {_OWN_LABELS: "", "metadata.annotations": " (an annotation, but it must be a label)"}
+    return Finding.of(
+        "IC1113" if value.strip().lower() in PUBLIC_VALUES else "IC1110",
+        ref_of(subject.obj),
+        path=f'{field}["{key}"]',
+        key=key + hints.get(field, f" (read only from {_OWN_LABELS})"),
+        value=value,
+        right=subject.right,
+    )
+
+
+def _is_misspelled_visibility(key: str, value: str) -> bool:
+    return _is_similar(key.rpartition("/")[2], "visibility") and _is_similar(value, CLUSTER_LOCAL)
+
+
+def _is_similar(text: str, expected: str) -> bool:
+    return abs(len(text) - len(expected)) <= 3 and _measure_similarity(text.lower(), expected) > 0.8
+
+
+@lru_cache(maxsize=4096)
+def _measure_similarity(text: str, expected: str) -> float:
+    if len(set(expected) - set(text)) > 3:  # avoids most of the slow comparisons
+        return 0
+    return difflib.SequenceMatcher(None, text, expected).ratio()

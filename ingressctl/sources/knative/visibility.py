@@ -1,0 +1,32 @@
+"""Check the visibility labels of Knative Services and Routes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY
+from ingressctl.api.refs import Raw, controller_of
+from ingressctl.core.outcome import Finding
+from ingressctl.core.serving import resources
+from ingressctl.core.source import visibility_mistakes
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.source.visibility_mistakes import LabeledObject
+from ingressctl.core.world import Reads
+
+_GENERATING_GROUPS = ("serving.kserve.io", "serving.knative.dev")
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report the ignored visibility settings of the Services and Routes that users wrote."""
+    for resource in (resources.KSERVICE, resources.ROUTE):
+        for ref, obj in context.list_objects(resource.identity):
+            if ref not in context.owners:
+                yield from check_object(obj, context.reads)
+
+
+def check_object(obj: Raw, _: Reads) -> Iterator[Finding]:
+    """Report ignored visibility settings. Those that an object inherits count for its owner."""
+    group = str((controller_of(obj) or {}).get("apiVersion")).partition("/")[0]
+    if group not in _GENERATING_GROUPS:
+        subject = LabeledObject(obj, KNATIVE_VISIBILITY, nested=("spec.template.metadata",))
+        yield from visibility_mistakes.find(subject)

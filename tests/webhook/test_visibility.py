@@ -1,0 +1,119 @@
+"""A mistake in a visibility label is denied, unless the stored object already has it."""
+
+import copy
+
+import pytest
+
+from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY as KNATIVE
+from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY as KSERVE
+from ingressctl.api.kserve.inferenceservices import RETIRED_VISIBILITY as RETIRED
+from ingressctl.core.differences import Compat
+from ingressctl.core.settings import Settings
+from ingressctl.core.world import Reads, World
+from ingressctl.plan import registry
+from ingressctl.plan.admission import decisions
+from tests.apiserver import builders
+from tests.unit.findings import objects
+from tests.unit.findings.test_findings import found
+from tests.unit.plan.simulate.simulation import MODEL, Simulation, canaries, service
+from tests.webhook.test_knative_serving import service as knative_service
+
+LOCAL = "cluster-local"
+WRITE = frozenset({"routes", "workloads", "serving"})
+OBJECTS = {
+    "standard": service(canary=canaries(10)),
+    "knative": service("Knative"),
+    "graph": objects.graph(annotations=objects.STANDARD),
+    "ksvc": knative_service(),
+    "route": objects.obj(
+        "serving.knative.dev/v1",
+        "Route",
+        "hello",
+        spec={"traffic": [{"configurationName": "hello", "percent": 100}]},
+    ),
+}
+MISTAKES = (
+    *(
+        (name, *mistake)
+        for name in OBJECTS
+        for mistake in (
+            ("metadata.labels", KNATIVE, "ClusterLocal"),
+            ("metadata.labels", RETIRED, LOCAL),
+            ("metadata.labels", "networking.knative.dev/visiblity", LOCAL),
+            ("metadata.annotations", KSERVE, LOCAL),
+        )
+    ),
+    ("ksvc", "metadata.labels", KSERVE, LOCAL),
+    ("route", "metadata.labels", KSERVE, LOCAL),
+    ("ksvc", "spec.template.metadata.labels", KNATIVE, LOCAL),
+    ("ksvc", "spec.template.metadata.annotations", KSERVE, LOCAL),
+    ("standard", "spec.predictor.labels", KSERVE, LOCAL),
+    ("standard", "spec.predictor.labels", KNATIVE, LOCAL),
+    ("standard", "spec.canary.0.predictor.labels", KSERVE, LOCAL),
+    ("knative", "spec.predictor.labels", KSERVE, LOCAL),
+    ("knative", "spec.predictor.annotations", KNATIVE, LOCAL),
+)
+
+
+def add(obj, path, key, value):
+    parent = obj = copy.deepcopy(obj)
+    for step in path.split("."):
+        parent = parent[int(step)] if step.isdigit() else parent.setdefault(step, {})
+    parent[key] = value
+    return obj
+
+
+def review(obj, old=None, **settings):
+    world = World.of([builders.config()])
+    reads = Reads(world, Settings(write=WRITE, **settings), providers=registry.load_providers())
+    return decisions.review_object(obj, old, reads)
+
+
+def list_codes(findings):
+    return [finding.code for finding in findings if finding.code.startswith("IC111")]
+
+
+@pytest.mark.parametrize(("name", "path", "key", "value"), MISTAKES)
+def test_a_mistake_is_denied_only_when_it_is_introduced(name, path, key, value):
+    valid = OBJECTS[name]
+    mistaken = add(valid, path, key, value)
+    private = add(mistaken, "metadata.labels", KNATIVE, LOCAL)
+    assert not review(valid).errors + review(private).errors
+
+    (error,) = review(mistaken).errors
+    assert key in error.path
+    assert error in found([builders.config(), mistaken], "better")
+    assert review(mistaken, valid).errors == review(mistaken, private).errors == (error,)
+
+    update = review(add(mistaken, "metadata.labels", "team", "a"), mistaken)
+    assert (update.errors, update.existing) == ((), (error,))
+    for settings in (
+        {"compat": Compat.parse("kserve,+graph-create-route")},
+        {"beside_kserve": True},
+    ):
+        lenient = review(mistaken, **settings)
+        assert not lenient.errors
+        assert list_codes(lenient.warnings) == [error.code]
+
+
+@pytest.mark.parametrize("value", ["public", "exposed"])
+def test_asking_for_public_visibility_only_warns(value):
+    decision = review(add(OBJECTS["standard"], "metadata.labels", KSERVE, value))
+    assert (decision.errors, list_codes(decision.warnings)) == ((), ["IC1113"])
+
+
+def test_the_controller_can_write_the_children_of_a_stored_mistake():
+    stored = add(OBJECTS["knative"], "metadata.labels", KSERVE, "ClusterLocal")
+    simulation = Simulation(stored)
+    (child,) = simulation.world.list(("serving.knative.dev", "Service"))
+    assert child["metadata"]["labels"][KSERVE] == "ClusterLocal"
+    assert not list_codes(review(child).errors)
+
+
+def test_knatives_label_on_a_component_works_in_knative_mode():
+    obj = service("Knative", predictor={**MODEL, "labels": {KNATIVE: LOCAL}})
+    decision = review(obj)
+    assert not decision.errors + decision.warnings
+    simulation = Simulation(obj)
+    assert simulation.status["url"].endswith(".svc.cluster.local")
+    assert not simulation.mentions("example.com")

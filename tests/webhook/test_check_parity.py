@@ -1,5 +1,7 @@
 """Every error of `check` is denied by the webhook too, or has a reason why it is not."""
 
+import fnmatch
+
 import pytest
 
 from ingressctl.api.refs import ref_of
@@ -16,12 +18,11 @@ from tests.unit.findings.examples import EXAMPLES
 from tests.unit.findings.test_findings import NOW
 from tests.unit.providers import kingress_cluster
 
-DENIED = {"IC1102", "IC1110", "IC1111", "IC1122", "IC1301", "IC1302", "IC2501", "IC3202"}
+DENIED = {"IC1102", "IC1110", "IC1111", "IC1122", "IC1301", "IC1302", "IC2003", "IC2501", "IC3202"}
 NOT_DENIED = {
     "it depends on the routing settings, which can change later; the status reports it": (
         "IC2001 IC2002 IC2502 IC2701 IC3201 IC4101 IC4160 IC4602"
     ),
-    "KServe admits such a name, no object is created for it, and the status reports it": "IC2003",
     "it depends on Knative's settings, and Knative's rules refuse the generated Service": "IC3210",
     "it depends on other objects, which may be applied in any order": (
         "IC1304 IC2004 IC2101 IC2503 IC2505 IC3001 IC4201 IC4401 IC5001 IC5003 IC5101"
@@ -29,9 +30,7 @@ NOT_DENIED = {
     "it is about routes, policies or gateways, which the webhook does not intercept": (
         "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3401 IC4604 IC5004 IC5005 IC5009"
     ),
-    "it is about the installation, not about an object": (
-        "IC1980 IC5701 IC5702 IC5703 IC5704 IC5706 IC5709 IC5711 IC5712 IC5713 IC5714"
-    ),
+    "it is about the installation, not about an object": ("IC1980 IC57*"),
     "only the controller reports it, after a write": "IC7104",
 }
 KINGRESS = objects.obj(
@@ -50,9 +49,10 @@ INPUTS = (
 
 
 def test_every_error_is_denied_or_has_a_reason():
-    excused = [code for codes in NOT_DENIED.values() for code in codes.split()]
+    patterns = [*DENIED, *(code for codes in NOT_DENIED.values() for code in codes.split())]
     errors = [code for code, row in findings.TABLE.items() if row.level == "error"]
-    assert sorted([*DENIED, *excused]) == sorted(errors)
+    listed = [code for pattern in patterns for code in fnmatch.filter(errors, pattern) or [pattern]]
+    assert sorted(listed) == sorted(errors), "add each new error to DENIED or NOT_DENIED"
     assert {code for code, _ in INPUTS} == DENIED
 
 

@@ -113,6 +113,7 @@ def test_the_manager_that_set_the_controller_reference_is_the_predecessor(uid, i
     route = {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": meta}
     stored = managed_fields.compact({**route, "spec": {"exportTo": ["."]}})
     assert bool(leftovers.take_over(stored, {**route, "metadata": {}}, OURS)) is is_taken
+    assert ("old" in managed_fields.get_owned_keys(stored, "labels")) is is_taken
 
 
 @pytest.mark.parametrize("ref", [DEPLOYMENT, KSVC], ids=lambda ref: ref.kind)

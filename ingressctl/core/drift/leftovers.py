@@ -15,6 +15,7 @@ import orjson
 
 from ingressctl.api.refs import MAPPINGS, Raw
 from ingressctl.core.drift import field_sets, managed_fields, server_defaults
+from ingressctl.core.drift.managed_fields import is_apply, is_controller
 from ingressctl.core.drift.server_defaults import Defaults
 
 Tree = Mapping[str, Any]
@@ -46,7 +47,7 @@ def take_over(stored: Raw, desired: Raw, manager: str) -> list[Raw] | None:
     entries = managed_fields.list_entries(stored)
     found = _find(entries, stored, desired)
     own = next(
-        (one for one in entries if one.get("manager") == manager and _is_apply(one)),
+        (one for one in entries if one.get("manager") == manager and is_apply(one)),
         {"manager": manager, "operation": "Apply", "apiVersion": stored.get("apiVersion")},
     )
     others = [(one, tree) for one, tree in zip(entries, found, strict=True) if one is not own]
@@ -60,25 +61,7 @@ def take_over(stored: Raw, desired: Raw, manager: str) -> list[Raw] | None:
 def get_foreign_fields(stored: Raw) -> Tree:
     """Return the fields of every manager other than the object's current or former controller."""
     entries = managed_fields.list_entries(stored)
-    return _merge(_get_tree(one) for one in entries if not _is_controller(one, stored))
-
-
-def _is_apply(entry: Raw) -> bool:
-    return entry.get("operation", "Apply") == "Apply" and not entry.get("subresource")
-
-
-def _is_controller(entry: Raw, obj: Raw) -> bool:
-    """Knative's managers have no fixed names, but they own the controller reference they set."""
-    manager = str(entry.get("manager"))
-    if entry.get("subresource"):
-        return False
-    if manager.startswith(managed_fields.PREFIX) or manager in managed_fields.KSERVE_MANAGERS:
-        return True
-    owned = _get_tree(entry).get("f:metadata", {}).get("f:ownerReferences", {})
-    references = obj["metadata"].get("ownerReferences") or ()
-    return not _is_apply(entry) and any(
-        one.get("controller") and f'k:{{"uid":"{one.get("uid")}"}}' in owned for one in references
-    )
+    return _merge(_get_tree(one) for one in entries if not is_controller(one, stored))
 
 
 def _get_tree(entry: Raw) -> Tree:
@@ -87,12 +70,12 @@ def _get_tree(entry: Raw) -> Tree:
 
 def _find(entries: Sequence[Raw], stored: Raw, desired: Raw) -> list[Tree]:
     """Return the leftovers of each entry in the spec, the labels and the annotations."""
-    foreign = _merge(_get_tree(one) for one in entries if not _is_controller(one, stored))
+    foreign = _merge(_get_tree(one) for one in entries if not is_controller(one, stored))
     defaults = server_defaults.get_defaults(stored) or {}
     values = _select_content(stored), _select_content(desired)
     return [
         _select("", _get_tree(one), foreign, *values, defaults=defaults)
-        if _is_controller(one, stored)
+        if is_controller(one, stored)
         else {}
         for one in entries
     ]

@@ -1,7 +1,7 @@
 """Query field ownership from an object's managedFields.
 
-Labels and annotations are merged by key: keys set by ingressctl or KServe track the
-InferenceService, and other managers' keys are preserved. To save memory, the object store replaces
+Labels and annotations are merged by key: keys set by ingressctl or its predecessor track the
+owner, and other managers' keys are preserved. To save memory, the object store replaces
 the managedFields list with a JSON digest. The functions here accept both forms.
 """
 
@@ -61,12 +61,37 @@ def get_manager_name(kind: str) -> str:
 
 
 def get_owned_keys(obj: Raw, field: str) -> frozenset[str]:
-    """Return the `labels` or `annotations` keys that ingressctl or KServe manages."""
-    found: set[str] = set()
-    for entry in _read_entries(obj):
-        if entry.is_ingressctl or entry.manager in KSERVE_MANAGERS:
-            found |= field_sets.parse(bytes(getattr(entry.fieldsV1.metadata, field))).names
-    return frozenset(found)
+    """Return the `labels` or `annotations` keys that ingressctl or its predecessor manages."""
+    entries = (entry for entry in list_entries(obj) if is_controller(entry, obj))
+    keys = (key for entry in entries for key in _get_metadata_fields(entry, field))
+    return frozenset(key[2:] for key in keys if key.startswith("f:"))
+
+
+def is_apply(entry: Raw) -> bool:
+    """Return whether an entry records a server-side apply of the main resource."""
+    return entry.get("operation", "Apply") == "Apply" and not entry.get("subresource")
+
+
+def is_controller(entry: Raw, obj: Raw) -> bool:
+    """Return whether an entry belongs to ingressctl or to the controller that it replaced.
+
+    Knative's managers have no fixed names, but they own the controller reference that they set.
+    """
+    manager = str(entry.get("manager"))
+    if entry.get("subresource"):
+        return False
+    if manager.startswith(PREFIX) or manager in KSERVE_MANAGERS:
+        return True
+    owned = _get_metadata_fields(entry, "ownerReferences")
+    references = obj["metadata"].get("ownerReferences") or ()
+    return not is_apply(entry) and any(
+        one.get("controller") and f'k:{{"uid":"{one.get("uid")}"}}' in owned for one in references
+    )
+
+
+def _get_metadata_fields(entry: Raw, field: str) -> Raw:
+    fields: Raw = entry.get("fieldsV1", {}).get("f:metadata", {}).get(f"f:{field}", {})
+    return fields
 
 
 def has_stale_fields(obj: Raw, desired: Raw) -> bool:

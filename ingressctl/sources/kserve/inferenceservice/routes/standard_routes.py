@@ -27,6 +27,7 @@ from ingressctl.core.model import (
     Service,
     Split,
 )
+from ingressctl.core.ports import get_traits
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, metadata, public_access
 from ingressctl.sources.kserve.inferenceservice import service_ports
@@ -224,15 +225,24 @@ def _build_rule(
 ) -> Rule:
     service = context.service
     target = Service(service.namespace, context.get_backend_name(component))
+    timeout = _resolve_timeout(context, component)
+    is_start_only = _limits_only_start(context, component)
     return Rule(
         name=name,
         matches=matches,
         splits=(Split(target, port, role=ROLES[component]),),
         filters=(patterns.build_service_headers(service.name, service.namespace),),
-        timeout=_resolve_timeout(context, component),
+        timeout="" if is_start_only else timeout,
+        start_timeout=timeout if is_start_only else "",
         retries=Retries(0) if context.reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"{component} of {service.namespace}/{service.name}",
     )
+
+
+def _limits_only_start(context: RoutingContext, component: str) -> bool:
+    """Where the gateway allows it, the default timeout must not cut a streamed response."""
+    is_default = dict(context.service.components)[component].timeout is None
+    return is_default and get_traits(context.reads.providers[context.provider]).has_start_timeout
 
 
 def _resolve_timeout(context: RoutingContext, component: str) -> str:

@@ -11,6 +11,7 @@ from ingressctl.core.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan.simulate import engine
+from ingressctl.providers.envoy import snapshot, table_reader
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.objects import config, service, standard
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -59,3 +60,22 @@ def test_a_negative_limit_that_is_stored_is_none() -> None:
     """KServe writes it as it is, and the API server refuses the whole route."""
     assert limit(-1, "better") == "0s"
     assert limit(-1, "kserve") == "-1s"
+
+
+@pytest.mark.parametrize(
+    ("predictor", "ingress", "expected"),
+    [
+        ({}, {}, ("0s", "60s")),
+        ({"timeout": 60}, {}, ("60s", "")),
+        ({}, {"disableHTTPRouteTimeout": True}, ("0s", "")),
+    ],
+)
+def test_the_default_on_envoy_limits_only_the_start_of_the_response(predictor, ingress, expected):
+    objects = (config(enableGatewayApi=True, **ingress), service(), standard(predictor=predictor))
+    done = engine.run(
+        World.of(objects), Settings(provider="envoy"), now=builders.NOW, sources=SOURCES
+    )
+    routes = [route for step in done.steps for route in step.outcome.routes]
+    table = table_reader.read_resources(snapshot.build_resources(routes))
+    rules = [rule for host in table.hosts for rule in host.rules]
+    assert {(rule.timeout, rule.start_timeout) for rule in rules} == {expected}

@@ -100,17 +100,26 @@ def test_a_graph_is_made_and_becomes_ready(bed: Bed, controller: Controller) -> 
     assert shown.split()[:3] == ["NAME", "URL", "READY"]
 
 
-def test_an_edit_of_a_mounted_graph_rolls_nothing(bed: Bed, controller: Controller) -> None:
-    before = get(bed, "deployment", "pipe")
+def report_rollout(bed: Bed, *, replicas: int) -> None:
+    """Report that one of the router's pods has the current template."""
+    generation = (get(bed, "deployment", "pipe") or {})["metadata"]["generation"]
+    status = {"observedGeneration": generation, "replicas": replicas, "updatedReplicas": 1}
+    patch = f"--patch={json.dumps({'status': status})}"
+    bed.kubectl("patch", "deploy/pipe", "-n=team-a", "--subresource=status", "--type=merge", patch)
+
+
+def test_an_edit_is_ready_once_its_routers_are_replaced(bed: Bed, controller: Controller) -> None:
+    def read_ready() -> str:
+        return get_condition_status(get(bed, "inferencegraph", "pipe"), "Ready")
+
+    report_rollout(bed, replicas=1)
     apply(bed, graph({"serviceUrl": "http://another.elsewhere/"}))
-    eventually(
-        "the mounted graph",
-        lambda: "another" in (get(bed, "configmap", "pipe-graph") or {})["data"]["graph.json"],
-    )
-    after = get(bed, "deployment", "pipe")
-    assert before is not None
-    assert after is not None
-    assert after["metadata"]["generation"] == before["metadata"]["generation"]
+    eventually("the new template", lambda: "graph-checksum" in str(get(bed, "deployment", "pipe")))
+    assert "another" in (get(bed, "configmap", "pipe-graph") or {})["data"]["graph.json"]
+    report_rollout(bed, replicas=2)
+    eventually("the update is reported", lambda: read_ready() == "Unknown")
+    report_rollout(bed, replicas=1)
+    eventually("ready", lambda: read_ready() == "True")
 
 
 def test_a_graph_at_rest_is_not_written_again(bed: Bed, controller: Controller) -> None:

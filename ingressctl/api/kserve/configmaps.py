@@ -229,9 +229,8 @@ class RouterHeaders(ConfigModel):
 class RouterConfig(ConfigModel):
     """The `router` key, which configures InferenceGraph pods.
 
-    Two fields are ingressctl extensions. `graphSource: ConfigMap` mounts the graph, so that
-    changing it does not restart the pods; KServe passes it as an argument. `command` overrides the
-    image's entrypoint.
+    Two fields are ingressctl extensions. `graphSource: ConfigMap` mounts the graph, which
+    KServe passes as an argument. `command` overrides the image's entrypoint.
     """
 
     image: StrictStr = ""

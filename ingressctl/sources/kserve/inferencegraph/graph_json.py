@@ -36,7 +36,7 @@ def serialize(spec: Spec, stored: Raw | None) -> str:
     }
     if not document.get("maxReplicas"):
         document.pop("maxReplicas", None)
-    stored_json = _get_stored_argument(stored)
+    stored_json = get_stored_argument(stored)
     if stored_json and _parse_argument(stored_json) == document:
         return stored_json
     plain = json.dumps(document, separators=(",", ":"), ensure_ascii=False)
@@ -66,7 +66,7 @@ def _parse_argument(argument: str) -> Any:
     return {**parsed, "resources": _canonicalize_resources(parsed["resources"])}
 
 
-def _get_stored_argument(stored: Raw | None) -> str:
+def get_stored_argument(stored: Raw | None) -> str:
     """Return the --graph-json value of a stored Deployment or Knative Service."""
     template = ((stored or {}).get("spec") or {}).get("template") or {}
     containers = (template.get("spec") or {}).get("containers") or ()

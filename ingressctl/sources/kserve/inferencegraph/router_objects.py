@@ -11,6 +11,7 @@ from ingressctl.core.source import scaling
 from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
+    graph_updates,
     knative_workload,
     router_pod,
     standard_workload,
@@ -38,7 +39,8 @@ def build_desired(scope: GraphScope) -> tuple[Child, ...]:
     if not scope.mounts_graph or not scope.writes_workloads:
         return children
     mounted = scope.build_ref(CONFIG_MAP, router_pod.get_configmap_name(scope))
-    return (Child(mounted, router_pod.build_configmap(scope), "workloads"), *children)
+    body = router_pod.build_configmap(scope, graph_updates.build_annotations(scope))
+    return (Child(mounted, body, "workloads"), *children)
 
 
 def build_desired_when_stopped(scope: GraphScope) -> tuple[Child, ...]:

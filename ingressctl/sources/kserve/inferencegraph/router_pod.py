@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import dns
@@ -96,10 +97,12 @@ def get_configmap_name(scope: GraphScope) -> str:
     return dns.cut(f"{scope.graph.name}-graph", dns.SUBDOMAIN_LIMIT)
 
 
-def build_configmap(scope: GraphScope) -> Raw:
+def build_configmap(scope: GraphScope, annotations: Mapping[str, str]) -> Raw:
     """Return the ConfigMap from which the router loads and reloads the graph."""
     labels = {GRAPH_LABEL: scope.graph.name}
-    frame = scope.build_skeleton("v1", CONFIG_MAP[1], labels, {}, get_configmap_name(scope))
+    frame = scope.build_skeleton(
+        "v1", CONFIG_MAP[1], labels, annotations, get_configmap_name(scope)
+    )
     return {**frame, "data": {GRAPH_FILE: graph_json.serialize(scope.spec, None)}}
 
 

@@ -11,8 +11,8 @@ from typing import Any
 from ingressctl.api.switches import Switch
 from ingressctl.core.conditions import Conditions
 from ingressctl.core.outcome import Event
-from ingressctl.core.values import Value
-from ingressctl.sources.kserve.inferencegraph import route_builder, router_status
+from ingressctl.core.values import Value, replace
+from ingressctl.sources.kserve.inferencegraph import graph_updates, route_builder, router_status
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
 from ingressctl.sources.kserve.inferencegraph.router_status import STOPPED, ConditionState
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
@@ -35,6 +35,10 @@ class PhaseResults(Value, frozen=True):
 def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
     """Return the complete status."""
     graph = scope.graph
+    if results.valid.ready and results.resolved.ready:
+        previous = str(_index_conditions(graph.status).get(ROUTER, {}).get("reason") or "")
+        router = graph_updates.check_progress(scope, results.router, previous)
+        results = replace(results, router=router)
     routed = scope.is_standard or results.routing.lost
     dependents = (VALID, RESOLVED, ROUTER, *((ROUTE,) if routed else ()))
     conditions = Conditions(dependents)
@@ -62,7 +66,8 @@ def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
         url, address = _get_standard_url(scope, results), route_builder.format_internal_url(scope)
     else:
         url, address = router_status.get_knative_urls(scope)
-        url = url if results.router.ready and not results.routing.lost else ""
+        is_kept = results.router == graph_updates.UPDATING and graph.status.get("url")
+        url = url if (results.router.ready or is_kept) and not results.routing.lost else ""
     if url:
         fields["url"] = url
     if address and (url or scope.is_standard):

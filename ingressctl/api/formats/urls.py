@@ -96,6 +96,7 @@ def redact(url: str) -> str:
     return _LOGIN.sub("***@", url)
 
 
+_NOT_IN_HOST = re.compile(r"[{}|\\^`]")
 _LOGIN = re.compile("(?<=//)[^/?#]*@")
 _ESCAPE = re.compile("%(?![0-9A-Fa-f]{2}).{0,2}", re.DOTALL)
 
@@ -118,4 +119,6 @@ def _encode_host(host: str) -> str:
         raise InvalidUrlError(f"its host {host!r} is invalid ({reason})") from None
     if any(letter <= " " or letter == "\x7f" for letter in name):
         raise InvalidUrlError(f"its host {host!r} is invalid (it contains spaces)")
+    if found := _NOT_IN_HOST.search(name):  # usually a placeholder that was not expanded
+        raise InvalidUrlError(f"its host {host!r} is invalid (it contains {found[0]!r})")
     return name

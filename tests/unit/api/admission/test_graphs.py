@@ -529,3 +529,9 @@ def test_the_query_of_a_url_may_have_any_percent_sign() -> None:
         collect_errors(graph({"root": node("Sequence", {"serviceUrl": "http://h/%2f?a=%zz"})}))
         == {}
     )
+
+
+def test_a_placeholder_in_the_host_of_a_url_is_rejected() -> None:
+    step = {"serviceUrl": "http://model.${DOMAIN}/"}
+    (message,) = collect_errors(graph({"root": node("Sequence", step)})).values()
+    assert "it contains '{'" in message

@@ -144,3 +144,45 @@ def test_revision_at_zero_shows_no_fault(api, cluster):
     set_ready(serverless, "Unknown", "NoHealthyBackends")
     set_condition(serverless, "ActivatorEndpointsPopulated", "True")
     assert "hello-00001  ActivatorInPath" in run("describe", "ksvc/hello", *cluster).out
+
+
+def install_activator(api, available):
+    activator = copy.deepcopy(CONTROLLER)
+    activator["metadata"].update(name="ingressctl-activator", uid="activator")
+    activator["metadata"]["labels"]["app.kubernetes.io/component"] = "activator"
+    api.objects.append({**activator, "status": {"availableReplicas": available}})
+
+
+def scale_to_zero(api, activator_reason):
+    service = find(api, "ServerlessService")
+    set_ready(service, "Unknown", "NoHealthyBackends")
+    reported = {"type": "ActivatorEndpointsPopulated", "reason": activator_reason}
+    status = "False" if activator_reason == "NoActivator" else "True"
+    service["status"]["conditions"].append({**reported, "status": status, "severity": "Info"})
+
+
+@pytest.mark.parametrize("evidence", ["deployment", "status"])
+def test_an_idle_service_without_an_activator_is_not_ready(api, cluster, evidence):
+    install(api)
+    scale_to_zero(api, "NoActivator" if evidence == "status" else "")
+    if evidence == "deployment":
+        install_activator(api, available=0)
+    headline = run("describe", "ksvc/hello", *cluster).out.splitlines()[0]
+    assert "is not ready" in headline
+    assert "no activator pod is ready" in headline
+    assert run("check", *cluster).out.count("IC5730") == 1
+
+
+def test_a_service_with_pods_is_ready_without_an_activator(api, cluster):
+    install(api)
+    install_activator(api, available=0)
+    assert run("describe", "ksvc/hello", *cluster).out.startswith("KService demo/hello is ready")
+    assert "IC5730" in run("check", *cluster).out
+
+
+def test_an_idle_service_with_an_activator_is_ready(api, cluster):
+    install(api)
+    install_activator(api, available=1)
+    scale_to_zero(api, "")
+    assert run("describe", "ksvc/hello", *cluster).out.startswith("KService demo/hello is ready")
+    assert "IC5730" not in run("check", *cluster).out

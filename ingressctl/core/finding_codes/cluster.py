@@ -236,6 +236,13 @@ DEFINITIONS = (
         "to avoid both restarts, replace KServe in one step instead of running beside it",
     ),
     FindingDefinition(
+        "IC5730",
+        "error",
+        "no activator running",
+        "no activator pod is ready, so requests to a revision without pods get 503 and start none",
+        "see kubectl -n {namespace} get pods, and knativeServing.activator.replicas in the chart",
+    ),
+    FindingDefinition(
         "IC5801",
         "warning",
         "host without a certificate",

@@ -16,6 +16,7 @@ from ingressctl.core.source.installation import Installation
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import registry
 from ingressctl.plan.checks import (
+    activator,
     backend_refs,
     backends,
     certificates,
@@ -35,6 +36,7 @@ from ingressctl.sources import registry as source_registry
 CHECKS: tuple[Check, ...] = (
     inputs.check,
     installation.check,
+    activator.check,
     gateways.check,
     gateway_features.check,
     listeners.check,

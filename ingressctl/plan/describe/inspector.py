@@ -26,7 +26,7 @@ from ingressctl.core.table import Table
 from ingressctl.core.world import Reads, World
 from ingressctl.plan import kind_names, registry
 from ingressctl.plan.apply.safe_pruning import list_read_scopes
-from ingressctl.plan.checks import runner
+from ingressctl.plan.checks import activator, runner
 from ingressctl.plan.describe import (
     load_failures,
     owner_chain,
@@ -281,7 +281,9 @@ def _find_cause(
     """
     found = owner_chain.find_root_cause(node)
     if found is None and (node.state.status == "True" or result is None):
-        return None
+        # No status reports this, because the revision itself is healthy.
+        outage = next((item for item in reported if item.code == activator.CODE), None)
+        return outage and RootCause.from_finding(outage, node.ref)
     if load_failure := load_failures.find_load_failure(node.obj or {}):
         hint = _suggest_next_step(found) if found else ""
         return RootCause(node.ref, load_failure.reason, load_failure.message, hint)

@@ -123,3 +123,25 @@ def test_an_upgrade_with_reused_values_gets_the_defaults(tmp_path, monkeypatch, 
     (chart / "values.yaml").write_text(yaml.safe_dump(values))
     monkeypatch.setattr(helm, "CHART", chart)
     assert render(**overrides) == expected
+
+
+@pytest.mark.parametrize(
+    ("gateway", "uploads", "requests"),
+    [
+        ({}, 512, 5120),
+        ({"resources": {"limits": {"memory": "4Gi"}}}, 2048, 20480),
+        ({"limits": {"maxBackendUploads": 7, "maxBackendRequests": 2_000_000}}, 7, 2_000_000),
+    ],
+)
+def test_the_limits_per_backend_follow_the_memory_limit(gateway, uploads, requests):
+    args = get_pod(render(**gateway), "ingressctl")["containers"][0]["args"]
+    assert f"--gateway-max-backend-uploads={uploads}" in args
+    assert f"--gateway-max-backend-requests={requests}" in args
+
+
+def test_only_the_configured_peers_may_read_the_metrics():
+    peers = [{"namespaceSelector": {"matchLabels": {"team": "monitoring"}}}]
+    values = {**charts.SETS["standalone"], "networkPolicy": {"metricsFrom": peers}}
+    policy = charts.find_object(charts.render(values), "NetworkPolicy", "ingressctl-gateway")
+    rules = [rule for rule in policy["spec"]["ingress"] if {"port": "health"} in rule["ports"]]
+    assert rules == [{"ports": [{"port": "health"}], "from": peers}]

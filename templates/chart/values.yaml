@@ -45,7 +45,7 @@ configuration:
   router:
     # -- InferenceGraph router image. Defaults to the controller image.
     image: ""
-    # -- How routers receive their graph. ConfigMap mounts it, so changes do not restart pods.
+    # -- How routers receive their graph. ConfigMap mounts it, which allows larger graphs.
     # Argument passes it on the command line, as KServe does.
     graphSource: ConfigMap
     # -- Resource requests and limits for each router.
@@ -300,7 +300,8 @@ podDisruptionBudget:
 networkPolicy:
   # -- Create NetworkPolicies that allow ingress only to the pods' declared ports.
   enabled: true
-  # -- NetworkPolicy peers (`from`) that may scrape metrics. Empty allows all sources.
+  # -- NetworkPolicy peers (`from`) that may scrape the metrics of the controller, the activator and
+  # the gateway, which name every team's services. Empty allows all sources.
   metricsFrom: []
 
 serviceMonitor:
@@ -374,6 +375,11 @@ gateway:
   limits:
     # -- Buffer per request. Larger bodies are streamed and may not be retryable.
     bufferMiB: 1
+    # -- Concurrent requests per backend and pod whose body is over 16 KiB or of unknown size.
+    # Further ones get 503. 0 allows 512 per GiB of the memory limit.
+    maxBackendUploads: 0
+    # -- The same for all other requests. 0 allows 5,120 per GiB.
+    maxBackendRequests: 0
     # -- Maximum total size of a request's headers.
     maxHeadersKiB: 128
     # -- Maximum number of request headers.

@@ -49,6 +49,8 @@ gateway:
   drain: {delaySeconds: 10, timeoutSeconds: 300}
   limits:
     bufferMiB: 1
+    maxBackendUploads: 0
+    maxBackendRequests: 0
     maxHeadersKiB: 128
     maxHeaderCount: 1000
     headerTimeoutSeconds: 10

@@ -80,6 +80,8 @@ def _estimate(request: Request, *, will_wait: bool) -> Reservation:
         if will_wait and not header_protocol.is_grpc(request.headers):
             return Reservation(_REQUEST_BYTES + sidecar.READ_STREAMED, sidecar.READ_STREAMED)
         return Reservation(_REQUEST_BYTES + _STREAMED_BYTES)
-    if will_wait and sidecar.ALWAYS_READ <= length <= sidecar.READ_SIZED:
-        return Reservation(_REQUEST_BYTES + length, sidecar.READ_SIZED)
+    if will_wait and length <= sidecar.READ_SIZED:
+        copies = 2 if length <= sidecar.RETRY_BUFFER_BYTES else 1  # one is kept for a retry
+        read_ahead = sidecar.READ_SIZED if length > sidecar.ALWAYS_READ else 0
+        return Reservation(_REQUEST_BYTES + copies * length, read_ahead)
     return Reservation(_REQUEST_BYTES + min(length, sidecar.RETRY_BUFFER_BYTES))

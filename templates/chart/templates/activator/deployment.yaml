@@ -55,6 +55,7 @@ spec:
         - --namespace={{ . }}
         {{- end }}
         - --max-requests={{ int .Values.knativeServing.activator.maxRequests }}
+        - --request-memory-mib={{ div (mul $memory 5) (mul 8 1048576) }}
         - --drain-seconds={{ .Values.knativeServing.activator.drain.delaySeconds }}
         - --compat={{ .Values.compat }}
         - --log-format={{ .Values.log.format }}

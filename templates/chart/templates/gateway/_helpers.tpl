@@ -32,7 +32,11 @@
 {{/* Controller flags for the gateway settings that are delivered over xDS. */}}
 {{- define "ingressctl.gateway.controllerArgs" -}}
 {{- include "ingressctl.applyDefaults" . -}}
+{{- $memory := include "ingressctl.memoryLimit" (dict "resources" .Values.gateway.resources "path" "gateway") | int64 -}}
+{{- $mib := div $memory 1048576 | default (div (mul .Values.gateway.limits.maxHeapMiB 5) 4) | default 1024 -}}
 - --gateway-buffer-mib={{ .Values.gateway.limits.bufferMiB }}
+- --gateway-max-backend-uploads={{ int64 .Values.gateway.limits.maxBackendUploads | default (div $mib 2) }}
+- --gateway-max-backend-requests={{ int64 .Values.gateway.limits.maxBackendRequests | default (mul $mib 5) }}
 - --gateway-max-headers-kib={{ .Values.gateway.limits.maxHeadersKiB }}
 - --gateway-max-header-count={{ .Values.gateway.limits.maxHeaderCount }}
 - --gateway-header-timeout-seconds={{ .Values.gateway.limits.headerTimeoutSeconds }}

@@ -44,6 +44,7 @@ RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator"
 LEASE = "ingressctl-controller"
 BASELINE = "ingressctl-routing-baseline"
 CERTIFICATES = "ingressctl-xds-certificates"
+LAST_VALID = "ingressctl-xds-last-valid"
 XDS_SERVICE = "ingressctl-xds"
 """The Service that proxies connect to. The xDS server's certificate is issued for it."""
 WEBHOOK_SERVICE = "ingressctl-webhook"
@@ -191,13 +192,13 @@ COORDINATION = (
         "own",
         (
             PolicyRule("", "secrets", ("create",), (WRITES,)),
-            PolicyRule("", "secrets", ("get",), names=(CERTIFICATES,)),
-            PolicyRule("", "secrets", ("patch",), (WRITES,), names=(CERTIFICATES,)),
+            PolicyRule("", "secrets", ("get",), names=(CERTIFICATES, LAST_VALID)),
+            PolicyRule("", "secrets", ("patch",), (WRITES,), names=(CERTIFICATES, LAST_VALID)),
         ),
         (XDS, WRITES, ROUTES),
     ),
 )
-"""The roles for state that replicas share: the leader Lease and the xDS certificates."""
+"""The roles for state that replicas share: the leader Lease and the xDS server's Secrets."""
 
 SERVING_CERTIFICATES = (
     Role(

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import base64
+
 import pytest
 import pytest_asyncio
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core import route_record
+from ingressctl.plan import rbac
+from tests import tls
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.controller.steps import FROZEN, GRAPH, PAUSED, PRIVATE, SERVICE, wait_until_ready
 from tests.controller.test_foreign_objects import graph
-from tests.controller.xds_cluster import CRASH, LOADING, XdsCluster, component
+from tests.controller.xds_cluster import CRASH, LOADING, XdsCluster, component, config
+from tests.envoy import fleet, https_gateway
+from tests.envoy.https_gateway import AUTHORITY
+from tests.ports import allocate_port
 
 MODE = "serving.kserve.io/deploymentMode"
 CANARY = {"trafficPercent": 20, "predictor": component(CRASH, name="v2")}
@@ -145,3 +152,60 @@ async def test_restart_does_not_rewrite_the_record(cluster, server):
     await cluster.start()
     await cluster.settle()
     assert server.get(SERVICE, "iris") == stored
+
+
+@pytest.mark.parametrize("is_deleted", [False, True], ids=["invalid", "deleted"])
+async def test_last_valid_configuration_survives_a_restart(cluster, server, caplog, is_deleted):
+    await deploy(cluster, builders.service("iris"))
+    await cluster.wait_until_stored()
+    before = cluster.replica.resources
+    await cluster.stop()
+    if is_deleted:
+        server.delete("ConfigMap", "inferenceservice-config", "kserve")
+    else:
+        server.put(config() | {"data": {"ingress": "{"}})
+    assert (await cluster.start()).resources == before
+    assert "keeping the last valid" in caplog.text
+    server.put(config(ingressDomain="new.test"))
+    await cluster.wait_for_hosts("iris-team-a.new.test", "iris-predictor-team-a.new.test")
+
+
+@pytest.mark.parametrize("change", ["corrupted", "deleted", "other domain"])
+async def test_new_envoy_serves_the_previous_certificate(cluster, server, change):
+    host, secret = "iris-team-a.example.com", AUTHORITY.issue_secret("gw", "tls", "*.example.com")
+    server.put(secret, config(gatewayCertificates=["gw/tls"]))
+    await deploy(cluster, builders.service("iris"))
+    await cluster.wait_until_stored()
+    await cluster.stop()
+    server.patch(SERVICE, "iris", EDITS["crashing update"][0])
+    if change == "deleted":
+        server.delete("Secret", "tls", "gw")
+    elif change == "corrupted":
+        server.put(tls.corrupt(secret, "tls.key"))
+    else:
+        server.put(AUTHORITY.issue_secret("gw", "tls", "*.exmaple.com"))
+    xds, http, https = (allocate_port() for _ in range(3))
+    await cluster.start(xds_port=xds, gateway_port=http, https_port=https)
+    issued = await eventually("issued", lambda: server.get("Secret", rbac.CERTIFICATES, "ns"))
+    credentials = {name: base64.b64decode(text) for name, text in issued["data"].items()}
+    async with fleet.run_envoy([xds], credentials):
+        await https_gateway.wait_for_certificate(https, host, secret)
+        async with https_gateway.connect(https, host) as connection:
+            assert (await connection.get(host))[0] == 503  # routed to a Service without endpoints
+
+
+async def test_key_is_stored_only_while_its_certificate_is_in_use(cluster, server):
+    old, new = (AUTHORITY.issue_secret("gw", "tls", name) for name in ("*.example.com", "*.a.test"))
+    server.put(old, config(gatewayCertificates=["gw/tls"]))
+    await deploy(cluster, builders.service("iris"))
+
+    def count_keys():
+        return cluster.replica.fleet.dump_last_valid().count(b"BEGIN PRIVATE KEY")
+
+    server.put(new)
+    await eventually("both are in use", lambda: count_keys() == 2)
+    server.put(config(gatewayCertificates=["gw/tls"], ingressDomain="a.test"))
+    await eventually("the old one is dropped", lambda: count_keys() == 1)
+    server.put(config(ingressDomain="a.test"))
+    await eventually("none is in use", lambda: count_keys() == 0)
+    await cluster.wait_until_stored()

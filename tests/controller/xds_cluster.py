@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import contextlib
 import json
 from dataclasses import replace
 from itertools import count
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import ref_of
+from ingressctl.cluster.controller import last_valid_store
+from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.core import route_record
 from ingressctl.core.settings import Settings
+from ingressctl.plan import rbac
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.options import DEFAULTS
 from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
@@ -107,8 +112,8 @@ class XdsCluster:
         """Start a controller beside the running one, and wait until it serves proxies."""
         replica = Replica(self.settings, **ports)
         self._replicas.append(replica)
-        given = build_config("envoy", settings=self.settings, knative=True)
-        options = replace(given.options, settle=0)
+        given = build_config("envoy", settings=self.settings, knative=True, lease_namespace="ns")
+        options = replace(given.options, settle=0, guard=GuardOptions(minimum=2))
         given = replace(given, options=options, identity=f"replica-{next(self._numbers)}")
         await replica.stack.enter_async_context(
             running_replica(self.kubeconfig, given, replica.fleet)
@@ -123,17 +128,35 @@ class XdsCluster:
 
     async def replace_controller(self):
         """Roll out a new controller, which must serve what the old one serves."""
+        await self.wait_until_stored()
         old, new = self.replica, await self.start()
         try:
             await eventually("same xDS resources", lambda: old.resources == new.resources)
         except AssertionError as error:
             different = {key for key, _ in old.resources.items() ^ new.resources.items()}
-            raise AssertionError(f"the controllers disagree on {sorted(different)}") from error
+            raise AssertionError(
+                f"the controllers disagree on {sorted(key[1] for key in different)}"
+            ) from error
         await self.stop()
         self.replica = new
 
-    async def settle(self):
-        await wait_until_stable(lambda: self.server.work, for_seconds=0.15)
+    async def wait_until_stored(self):
+        """Wait until the leader has stored its last valid configuration and certificates."""
+
+        def is_stored():
+            secret = self.server.get("Secret", rbac.LAST_VALID, "ns") or {"data": {}}
+            stored = {key: base64.b64decode(text) for key, text in secret["data"].items()}
+            active = self.replica.fleet._world.get(ref_of(config()))["data"]
+            return (
+                stored.get(last_valid_store.GATEWAY_KEY) == self.replica.fleet.dump_last_valid()
+                and json.loads(stored[last_valid_store.CONFIG_KEY]) == active
+            )
+
+        await self.settle()
+        await eventually("last valid inputs are stored", is_stored)
+
+    async def settle(self, seconds=0.15):
+        await wait_until_stable(lambda: self.server.work, for_seconds=seconds)
 
     async def wait_for_hosts(self, *hosts):
         await eventually(f"serving {hosts}", lambda: self.replica.public_hosts == set(hosts))

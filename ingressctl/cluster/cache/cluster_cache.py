@@ -174,6 +174,29 @@ class ClusterCache:
         elif checked.obj is not last_valid:
             self._apply_change(ref, stored, serialization.serialize(checked.obj))
 
+    def restore_configuration(self, data: Mapping[str, str]) -> None:
+        """Fall back to another process's last valid ConfigMap if this one is invalid or missing."""
+        ref = self._config
+        current = self.store.get(ref)
+        if current is not None and not self.misconfigured:
+            return
+        # An approval on a rejected ConfigMap does not count, so its annotations are left out.
+        meta = {**(current or {}).get("metadata", {}), "annotations": {}}
+        meta |= {"name": ref.name, "namespace": ref.namespace}
+        obj = {"apiVersion": "v1", "kind": ref.kind, "metadata": meta, "data": data}
+        restored = cache_filter.filter_object(obj, None, self.settings)
+        if restored.obj is None or restored.refused:
+            return
+        self._apply_change(
+            ref, self.store.get_serialized(ref), serialization.serialize(restored.obj)
+        )
+        self.misconfigured = False
+        self._config_rejected, self._config_deleted = True, current is None
+        refused = (
+            cache_filter.filter_object(current, None, self.settings).refused if current else ()
+        )
+        self._observer.configuration(current, refused, kept=True)
+
     def remove(self, ref: Ref, version: str) -> None:
         """Remove a deleted object, but keep the last valid configuration.
 
@@ -185,7 +208,7 @@ class ClusterCache:
         if ref in self._unreadable:
             self._unreadable.discard(ref)
             self._observer.unreadable(ref, "")
-        if ref == self._config and self.running:
+        if ref == self._config and (self.running or self._config_deleted):
             if not self._config_deleted:
                 self._config_rejected = self._config_deleted = True
                 self._observer.configuration(None, (), kept=True)

@@ -22,6 +22,7 @@ from ingressctl.cluster.cache.informers import Informer
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RequestObserver, RestClient
 from ingressctl.cluster.controller.cache_reporter import CacheReporter
+from ingressctl.cluster.controller.last_valid_store import GatewayState, LastValidStore
 from ingressctl.cluster.controller.leader_election import LeaderElector
 from ingressctl.cluster.controller.manager_config import (
     ManagerConfig,
@@ -129,6 +130,7 @@ class _Manager:
             may_write=self._may_write,
             route_sink=route_server,
         )
+        self._last_valid = self._create_last_valid_store()
         self._informers = tuple(self._create_informers())
         self._admission = self._create_admission(create_client)
         self._started = False
@@ -176,6 +178,8 @@ class _Manager:
         if self._route_server is not None:
             yield self._route_server.serve()
             yield self._create_rotator(self._route_server).run()
+        if self._last_valid is not None:
+            yield self._last_valid.run()
         if self._config.resync:
             yield self._resync_periodically()
 
@@ -190,6 +194,8 @@ class _Manager:
         cluster_cache = self._controller.cache
         while not cluster_cache.has_synced:
             await asyncio.sleep(0.02)
+        if self._last_valid is not None:
+            await self._last_valid.restore()
         config, logged = cache_filter.get_config_map_ref(self._config.settings), False
         while needs_kserve_config(self._config) and cluster_cache.store.get(config) is None:
             if not logged:
@@ -221,6 +227,17 @@ class _Manager:
             hosts=(host, f"{host}.cluster.local"),
             may_write=self._may_write,
             on_change=route_server.set_certificates,
+        )
+
+    def _create_last_valid_store(self) -> LastValidStore | None:
+        if not isinstance(self._route_server, GatewayState):
+            return None
+        return LastValidStore(
+            self._client,
+            self._controller.cache,
+            self._route_server,
+            namespace=self._namespace,
+            may_write=self._may_write,
         )
 
     def _create_admission(self, create_client: Callable[[], RestClient]) -> AdmissionThread | None:

@@ -17,6 +17,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.outcome import Keep, Outcome
 from ingressctl.core.passes import tenancy
 from ingressctl.core.ports import Emission
+from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.values import replace
 from ingressctl.core.world import Reads
 from ingressctl.sources import registry
@@ -34,8 +35,13 @@ def should_record(obj: Raw, outcome: Outcome, reads: Reads) -> bool:
 
 
 def select_keep(obj: Raw, outcome: Outcome) -> Keep:
-    """Return which of the served routes stay. A paused owner keeps all of them."""
-    return Keep(everything=True, frozen=True) if is_paused(obj) else outcome.keep
+    """Return which of the served routes stay.
+
+    A private owner never keeps public routes, even if it is paused or `--compat` prunes nothing.
+    Unlike route objects, recorded routes cannot be deleted by hand.
+    """
+    keep = Keep(everything=True, frozen=True) if is_paused(obj) else outcome.keep
+    return replace(keep, hidden=True) if keep.holds_any and is_marked_private(obj) else keep
 
 
 def add(obj: Raw, outcome: Outcome, emission: Emission, reads: Reads) -> Emission:

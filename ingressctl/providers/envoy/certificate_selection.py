@@ -3,12 +3,16 @@
 A gateway certificate serves the DNS names that it contains. A route's certificate serves only the
 exact hosts that the route's owner holds, whatever other names it contains, so one owner cannot
 replace the certificate of another's host.
+
+A gateway certificate that is replaced by one for other names stays in use for the served hosts that
+would be left without a certificate, such as those that the mass-change guard holds.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import product
 from typing import NamedTuple
 
 from ingressctl.api.formats import certificates
@@ -73,6 +77,9 @@ class CertificateSelector:
         self._world = World({})
         self._gateway_secrets: Mapping[str, tuple[Ref, ...]] = {}
         self._route_secrets: dict[HostKey, Ref] = {}
+        self._served: set[HostKey] = set()
+        self._replaced: list[tuple[Ref, Certificate]] = []
+        """Earlier contents of the gateway's Secrets, newest first."""
         self._inherited: set[HostKey] = set()
         self._has_inherited_routes: Callable[[HostKey], bool] = lambda _: False
         self._is_stale = False
@@ -93,6 +100,34 @@ class CertificateSelector:
             del self._route_secrets[host_key]
         else:
             self._route_secrets[host_key] = ref
+
+    def set_served(self, host_key: HostKey, *, is_served: bool) -> None:
+        """Record whether a host has routes."""
+        if is_served != (host_key in self._served):
+            self._served ^= {host_key}
+            self._is_stale |= bool(self._replaced)
+
+    def list_in_use(self) -> Iterator[tuple[Ref, Certificate]]:
+        """Yield the certificates to store: the gateway's, those of invalid Secrets, then others."""
+        gateway = self._list_gateway_secrets()
+        ranked = sorted(
+            (ref not in gateway, not one.error, ref) for ref, one in self._secrets.items()
+        )
+        current = [(ref, found) for *_, ref in ranked if (found := self._get(ref))]
+        yield from (item for item in current if item[0] in gateway)
+        yield from self._replaced
+        yield from (item for item in current if item[0] not in gateway)
+
+    def restore(self, stored: Iterable[tuple[Ref, Certificate]]) -> None:
+        """Take over another process's `list_in_use`, for the Secrets that are still in use."""
+        for ref, certificate in stored:
+            result = self._secrets.get(ref)
+            if result is not None and result.certificate is None:
+                self._secrets[ref] = result._replace(certificate=certificate)
+                self.on_load(self._secrets[ref])
+            elif result is not None:
+                self._replaced.append((ref, certificate))
+        self._is_stale = True
 
     def handle_change(self, ref: Ref) -> None:
         """Read a changed Secret again, if it is in use."""
@@ -120,6 +155,7 @@ class CertificateSelector:
         self._is_stale = False
         self._sync_secrets()
         gateway = dict(self._iter_gateway_names())
+        gateway |= self._select_replaced(gateway)
         selection = {**dict.fromkeys(self._list_inherited(gateway)), **gateway}
         for key, ref in self._route_secrets.items():
             if key.listener in self._gateway_secrets and _SERVER_NAME.fullmatch(key.host):
@@ -142,6 +178,8 @@ class CertificateSelector:
         except CertificateError as error:
             result = before._replace(error=str(error))
         self._secrets[ref] = result
+        if before.certificate and before.certificate != result.certificate:
+            self._replaced.insert(0, (ref, before.certificate))
         if result != before:
             self.on_load(result)
 
@@ -156,6 +194,28 @@ class CertificateSelector:
                     yield HostKey(listener, name), certificate
             if refs:
                 yield HostKey(listener, names.ANY_SERVER_NAME), self._get(refs[0])
+
+    def _list_gateway_secrets(self) -> set[Ref]:
+        return {ref for refs in self._gateway_secrets.values() for ref in refs}
+
+    def _select_replaced(self, gateway: Selection) -> dict[HostKey, Certificate]:
+        """Return the names that need a replaced certificate, and drop the unneeded ones."""
+        if not self._replaced:
+            return {}
+        uncovered = {
+            HostKey(key.listener, name)
+            for key in self._served.difference(self._route_secrets)
+            if _find_covering(key, gateway) is None
+            for name in certificates.list_covering_names(key.host)
+        }
+        selected: dict[HostKey, Certificate] = {}
+        for ref, certificate in self._replaced:
+            listeners = (name for name, refs in self._gateway_secrets.items() if ref in refs)
+            for key in map(HostKey._make, product(listeners, certificate.dns_names)):
+                if key in uncovered and _SERVER_NAME.fullmatch(key.host):
+                    selected.setdefault(key, certificate)
+        self._replaced = [item for item in self._replaced if item[1] in selected.values()]
+        return selected
 
     def _list_inherited(self, gateway: Selection) -> list[HostKey]:
         unknown = {

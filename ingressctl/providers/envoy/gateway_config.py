@@ -12,6 +12,7 @@ from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import Reads, World
 from ingressctl.providers.envoy.knative import config, gateways, trust
+from ingressctl.providers.envoy.last_valid import LastValid
 from ingressctl.providers.envoy.options import Authorization, GatewayOptions
 
 KSERVE_CONFIG = "inferenceservice-config"
@@ -34,6 +35,19 @@ class GatewayConfig:
         self._certificates: tuple[Ref, ...] = ()
         self._kourier: config.Data = {}
         self._trust_bundle = b""
+
+    def restore(self, state: LastValid) -> None:
+        """Start from the last valid settings of another process."""
+        self._trust_bundle = state.trust_bundle.encode()
+        with suppress(configmaps.ConfigError):
+            config.apply(self._flags, state.kourier, self._settings.knative_namespace)
+            self._kourier = state.kourier
+
+    @property
+    def last_valid(self) -> LastValid:
+        """The settings that stay active if their source becomes invalid."""
+        kourier = {key: value for key, value in self._kourier.items() if key != "_example"}
+        return LastValid(kourier, self._trust_bundle.decode())
 
     def depends_on(self, ref: Ref) -> bool:
         """Return whether a change to this object can change the options."""

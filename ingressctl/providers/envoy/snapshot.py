@@ -120,6 +120,7 @@ class SnapshotBuilder:
             )
             changes.update(_build_host_resources(host_key, hosts, self.facts, self.options))
             self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
+            self.certificates.set_served(host_key, is_served=bool(hosts))
         for upstream in affected:
             changes.update(self._sync_upstream(upstream))
         changes.update(self._sync_local_listener(touched, affected))

@@ -16,12 +16,15 @@ import logging
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
+import msgspec
+
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Service
 from ingressctl.core.outcome import Keep
 from ingressctl.core.settings import Settings
+from ingressctl.core.values import replace
 from ingressctl.core.world import World
-from ingressctl.providers.envoy import names, snapshot
+from ingressctl.providers.envoy import last_valid, names, snapshot
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.host_bindings import HostKey
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
@@ -111,6 +114,7 @@ class EnvoyFleet:
         )
         self._config = GatewayConfig(options.options, options.settings)
         self._is_config_stale = True
+        self._restored = last_valid.LastValid()
         self._resources.certificates.on_load = log_certificate
         self._server: XdsServer | None = None
         self._is_listening = False
@@ -137,6 +141,23 @@ class EnvoyFleet:
         self._facts = self._resources.facts = EndpointSliceResolver.of(self._world)
         self._complete.set()
         self._flush()
+        stored, self._restored = self._restored.certificates, last_valid.LastValid()
+        if stored:  # only the routes show which Secrets are still in use
+            self._resources.certificates.restore(last_valid.unpack_certificates(stored))
+            self._flush()
+
+    def restore_last_valid(self, data: bytes) -> None:
+        """Start from the settings and certificates of another process. Call before `complete`."""
+        self._restored = last_valid.parse(data)
+        self._config.restore(self._restored)
+
+    def dump_last_valid(self) -> bytes:
+        """Serialize the settings and certificates in use, or return b"" until they are known."""
+        if not self._complete.is_set():
+            return b""
+        stored = last_valid.pack_certificates(self._resources.certificates.list_in_use())
+        state = replace(self._config.last_valid, certificates=tuple(stored))
+        return msgspec.json.encode(state, order="sorted")
 
     @property
     def unready(self) -> str:

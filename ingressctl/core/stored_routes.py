@@ -1,4 +1,4 @@
-"""Read hosts and weights from stored routes, which a forged status cannot affect."""
+"""Read hosts and weights from stored routes: route objects, and the record of xDS routes."""
 
 from __future__ import annotations
 
@@ -6,11 +6,50 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.refs import Owner, ref_of
+from ingressctl.api.refs import Kind, Owner, Raw, owner_of, ref_of
+from ingressctl.core import route_record
+from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, VIRTUAL_SERVICE
 from ingressctl.core.model import VARIANT_HEADER
 from ingressctl.core.world import Reads
 
 _HOST_NAME = re.compile(r"[\w.-]+")
+
+_ROUTE_KINDS = frozenset(
+    {VIRTUAL_SERVICE, HTTP_ROUTE, HTTP_PROXY, INGRESS, ("route.openshift.io", "Route")}
+)
+
+XDS: Kind = ("", "xDS")
+"""Stands in for the kind of the routes in a `route_record`."""
+
+
+class _OtherKinds:
+    """Contains every reference that is not to a route, so that no workload has to be decoded."""
+
+    def __contains__(self, ref: Any) -> bool:
+        return ref[:2] not in _ROUTE_KINDS
+
+
+def list_served_hosts(obj: Raw, reads: Reads) -> dict[Kind, set[str]]:
+    """Return the lowercase hosts that the object's stored routes have, by the kind of route.
+
+    The result is empty if no route is stored. Hosts of path-based xDS routes are left out.
+    """
+    served: dict[Kind, set[str]] = {}
+    for route in reads.owned(owner_of(obj), but=_OtherKinds()):
+        served.setdefault(ref_of(route)[:2], set()).update(map(str.lower, list_hosts(route)))
+    if (recorded := route_record.read(obj)) is not None:
+        hosts = (host for route in recorded for host in route.hosts())
+        served[XDS] = {host.name.lower() for host in hosts if host.origin != "shared"}
+    return served
+
+
+def list_hosts(obj: Raw) -> tuple[str, ...]:
+    """Return the hosts of a routing object."""
+    spec = obj.get("spec") or {}
+    rules = (rule.get("host") for rule in spec.get("rules") or () if isinstance(rule, Mapping))
+    single = spec.get("host") or (spec.get("virtualhost") or {}).get("fqdn")
+    found = (*(spec.get("hosts") or ()), *(spec.get("hostnames") or ()), *rules, single)
+    return tuple(str(host) for host in found if host)
 
 
 def has_host(owner: Owner, name: str, reads: Reads) -> bool:

@@ -165,7 +165,7 @@ def _build_kingress(name, hosts, backend, percent=100):
 
 
 @pytest.mark.parametrize(
-    "seed", [*range(3), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(3, 60))]
+    "seed", [*range(2), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 60))]
 )
 async def test_new_controller_serves_what_the_old_one_served(seed, tmp_path, caplog):
     async with ApiServer() as server:

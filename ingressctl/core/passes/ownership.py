@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import stored_routes
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import replace
@@ -18,8 +19,12 @@ from ingressctl.core.world import Claim, Reads
 
 CODE = "IC2101"
 
-SERVED_BY_KINGRESS = "*/"
-"""The prefix under which a KIngress of any class claims the public hosts that it serves."""
+SERVED = "*/"
+"""The prefix of claims that follow from stored routes instead of a service's or graph's spec.
+
+A KIngress of any class claims its hosts under it. So does a service or graph for the hosts that
+its kept routes still have.
+"""
 
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
@@ -72,25 +77,44 @@ def _find_conflicting_claims(host: Host, route: Route, reads: Reads) -> tuple[Cl
     return () if not claims or claims[0].holder == route.owner.ref else claims
 
 
-def rank_across_kinds(is_serving: bool, claim: Claim) -> tuple[bool, bool, str]:
+def is_desired(claim: Claim) -> bool:
+    """Return whether a claim of a service or graph follows from its spec."""
+    return not claim.host.startswith(SERVED)
+
+
+def rank_across_kinds(claim: Claim) -> tuple[bool, bool, str]:
     """Sort an object that serves the host first, then the oldest. One not yet created is last."""
-    return not is_serving, not claim.created, claim.created
+    return not claim.holds, not claim.created, claim.created
+
+
+def find_service_claim(host: str, reads: Reads) -> Claim | None:
+    """Return the strongest claim of an InferenceService or graph on a lowercase host."""
+    kept = (one for one in reads.claims(SERVED + host) if one.holder[:2] != KNATIVE_INGRESS)
+    return min((*_rank_own_claims(host, reads)[:1], *kept), key=rank_across_kinds, default=None)
 
 
 def _rank_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
-    """Return the claims on a host, after a stronger one of another namespace's KIngress."""
+    """Return the claims on a host, after any stronger ones that follow from stored routes."""
     claims = _rank_own_claims(host, reads)
-    serves_kingresses = reads.settings.ingress_classes != frozenset()
-    if not (claims and serves_kingresses and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)):
+    if not claims:
         return claims
     best = claims[0]
     stronger = (
         claim
-        for claim in reads.claims(SERVED_BY_KINGRESS + host.lower())
-        if claim.holder.namespace != best.holder.namespace
-        and rank_across_kinds(True, claim) < rank_across_kinds(best.holds, best)
+        for claim in reads.claims(SERVED + host.lower())
+        if _can_compete(claim.holder, best.holder, reads)
+        and rank_across_kinds(claim) < rank_across_kinds(best)
     )
     return (*stronger, *claims)
+
+
+def _can_compete(holder: Ref, service: Ref, reads: Reads) -> bool:
+    """A KIngress in the service's own namespace may be the one that serves it."""
+    if holder[:2] != KNATIVE_INGRESS:
+        return holder != service
+    serves_kingresses = reads.settings.ingress_classes != frozenset()
+    is_exclusive = serves_kingresses and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)
+    return is_exclusive and holder.namespace != service.namespace
 
 
 def _rank_own_claims(host: str, reads: Reads) -> tuple[Claim, ...]:

@@ -11,6 +11,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import knative_hosts
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.naming import NameFault
+from ingressctl.core.passes import ownership
 from ingressctl.core.ports import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
@@ -55,7 +56,8 @@ class Replay(World):
         for claimant in engine.CLAIMANTS:
             if claimant.kind == ref_of(obj)[:2]:
                 with contextlib.suppress(Exception):  # the object's own reconcile reports it
-                    names.update(claim.host for claim in claimant.of(obj, reads))
+                    claims = filter(ownership.is_desired, claimant.of(obj, reads))
+                    names.update(claim.host for claim in claims)
         self.memo.clear()
         self.derivations.clear()
         return names

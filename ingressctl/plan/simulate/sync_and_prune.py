@@ -16,6 +16,7 @@ from ingressctl.core import naming
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.outcome import Finding, Keep
+from ingressctl.core.stored_routes import list_hosts as list_hosts  # noqa: PLC0414 - re-export
 from ingressctl.core.values import Value
 from ingressctl.core.world import Kind, Reads
 from ingressctl.plan.manifests import equality
@@ -133,15 +134,6 @@ def list_public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
     return set(all_hosts).difference(
         *(naming.with_short_forms(host, cluster_domain) for host in internal)
     )
-
-
-def list_hosts(obj: Raw) -> tuple[str, ...]:
-    """Return the hosts of a routing object."""
-    spec = obj.get("spec") or {}
-    rules = (rule.get("host") for rule in spec.get("rules") or () if isinstance(rule, Mapping))
-    single = spec.get("host") or (spec.get("virtualhost") or {}).get("fqdn")
-    found = (*(spec.get("hosts") or ()), *(spec.get("hostnames") or ()), *rules, single)
-    return tuple(str(host) for host in found if host)
 
 
 def _filter_owned(owner: Owner, refs: Iterable[Ref], reads: Reads) -> Iterator[Ref]:

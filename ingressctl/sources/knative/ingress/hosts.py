@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions
+from ingressctl.core import conditions, kinds, stored_routes
 from ingressctl.core.outcome import Finding
 from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.values import replace
@@ -17,33 +17,51 @@ from ingressctl.sources.knative.ingress import problems, status
 from ingressctl.sources.knative.ingress.problems import Problem
 
 _ANY_HOST = ("*",)
+_CLASSES = {
+    kind: ingresses.expand_class(name)
+    for kind, name in (
+        (kinds.VIRTUAL_SERVICE, "istio"),
+        (kinds.HTTP_ROUTE, "gateway-api"),
+        (kinds.HTTP_PROXY, "contour"),
+        (stored_routes.XDS, "kourier"),
+    )
+}
+"""The ingress class that each kind of stored route belongs to."""
 
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
     """Return the claims of a KIngress, which compete with other KIngresses of its class.
 
-    The KIngress whose current spec is configured wins, then one that was served before an edit.
+    It holds the hosts of its stored routes, even if a rejected spec no longer has them. The status
+    takes the place of routes that are not in the snapshot.
     """
-    stored, owner = obj.get("status") or {}, owner_of(obj)
+    stored, owner, ingress_class = obj.get("status") or {}, owner_of(obj), ingresses.get_class(obj)
     reason = conditions.get_reason(stored, "Ready")
-    serves = status.was_served(stored) and reason != problems.DOMAIN_CONFLICT
-    if reason == problems.INVALID_SPEC and not serves:
-        return ()
-    holds = (
-        ingresses.is_observed(obj) and conditions.get_status(stored, status.CONFIGURED) == "True"
+    was_served = status.was_served(stored) and reason != problems.DOMAIN_CONFLICT
+    is_configured = (
+        ingresses.is_observed(obj)
+        and conditions.get_status(stored, status.CONFIGURED) == "True"
+        and reason != problems.DOMAIN_CONFLICT
     )
-    ingress_class = ingresses.get_class(obj)
-    is_local = {
-        host: rule.is_local
-        for rule in ingresses.parse_rules(obj)
-        for host in rule.hosts or _ANY_HOST
-        if rule.is_local or tenancy.can_claim(host, owner.ref.namespace, reads)
-    }
-    keys = [_get_claim_key(ingress_class, host) for host in is_local]
-    if serves or holds:
-        public = (host for host in is_local if not is_local[host])
-        keys += (ownership.SERVED_BY_KINGRESS + host.lower() for host in public)
-    return tuple(Claim(owner.ref, key, holds, owner.created, serves or holds) for key in keys)
+    served = stored_routes.list_served_hosts(obj, reads)
+    holds, serves = (False, is_configured) if served else (is_configured, was_served)
+    claims: dict[str, Claim] = {}
+
+    def add(keys: Iterable[str], *, holds: bool, serves: bool) -> None:
+        claims.update((key, Claim(owner.ref, key, holds, owner.created, serves)) for key in keys)
+
+    for rule in (
+        () if reason == problems.INVALID_SPEC and not serves else ingresses.parse_rules(obj)
+    ):
+        for host in rule.hosts or _ANY_HOST:
+            if _is_permitted(host, rule, owner.ref.namespace, reads):
+                keys = _list_claim_keys(ingress_class, host, owner.ref.namespace, reads)
+                add(keys if holds or serves else keys[:1], holds=holds, serves=serves)
+    for kind, hosts in served.items():
+        for host in sorted(hosts):
+            keys = _list_claim_keys(_CLASSES.get(kind, ""), host, owner.ref.namespace, reads)
+            add(keys, holds=True, serves=True)
+    return tuple(claims.values())
 
 
 CLAIMANT = Claimant(ingresses.KIND, list_claims)
@@ -57,12 +75,39 @@ def list_served_hosts(obj: Raw) -> frozenset[str]:
     return frozenset(host for rule in rules for host in rule.hosts)
 
 
-def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reads) -> Iterator[Problem]:
-    """Yield the hosts that belong to another object."""
-    for host in dict.fromkeys(host for rule in ingress.rules for host in rule.hosts or _ANY_HOST):
-        if holder := _find_other_holder(host, ingress, ingress_class, reads):
-            finding = _report_conflict(ingress, host, holder)
-            yield Problem(problems.DOMAIN_CONFLICT, f"host {host} belongs to {holder}", finding)
+def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reads) -> dict[str, Problem]:
+    """Return the hosts that belong to another object."""
+    hosts = dict.fromkeys(host for rule in ingress.rules for host in rule.hosts or _ANY_HOST)
+    return {
+        host: Problem(
+            problems.DOMAIN_CONFLICT,
+            f"host {host} belongs to {holder}",
+            _report_conflict(ingress, host, holder),
+        )
+        for host in hosts
+        if (holder := _find_other_holder(host, ingress, ingress_class, reads))
+    }
+
+
+def can_keep_routes(obj: Raw, lost: Iterable[str], reads: Reads) -> bool:
+    """Return whether the stored routes can stay as they are, although these hosts are lost.
+
+    They cannot if they have such a host, or if they were served over xDS and never recorded.
+    """
+    served = stored_routes.list_served_hosts(obj, reads)
+    if not served and ingresses.get_class(obj) == _CLASSES[stored_routes.XDS]:
+        return not status.was_served(obj.get("status") or {})
+    return all(hosts.isdisjoint(map(str.lower, lost)) for hosts in served.values())
+
+
+def remove_hosts(ingress: KIngress, is_removed: Callable[[str, Rule], bool]) -> KIngress:
+    """Return the KIngress without these hosts, and without the rules that lose all of theirs."""
+    rules = tuple(
+        replace(rule, hosts=hosts if rule.hosts else ())
+        for rule in ingress.rules
+        if (hosts := tuple(one for one in rule.hosts or _ANY_HOST if not is_removed(one, rule)))
+    )
+    return replace(ingress, rules=rules)
 
 
 def drop_foreign_tls_hosts(
@@ -100,27 +145,54 @@ def hide_local_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[F
     return replace(ingress, rules=rules), (finding,)
 
 
-def enforce_tenant_policy(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[Problem, ...]]:
-    """Remove the public hosts and annotations that the namespace may not use."""
-    if tenancy.find_policy(ingress.namespace, reads) is None:
-        return ingress, ()
+def remove_denied_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[Problem, ...]]:
+    """Remove the hosts and annotations that the namespace may not use. Raises ConfigError."""
+    has_policy = tenancy.find_policy(ingress.namespace, reads) is not None
+    if has_policy:
+        ingress = replace(ingress, annotations=_filter_annotations(ingress, reads))
     if _has_only_probe_hosts(ingress):
-        return replace(ingress, annotations=_filter_annotations(ingress, reads)), ()
-    public = (rule for rule in ingress.rules if not rule.is_local)
+        return ingress, ()
     denied = {
-        host: Problem("HostNotAllowed", f"the namespace may not use host {host}", finding)
-        for rule in public
-        for host in rule.hosts or _ANY_HOST
-        if (finding := tenancy.check_host(host, ingress.owner.ref, reads))
-    }
-    rules = tuple(
-        replace(rule, hosts=hosts if rule.hosts else ())
+        (host, rule.is_local): _report_denied(host, rule, ingress.owner.ref, reads)
         for rule in ingress.rules
-        if (hosts := tuple(h for h in rule.hosts or _ANY_HOST if rule.is_local or h not in denied))
+        for host in rule.hosts or _ANY_HOST
+        if not _is_permitted(host, rule, ingress.namespace, reads)
+    }
+    if denied:
+        ingress = remove_hosts(ingress, lambda host, rule: (host, rule.is_local) in denied)
+    if has_policy:
+        local = frozenset(ingress.list_hosts(CLUSTER_LOCAL))
+        ingress = _filter_tls_hosts(
+            ingress, lambda host: host in local or tenancy.can_claim(host, ingress.namespace, reads)
+        )
+    return ingress, (*denied.values(),)
+
+
+def _is_permitted(host: str, rule: Rule, namespace: str, reads: Reads) -> bool:
+    """An in-cluster name belongs to its namespace. Any other host is up to the tenant policy."""
+    holder = _get_namespace(host, reads, is_local=rule.is_local)
+    if holder == namespace and rule.is_local:
+        return True
+    if holder not in ("", namespace) and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
+        return False
+    return tenancy.can_claim(host, namespace, reads)
+
+
+def _get_namespace(host: str, reads: Reads, *, is_local: bool) -> str:
+    """Return the namespace of an in-cluster name, or "". Only a local host can be ``name.ns``."""
+    host = host.lower()
+    for suffix in (f".svc.{reads.settings.cluster_domain}", ".svc"):
+        if host.endswith(suffix):
+            return host.removesuffix(suffix).rpartition(".")[2]
+    return host.partition(".")[2] if is_local and host.count(".") == 1 else ""
+
+
+def _report_denied(host: str, rule: Rule, owner: Ref, reads: Reads) -> Problem:
+    holder = f"namespace {_get_namespace(host, reads, is_local=rule.is_local)}"
+    finding = tenancy.check_host(host, owner, reads) or Finding.of(
+        "IC2503", owner, host=host, holder=holder
     )
-    allowed = _filter_tls_hosts(ingress, lambda host: _is_allowed(host, ingress, reads))
-    annotations = _filter_annotations(ingress, reads)
-    return replace(allowed, rules=rules, annotations=annotations), (*denied.values(),)
+    return Problem("HostNotAllowed", f"the namespace may not use host {host}", finding)
 
 
 def _find_other_holder(
@@ -133,13 +205,24 @@ def _find_other_holder(
     claims = reads.claims(_get_claim_key(ingress_class, host))
     if claims and claims[0].holder != ingress.owner.ref:
         return claims[0].holder
-    others = reads.claims(host.lower()) if reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS) else ()
-    if not others or others[0].holder.namespace == ingress.namespace:
+    if not reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
         return None
-    rival = others[0]
-    rank = ownership.rank_across_kinds
-    keeps = claims and rank(claims[0].serves, claims[0]) < rank(rival.holds, rival)
+    rival = ownership.find_service_claim(host.lower(), reads)
+    if rival is None:
+        return None if claims and claims[0].holds else _find_shadowed_service(host, ingress, reads)
+    if rival.holder.namespace == ingress.namespace:
+        return None
+    keeps = claims and ownership.rank_across_kinds(claims[0]) < ownership.rank_across_kinds(rival)
     return None if keeps else rival.holder
+
+
+def _find_shadowed_service(host: str, ingress: KIngress, reads: Reads) -> Ref | None:
+    """Gateways serve public hosts inside the cluster too, where ``name.ns`` names a Service."""
+    name, _, namespace = host.lower().partition(".")
+    if "." in namespace or namespace in ("", ingress.namespace):
+        return None
+    service = Ref(*kinds.SERVICE, namespace, name)
+    return service if reads.exists(service) else None
 
 
 def _report_conflict(ingress: KIngress, host: str, holder: Ref) -> Finding:
@@ -162,11 +245,6 @@ def _has_only_probe_hosts(ingress: KIngress) -> bool:
     return all(host.endswith(suffix) for part in parts for host in part.hosts or _ANY_HOST)
 
 
-def _is_allowed(host: str, ingress: KIngress, reads: Reads) -> bool:
-    is_local = host in ingress.list_hosts(CLUSTER_LOCAL)
-    return is_local or tenancy.can_claim(host, ingress.namespace, reads)
-
-
 def _filter_annotations(ingress: KIngress, reads: Reads) -> dict[str, str]:
     """Knative's own annotations always stay, because some of them enable authorization."""
     allowed = tenancy.filter_annotations(ingress.annotations, ingress.namespace, reads)
@@ -185,6 +263,13 @@ def _split_rule(rule: Rule, local: frozenset[str]) -> Iterator[Rule]:
         yield replace(rule, hosts=public)
     hidden = tuple(host for host in rule.hosts if host in local)
     yield replace(rule, hosts=hidden, visibility=CLUSTER_LOCAL)
+
+
+def _list_claim_keys(ingress_class: str, host: str, namespace: str, reads: Reads) -> list[str]:
+    """Return the key within the class, then the one against services, unless none could have it."""
+    key = _get_claim_key(ingress_class, host)
+    is_in_cluster = _get_namespace(host, reads, is_local=True) == namespace
+    return [key] if is_in_cluster else [key, ownership.SERVED + host.lower()]
 
 
 def _get_claim_key(ingress_class: str, host: str) -> str:

@@ -88,9 +88,14 @@ class _Reconciler:
         if invalid := [problems.report_invalid(self._ref, *item) for item in violations]:
             return self._reject(invalid)
         ingress, moved = hosts.hide_local_hosts(ingress, self._reads)
-        ingress, denied = hosts.enforce_tenant_policy(ingress, self._reads)
-        if blockers := self._find_blockers(ingress):
-            return self._reject(blockers)
+        ingress, denied = hosts.remove_denied_hosts(ingress, self._reads)
+        lost = self._find_conflicts(ingress)
+        blockers = list(problems.find_unresolved_ports(ingress, self._reads))
+        if blockers or (lost and hosts.can_keep_routes(self._obj, lost, self._reads)):
+            return self._reject([*blockers, *lost.values()])
+        if lost:
+            ingress = hosts.remove_hosts(ingress, lambda host, _: host in lost)
+            denied = (*lost.values(), *denied)
         ingress, foreign = hosts.drop_foreign_tls_hosts(
             ingress, self._adapter.ingress_class, self._reads
         )
@@ -112,11 +117,10 @@ class _Reconciler:
         outcome = self._add_status(outcome, ingress, translation, denied)
         return class_change.retire_previous_routes(self._obj, outcome, self._reads, self._now)
 
-    def _find_blockers(self, ingress: KIngress) -> list[Problem]:
-        found = list(problems.find_unresolved_ports(ingress, self._reads))
+    def _find_conflicts(self, ingress: KIngress) -> dict[str, Problem]:
         if self._adapter.rejects_conflicts or self._reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
-            found += hosts.find_conflicts(ingress, self._adapter.ingress_class, self._reads)
-        return found
+            return hosts.find_conflicts(ingress, self._adapter.ingress_class, self._reads)
+        return {}
 
     def _reject(self, found: Sequence[Problem], outcome: Outcome | None = None) -> Outcome:
         """Report the first problem in the status. By default, the stored routes stay."""

@@ -8,6 +8,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
+from ingressctl.core.passes import ownership
 from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration, domain_templates
 
@@ -19,7 +20,8 @@ def find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
     except configmaps.ConfigError:
         return "", frozenset()
     claimants = (item for item in reads.claimants if item.kind == ref_of(obj)[:2])
-    claimed = [claim.host for claimant in claimants for claim in claimant.of(obj, reads)]
+    claims = (claim for claimant in claimants for claim in claimant.of(obj, reads))
+    claimed = [claim.host for claim in claims if ownership.is_desired(claim)]
     if not claimed:
         return "", frozenset()
     status = statuses.sanitize(obj).get("status") or {}

@@ -1,4 +1,4 @@
-"""Derive the priority of a host claim from the URLs in the object's status.
+"""Derive the priority of a host claim from the object's stored routes, or else from its status.
 
 The status keeps its URL during a transient failure and drops it when the host is lost. A
 cluster-local URL gives no priority, so a formerly private object cannot take a host from the object
@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.refs import MAPPINGS, Raw, owner_of
-from ingressctl.core import route_status
+from ingressctl.api.refs import MAPPINGS, Raw, Ref, owner_of
+from ingressctl.core import route_status, stored_routes
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import Route
-from ingressctl.core.passes import tenancy
+from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.source import cluster_local
 from ingressctl.core.world import Claim, Reads
 
@@ -24,7 +24,7 @@ def build_claims(
     """Return a claim for each host that the namespace may use.
 
     If the existing routes are retained (`kept`, or the object is paused), the hosts in its status
-    stay claimed as well.
+    stay claimed as well. So does every host for as long as a stored route has it.
     """
     owner, published = owner_of(obj), _get_published_addresses(obj, reads.settings.cluster_domain)
     if (kept and not cluster_local.is_marked_private(obj)) or is_paused(obj):
@@ -32,11 +32,26 @@ def build_claims(
             address for address in published if "/" not in address
         )  # path hosts are shared
         hosts = dict.fromkeys((*hosts, *own))
-    return tuple(
-        Claim(owner.ref, host, host in published, owner.created, bool(published))
+    served = set().union(*stored_routes.list_served_hosts(obj, reads).values())
+    held = served or published
+    claims = [
+        Claim(owner.ref, host, host.lower() in held, owner.created, bool(published))
         for host in hosts
         if tenancy.can_claim(host, owner.ref.namespace, reads)
+    ]
+    shared = {address.partition("/")[0] for address in published if "/" in address}
+    claims += (
+        Claim(owner.ref, ownership.SERVED + host, True, owner.created, True)
+        for host in sorted(served.difference(shared, (claim.host.lower() for claim in claims)))
+        if _is_exclusive(host, owner.ref)
     )
+    return tuple(claims)
+
+
+def _is_exclusive(host: str, owner: Ref) -> bool:
+    """Route objects do not mark shared hosts, but only a service's own hosts have its name."""
+    is_in_cluster = host.endswith((f".{owner.namespace}", ".svc")) or ".svc." in host
+    return owner.name in host and not is_in_cluster
 
 
 def has_public_url(obj: Raw, reads: Reads) -> bool:

@@ -23,6 +23,7 @@ from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.core.ports import Provider
+from ingressctl.core.serving.resources import ROUTE
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
 from ingressctl.plan import cache_filter, kinds
@@ -102,9 +103,11 @@ class MassChangeGuard:
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> ReconcileResult:
         """Return `step`, or a step that keeps the hosts which an unaccepted change removes."""
+        if step.ref[:2] not in (*self._sources, ROUTE.identity):
+            return step
         self._refresh()
         review = self._review
-        if review is None:
+        if review is None or step.ref[:2] not in self._list_kinds():
             return step
         review.unseen.discard(step.ref)
         protection = review.protector.protect(obj, step, reconcile, now)
@@ -272,12 +275,19 @@ class MassChangeGuard:
             return False
         return bool(self._baseline.held) or len(self._list_objects()) >= self._options.minimum
 
+    def _list_kinds(self) -> tuple[Kind, ...]:
+        """Knative Serving also runs without KServe's ConfigMap, but approvals need it."""
+        guards_routes = "serving" in self._cache.settings.write and self._config
+        return (*self._sources, ROUTE.identity) if guards_routes else self._sources
+
     def _list_objects(self) -> list[Ref]:
         index = self._cache.store.index
-        return [ref for kind in self._sources for ref in index.list_refs(kind, None)]
+        return [ref for kind in self._list_kinds() for ref in index.list_refs(kind, None)]
 
     def _find_service(self, ref: Ref) -> Ref:
-        """Count a Knative Service as the InferenceService or graph that owns it."""
-        stored = self._cache.store.get_serialized(ref) if ref[:2] in engine.SECOND_HOPS else None
+        """Count a Route or Knative Service as the service or graph that owns it."""
+        stored = None if ref[:2] in engine.SOURCES else self._cache.store.get_serialized(ref)
         owner = stored.controller if stored else None
+        if owner and ref[:2] == ROUTE.identity and owner[:2] in engine.SECOND_HOPS:
+            return self._find_service(owner)
         return owner if owner and owner[:2] in engine.SOURCES else ref

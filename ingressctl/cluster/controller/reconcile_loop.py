@@ -129,17 +129,17 @@ class Controller:
             can_serve=self._can_serve_proxies,
             hosts=self._list_served_hosts,
         )
-        self._guarded = frozenset(
+        self._kserve_kinds = frozenset(
             kind for kind in sources if source_registry.reads_kserve_config(kind, settings)
         )
-        """The guard reviews only the changes to routes that KServe's configuration determines."""
+        """The kinds whose routes follow from KServe's configuration."""
         self._guard = MassChangeGuard(
             options.guard,
             self.cache,
             BaselineStore(client, self.cache, options.guard.installation),
             GuardReporter(recorder, metrics),
             providers=self._providers,
-            sources=self._guarded,
+            sources=self._kserve_kinds,
             enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
             may_write=may_write,
         )
@@ -270,7 +270,7 @@ class Controller:
         if obj is None or is_suspended or not self._matches_selector(obj):
             self._forget(ref)
             return
-        if ref[:2] in self._guarded and self._lacks_config():
+        if ref[:2] in self._kserve_kinds and self._lacks_config():
             self._reporter.report_missing_config(ref, self._config)
             self.cache.store.record_lookups(ref, (Lookup("get", self._config, False),))
             return
@@ -341,7 +341,7 @@ class Controller:
         Proxies drop whatever their first response omits, even if only RBAC is hiding it.
         """
         complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
-        is_waiting = self._lacks_config() and any(map(self.cache.store.holds, self._guarded))
+        is_waiting = self._lacks_config() and any(map(self.cache.store.holds, self._kserve_kinds))
         return complete and not (self.cache.misconfigured or is_waiting)
 
     def _lacks_config(self) -> bool:
@@ -363,8 +363,7 @@ class Controller:
             now=self._now(),
             providers=self._providers,
         )
-        if ref[:2] in self._guarded:
-            result = self._guard.protect(obj, result, reconcile, self._now())
+        result = self._guard.protect(obj, result, reconcile, self._now())
         cache.store.record_lookups(ref, (*result.lookups, Lookup("get", ref, True)))
         self.queue.charge(ref, time.thread_time() - began)
         return result

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core import route_record
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
@@ -88,6 +89,20 @@ class HostReader:
             remaining |= served.reported
         before = list_hosts(served.xds).union(served.reported, *served.objects.values())
         return before - (remaining - list_hosts(step.outcome.routes, expiring=True))
+
+    def find_removed_from_kingresses(self, step: ReconcileResult) -> set[str]:
+        """Return the public hosts that `step` takes out of the owner's stored KIngresses."""
+        updates = (obj for obj in step.settlement.changed if ref_of(obj)[:2] == ingresses.KIND)
+        return {
+            host
+            for new in updates
+            for host in _list_public(self._cache.get(ref_of(new)) or {}) - _list_public(new)
+        }
+
+
+def _list_public(kingress: Raw) -> set[str]:
+    rules = ingresses.parse_rules(kingress)
+    return {host for rule in rules if not rule.is_local for host in rule.hosts}
 
 
 def read_recorded(obj: Raw) -> tuple[Route, ...] | None:

@@ -15,6 +15,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.outcome import Keep
 from ingressctl.core.ports import Provider
+from ingressctl.core.serving.resources import ROUTE
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
@@ -65,6 +66,8 @@ class Protector:
         self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
     ) -> Protection | None:
         """Return what to do instead of `step`, or None if it removes no protected host."""
+        if step.ref[:2] == ROUTE.identity:
+            return self._protect_knative_route(obj, step, reconcile, now)
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
             return None
         old = self._replay(obj, reconcile, now)
@@ -84,6 +87,22 @@ class Protector:
         if unexplained:
             held = _freeze(obj, held, served, unexplained)
         return None if held is step else Protection(held, frozenset(removed))
+
+    def _protect_knative_route(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
+        """Reconcile a Route under Knative's accepted ConfigMaps if that keeps a public host.
+
+        Nothing is frozen, so removing a tag or making it private still takes effect.
+        """
+        if self._before is None or self._after is None:
+            return None
+        removed = self._reader.find_removed_from_kingresses(step)
+        if not removed:
+            return None
+        old = self._before.reconcile(obj, reconcile, self._providers, now)
+        saved = removed - self._reader.find_removed_from_kingresses(old)
+        return Protection(old, frozenset(saved)) if saved else None
 
     def _may_remove_hosts(self, step: ReconcileResult) -> bool:
         """The fast path of an ordinary start: most services need no second reconcile."""

@@ -35,6 +35,7 @@ class Replay(World):
         config_maps = inputs.build_config_maps(cache, settings)
         objects = _Overlay(cache, config_maps, self.settings, predict_urls=predict_urls)
         super().__init__(objects, cache.index)
+        self.probes = cache.probes  # a simulation has none, and assumes a default domain
         self._claims_by_host: dict[str, list[Claim]] | None = None
 
     def reconcile(

@@ -1,5 +1,7 @@
 {{- include "ingressctl.applyDefaults" . }}
 {{- if and .Values.gatewayResource.create (eq .Values.provider "istio") }}
+{{- $hosts := include "ingressctl.configuration.hosts" . | fromJsonArray }}
+{{- $held := include "ingressctl.tls.held" . | fromJson }}
 apiVersion: networking.istio.io/v1
 kind: Gateway
 metadata:
@@ -11,10 +13,15 @@ spec:
   selector: {{ .Values.gatewayResource.selector | default (dict "istio" "ingressgateway") | toJson }}
   servers:
   - port: {name: http, number: 80, protocol: HTTP}
-    hosts: {{ include "ingressctl.configuration.hosts" . }}
+    hosts: {{ concat $hosts $held.hosts | toJson }}
   {{- if .Values.tls.enabled }}
   - port: {name: https, number: 443, protocol: HTTPS}
-    hosts: {{ include "ingressctl.configuration.hosts" . }}
+    hosts: {{ empty $held.data | ternary (concat $hosts $held.hosts) $hosts | toJson }}
     tls: {mode: SIMPLE, credentialName: {{ include "ingressctl.tls.secretName" . | quote }}}
+  {{- end }}
+  {{- if $held.data }}
+  - port: {name: https-held, number: 443, protocol: HTTPS}
+    hosts: {{ toJson $held.hosts }}
+    tls: {mode: SIMPLE, credentialName: {{ include "ingressctl.tls.heldSecretName" . | quote }}}
   {{- end }}
 {{- end }}

@@ -1,25 +1,28 @@
 {{- include "ingressctl.applyDefaults" . }}
 {{- if and .Values.tls.enabled (not .Values.tls.secretName) }}
-{{- $name := include "ingressctl.tls.secretName" . }}
-{{- $namespace := include "ingressctl.gatewayNamespace" . }}
 {{- $hosts := include "ingressctl.configuration.hosts" . | fromJsonArray }}
 {{- /* Clients trust this very certificate, so an upgrade keeps it unless the hosts change. */}}
-{{- $existing := lookup "v1" "Secret" $namespace $name }}
-{{- $data := $existing.data }}
-{{- if ne (dig "metadata" "annotations" "ingressctl.dev/hosts" "" $existing) (join "," $hosts) }}
+{{- $data := include "ingressctl.tls.findSelfSigned" (dict "root" . "hosts" $hosts) | fromJson }}
+{{- if not $data }}
 {{- $certificate := genSelfSignedCert "ingressctl self-signed" nil $hosts 825 }}
 {{- $data = dict "tls.crt" (b64enc $certificate.Cert) "tls.key" (b64enc $certificate.Key) }}
 {{- end }}
+{{- $secrets := dict (include "ingressctl.tls.secretName" .) (dict "annotation" (join "," $hosts) "data" $data) }}
+{{- $held := include "ingressctl.tls.held" . | fromJson }}
+{{- if $held.data }}{{ $_ := set $secrets (include "ingressctl.tls.heldSecretName" .) $held }}{{ end }}
+{{- range $name, $secret := $secrets }}
+---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}
-  namespace: {{ $namespace }}
+  namespace: {{ include "ingressctl.gatewayNamespace" $ }}
   labels:
-    {{- include "ingressctl.labels" (dict "root" . "component" "tls") | nindent 4 }}
+    {{- include "ingressctl.labels" (dict "root" $ "component" "tls") | nindent 4 }}
   annotations:
-    ingressctl.dev/hosts: {{ join "," $hosts | quote }}
+    ingressctl.dev/hosts: {{ quote $secret.annotation }}
 type: kubernetes.io/tls
 data:
-  {{- toYaml $data | nindent 2 }}
+  {{- toYaml $secret.data | nindent 2 }}
+{{- end }}
 {{- end }}

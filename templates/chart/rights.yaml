@@ -637,14 +637,14 @@ roles:
       verbs: [create]
     - apiGroups: ['']
       resources: [secrets]
-      resourceNames: [ingressctl-xds-certificates]
+      resourceNames: [ingressctl-xds-certificates, ingressctl-xds-last-valid]
       verbs: [patch]
   - when: []
     namespaced: true
     rules:
     - apiGroups: ['']
       resources: [secrets]
-      resourceNames: [ingressctl-xds-certificates]
+      resourceNames: [ingressctl-xds-certificates, ingressctl-xds-last-valid]
       verbs: [get]
 - name: webhook-certificates
   place: own

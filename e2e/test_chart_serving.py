@@ -53,6 +53,12 @@ def test_config_values_are_merged_over_the_generated_keys_as_strings():
     assert network["ingress-class"] == f"kourier{CLASS_SUFFIX}"
 
 
+def test_allowed_registries_reach_the_controller():
+    objects = render({"knativeServing": {"allowedRegistries": ["*.example.com", "[::1]:5000"]}})
+    assert "--allowed-registries=*.example.com,[::1]:5000" in list_arguments(objects)
+    assert "--allowed-registries" not in " ".join(list_arguments(render({})))
+
+
 def test_uninstalling_keeps_knatives_namespace_and_configuration():
     kept = [
         obj["metadata"].get("annotations", {}).get("helm.sh/resource-policy")

@@ -2,7 +2,7 @@
 
 The API server stores up to 1.5 MiB, which is half a million list items. Within these limits, every
 later step may take time in proportion to the object. The check itself stops at the first violation,
-so it never visits more than `MAX_VALUES` values. docs/limits.md lists the limits for users.
+so it never visits more values than the limit. docs/limits.md lists the limits for users.
 """
 
 from __future__ import annotations
@@ -12,14 +12,16 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.refs import Kind, Raw, group_of
 
-MAX_VALUES = 20_000
+MAX_VALUES = 10_000
+MAX_KINGRESS_VALUES = 20_000
+"""A Route's KIngress has about a hundred values for each tag."""
 MAX_ITEMS = 2_048
 MAX_CHARACTERS = 512 * 1024
 MAX_KEY_LENGTH = 512
 MAX_DEPTH = 32
 MAX_MODEL_FORMATS = 256
 MAX_CANARIES = 32
-MAX_TRAFFIC_TARGETS = 200
+MAX_TRAFFIC_TARGETS = 128
 
 MAX_FINDINGS = 100
 """The errors, warnings or unknown fields of one object after which no more are looked for."""
@@ -64,6 +66,11 @@ class Total(NamedTuple):
     is_distinct: bool = False
 
 
+def _limit_containers(*pods: str) -> Total:
+    paths = (pod + field for pod in pods for field in ("containers", "initContainers"))
+    return Total(tuple(paths), 128, "containers")
+
+
 _STEPS = "nodes.*.steps"
 _HEADERS = tuple(
     f"{parent}{field}"
@@ -71,11 +78,19 @@ _HEADERS = tuple(
     for field in ("requestHeaders", "responseHeaders")
 )
 _TRAFFIC = (Total(("traffic",), MAX_TRAFFIC_TARGETS, "traffic targets"),)
-_RUNTIME = (Total(("supportedModelFormats",), MAX_MODEL_FORMATS, "model formats"),)
+_RUNTIME = (
+    Total(("supportedModelFormats",), MAX_MODEL_FORMATS, "model formats"),
+    _limit_containers(""),
+)
+_KINGRESS = ("networking.internal.knative.dev", "Ingress")
 _PATHS = "rules.*.http.paths"
 
 TOTALS: Mapping[Kind, tuple[Total, ...]] = {
-    ("serving.kserve.io", "InferenceService"): (Total(("canary",), MAX_CANARIES, "canaries"),),
+    ("serving.kserve.io", "InferenceService"): (
+        Total(("canary",), MAX_CANARIES, "canaries"),
+        _limit_containers("*.", "canary.*.predictor."),
+        Total(("*.storageUris", "canary.*.predictor.storageUris"), 256, "storageUris"),
+    ),
     ("serving.kserve.io", "InferenceGraph"): (
         Total((_STEPS,), 1_024, "steps"),
         Total((f"{_STEPS}.*.condition",), 32_768, "characters of conditions"),
@@ -85,9 +100,11 @@ TOTALS: Mapping[Kind, tuple[Total, ...]] = {
     ),
     ("serving.kserve.io", "ServingRuntime"): _RUNTIME,
     ("serving.kserve.io", "ClusterServingRuntime"): _RUNTIME,
-    ("serving.knative.dev", "Service"): _TRAFFIC,
+    ("serving.knative.dev", "Service"): (*_TRAFFIC, _limit_containers("template.spec.")),
+    ("serving.knative.dev", "Configuration"): (_limit_containers("template.spec."),),
+    ("serving.knative.dev", "Revision"): (_limit_containers(""),),
     ("serving.knative.dev", "Route"): _TRAFFIC,
-    ("networking.internal.knative.dev", "Ingress"): (
+    _KINGRESS: (
         Total(("rules.*.hosts",), 1_024, "hosts"),
         Total(("tls.*.hosts",), 1_024, "TLS hosts"),
         Total((_PATHS,), 1_024, "paths"),
@@ -106,9 +123,13 @@ def find_violation(obj: Raw) -> Violation | None:
     metadata, spec = obj.get("metadata"), obj.get("spec")
     known = metadata if isinstance(metadata, dict) else {}
     written = {key: known[key] for key in _METADATA_FIELDS if key in known}
-    if violation := _check_size("metadata", written) or _check_size("spec", spec):
+    kind = (group_of(str(obj.get("apiVersion"))), str(obj.get("kind")))
+    max_values = MAX_KINGRESS_VALUES if kind == _KINGRESS else MAX_VALUES
+    if violation := _check_size("metadata", written, max_values) or _check_size(
+        "spec", spec, max_values
+    ):
         return violation
-    for total in TOTALS.get((group_of(str(obj.get("apiVersion"))), str(obj.get("kind"))), ()):
+    for total in TOTALS.get(kind, ()):
         if violation := _check_total(total, obj):
             return violation
     return None
@@ -125,17 +146,18 @@ class _ExceededError(Exception):
 class _Counter:
     """Counts the values and characters of one part of an object."""
 
-    __slots__ = ("characters", "part", "values")
+    __slots__ = ("characters", "max_values", "part", "values")
 
-    def __init__(self, part: str) -> None:
-        self.part, self.values, self.characters = part, 0, 0
+    def __init__(self, part: str, max_values: int) -> None:
+        self.part, self.max_values = part, max_values
+        self.values = self.characters = 0
 
     def add(self, value: dict[str, Any] | list[Any], depth: int) -> None:
         self.values += len(value)
         if len(value) > MAX_ITEMS:
             raise _ExceededError(f"has {len(value):,} items; the limit is {MAX_ITEMS:,}")
-        if self.values > MAX_VALUES:
-            raise _ExceededError(_describe_excess(self.part, MAX_VALUES, "values"))
+        if self.values > self.max_values:
+            raise _ExceededError(_describe_excess(self.part, self.max_values, "values"))
         if depth > MAX_DEPTH:
             raise _ExceededError(f"is nested more than {MAX_DEPTH} levels deep")
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
@@ -162,10 +184,10 @@ class _Counter:
             raise _ExceededError(_describe_excess(self.part, MAX_CHARACTERS, "characters"))
 
 
-def _check_size(part: str, value: Any) -> Violation | None:
+def _check_size(part: str, value: Any, max_values: int) -> Violation | None:
     try:
         if isinstance(value, (dict, list)):
-            _Counter(part).add(value, 1)
+            _Counter(part, max_values).add(value, 1)
     except _ExceededError as error:
         return Violation(format_path((part, *reversed(error.reversed_path))), str(error))
     return None

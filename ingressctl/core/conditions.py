@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal
 
+from ingressctl.api import limits
+
 Status = Literal["True", "False", "Unknown"]
 
 TRAFFIC_SETTLED = "TrafficSettled"
@@ -62,7 +64,7 @@ class Conditions:
         if reason:
             new["reason"] = reason
         if message:
-            new["message"] = message
+            new["message"] = limits.shorten(message)
         if kind not in self.dependents:
             new["severity"] = "Info"
         old = self.by_type.get(kind)

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw
-from tests.oversized.generator import SEEDS, put, shrink_to_limits, vary
+from tests.oversized.generator import SEEDS, Case, put, shrink_to_limits, vary
 
 ARGS = ("spec", "predictor", "model", "args")
 STEPS = ("spec", "nodes", "root", "steps")
@@ -75,6 +75,22 @@ def build_kingress(count: int, splits: int = 1, header: str = "a") -> Raw:
     return put(KINGRESS, ("spec", "rules"), [rule | {"hosts": hosts, "http": {"paths": paths}}])
 
 
+def build_storage_uris(count: int) -> Raw:
+    uris = [{"uri": f"pvc://a{number}", "mountPath": f"/m/{number}"} for number in range(count)]
+    model = {"modelFormat": {"name": "sklearn"}}
+    return put(SERVICE, ("spec", "predictor"), {"model": model, "storageUris": uris})
+
+
+def build_containers(count: int) -> Raw:
+    containers = [{"name": f"c{number}", "image": "a:1"} for number in range(count)]
+    return put(SERVICE, ("spec", "predictor", "containers"), containers)
+
+
+PADDING: list[Raw] = [{}] * 450_000
+MANAGED_FIELDS = ("metadata", "managedFields")
+FIELD_SET = [
+    {"manager": "a", "operation": "Update", "fieldsV1": {f"f:{n}": {} for n in range(110_000)}}
+]
 MANY_KEYS = {f"n{number}": "a" * 100 for number in range(2000)}
 
 REFUSED: dict[str, tuple[str, Callable[[], list[Raw]]]] = {
@@ -103,6 +119,10 @@ REFUSED: dict[str, tuple[str, Callable[[], list[Raw]]]] = {
     "branching templates": ("spec.predictor.model.args[0]", build_branching_templates),
     "long window": (WINDOW[-1], lambda: [put(KSERVICE, WINDOW, "1" * 100_000)]),
     "long rollout duration": (ROLLOUT[-1], lambda: [put(KSERVICE, ROLLOUT, "1" * 100_000)]),
+    "long list of origins": (
+        "ingressctl.dev/cors",
+        lambda: [put(GRAPH, ("metadata", "annotations", "ingressctl.dev/cors"), "a," * 100_000)],
+    ),
     "long header patterns": (
         "spec.requestHeaders[0]",
         lambda: with_patterns(*("[ -\uffff]" * 1400 + str(n) for n in range(20))),
@@ -146,6 +166,15 @@ ADMITTED: dict[str, Callable[[], list[Raw]]] = {
     ),
     "tags with a long annotation": lambda: build_tags_with({"note": "a" * 250_000}),
     "tags with many annotations": lambda: build_tags_with(MANY_KEYS),
+    "many storage URIs": lambda: [shrink_to_limits(build_storage_uris, limits.MAX_ITEMS)],
+    "many volumes": lambda: Case(
+        "KnativeMode", ("spec", "predictor", "volumes"), "variants", True
+    ).build(),
+    "many containers": lambda: [shrink_to_limits(build_containers, limits.MAX_ITEMS)],
+    "long status": lambda: [put(SERVICE, ("status", "padding"), PADDING)],
+    "long Knative status": lambda: [put(KSERVICE, ("status", "padding"), PADDING)],
+    "long managedFields": lambda: [put(SERVICE, MANAGED_FIELDS, FIELD_SET)],
+    "long Knative managedFields": lambda: [put(KSERVICE, MANAGED_FIELDS, FIELD_SET)],
     "hosts times paths": lambda: [shrink_to_limits(build_kingress, 1024)],
     "hosts times splits": lambda: [shrink_to_limits(lambda n: build_kingress(n, n), 100)],
     "hosts times headers": lambda: [

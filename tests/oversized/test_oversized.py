@@ -20,7 +20,7 @@ from tests.oversized.generator import SEEDS, put
 SEED = int(os.environ.get("INGRESSCTL_FUZZ_SEED", "0"))
 NEIGHBOR = Ref("serving.kserve.io", "InferenceService", "team-b", "neighbor")
 PROVIDER = "istio"
-MAX_STATUS_BYTES = 256 * 1024
+MAX_STATUS_BYTES = generator.OBJECT_BYTES - 2 * limits.MAX_CHARACTERS
 
 
 @cache
@@ -147,6 +147,18 @@ def test_large_objects_of_real_use_are_admitted():
     obj = put(obj, ("spec", "predictor", "model", "env"), env)
     assert not readers.admit([obj]).errors
     assert not get_step(readers.reconcile([obj], PROVIDER), ref_of(obj)).errors
+
+
+def test_a_route_within_the_limits_has_a_kingress_within_them():
+    steps = readers.reconcile(combinations.build_tags_with({}), PROVIDER).steps
+    assert [step.errors for step in steps if step.ref.kind == "Ingress"] == [()]
+
+
+def test_a_status_does_not_quote_a_long_value_in_full():
+    obj = put(SEEDS["Route"][0], ("spec", "traffic", 0, "configurationName"), "a" * 500_000)
+    step = get_step(readers.reconcile([obj], PROVIDER), ref_of(obj))
+    assert conditions.get_status(step.status, "Ready") == "False"
+    assert len(json.dumps(step.status)) < 10_000
 
 
 def test_a_graph_may_call_only_so_many_others():

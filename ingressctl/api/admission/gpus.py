@@ -25,7 +25,7 @@ def _parse_custom_types(annotations: Mapping[str, str]) -> frozenset[str]:
     """Return the GPU types listed in the annotation. Ignore anything but a JSON list."""
     try:
         added = json.loads(annotations.get(ANNOTATION, "[]"))
-    except ValueError:
+    except (ValueError, RecursionError):
         return frozenset()
     return (
         frozenset(name for name in added if isinstance(name, str))

@@ -24,6 +24,7 @@ from ingressctl.api.formats import pydantic_errors
 from ingressctl.api.kserve.closed_model import ClosedModel
 
 MAX_ITEMS = 64
+MAX_LENGTH = 16_384
 
 _ORIGIN = re.compile(r"(?P<scheme>https?)://(?:\*\.)?(?P<host>[^:/]+)(?::(?P<port>[1-9][0-9]*))?")
 _DEFAULT_PORTS = {"http": ":80", "https": ":443"}
@@ -89,6 +90,8 @@ class CorsConfig(ClosedModel):
 @lru_cache(maxsize=256)
 def parse_annotation(text: str) -> CorsConfig:
     """Parse a JSON policy or a comma-separated list of origins. Raises CorsError."""
+    if len(text) > MAX_LENGTH:
+        raise CorsError(f"it has {len(text):,} characters; the limit is {MAX_LENGTH:,}")
     try:
         if text.lstrip().startswith("{"):
             return CorsConfig.model_validate_json(text)

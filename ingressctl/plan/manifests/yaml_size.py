@@ -17,7 +17,7 @@ import yaml
 
 from ingressctl.api import limits
 
-MAX_VALUES = 5 * limits.MAX_VALUES // 2
+MAX_VALUES = 50_000
 """Leaves room for the metadata, managedFields and status of an object within the limits."""
 
 _SEPARATOR = re.compile(rb"^---(?=[ \t\r\n]|$)", re.MULTILINE)
@@ -91,6 +91,6 @@ def _advance(stack: list[_Collection]) -> None:
 
 def _describe(stack: list[_Collection], event: yaml.NodeEvent) -> Excess:
     path = tuple(item.position for item in stack[: limits.MAX_DEPTH] if item.position is not None)
-    problem = f"the object has more than {MAX_VALUES:,} values; the limit is {limits.MAX_VALUES:,}"
+    problem = f"the object has more than {MAX_VALUES:,} values, far beyond the size limits"
     line = event.start_mark.line + 1 if event.start_mark else 1
     return Excess(limits.shorten(limits.format_path(path[:-1])), problem, line)

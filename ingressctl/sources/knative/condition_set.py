@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, cast
 
+from ingressctl.api import limits
 from ingressctl.core.conditions import Status
 
 READY = "Ready"
@@ -92,7 +93,7 @@ class ConditionSet:
         old = self.get(kind)
         optional = {
             "reason": reason,
-            "message": message,
+            "message": limits.shorten(message),
             "severity": "" if kind == READY or kind in self.dependents else "Info",
             "lastTransitionTime": old.get("status") == status and old.get("lastTransitionTime"),
         }

@@ -18,7 +18,7 @@ _FIRST_UNPRIVILEGED_PORT = 1024
 
 def default(obj: Raw, *, old: Raw | None, defaults: Defaults, features: Features) -> Raw:
     """Return a defaulted copy for a create, or an update of `old`. Raises WrongTypeError."""
-    root, kind = Node(_copy(dict(obj))), obj["kind"]
+    root, kind = Node(_copy_for_editing(obj)), obj["kind"]
     revision = _find_revision_spec(root, None if old is None else Node(dict(old)))
     if revision is not None:
         _default_revision(revision, root.get_child("metadata"), defaults, features)
@@ -45,6 +45,16 @@ def keeps_revision_name(root: Node, old: Node) -> bool:
         for node in (root, old)
     )
     return bool(name) and name == old_name
+
+
+def _copy_for_editing(obj: Raw) -> dict[str, Any]:
+    """The status and managedFields are shared, since they get no defaults and have no limits."""
+    copied = {key: _copy(item) if key == "spec" else item for key, item in obj.items()}
+    if isinstance(metadata := obj.get("metadata"), dict):
+        copied["metadata"] = {
+            key: item if key == "managedFields" else _copy(item) for key, item in metadata.items()
+        }
+    return copied
 
 
 def _copy(value: Any) -> Any:

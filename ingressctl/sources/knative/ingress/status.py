@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from ingressctl.api import limits
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import conditions
@@ -92,7 +93,10 @@ def _build(obj: Raw, configured: _Condition, balancer: _Condition, ready: _Condi
     by_type = {LOAD_BALANCER_READY: balancer, CONFIGURED: configured, "Ready": ready}
     status = dict(obj.get("status") or {})
     status["conditions"] = [
-        {"type": kind, **{key: value for key, value in condition._asdict().items() if value}}
+        {
+            "type": kind,
+            **{key: limits.shorten(value) for key, value in condition._asdict().items() if value},
+        }
         for kind, condition in by_type.items()
     ]
     if generation := ingresses.get_generation(obj):

@@ -83,7 +83,7 @@ def parse(text: str) -> Rollout:
     """Parse the annotation. Users can edit it, so an inconsistent state counts as none."""
     try:
         stored = msgspec.json.decode(text, type=Rollout)
-    except msgspec.DecodeError:
+    except (msgspec.DecodeError, RecursionError):
         return Rollout()
     return stored if all(map(_is_consistent, stored.configurations)) else Rollout()
 
@@ -127,6 +127,7 @@ def _is_consistent(entry: Entry) -> bool:
     percents = [share.percent for share in entry.revisions]
     return (
         0 <= entry.step_params.step_size <= entry.percent <= 100
+        and len(percents) <= 100
         and sum(percents) == entry.percent
         and all(percent >= 0 for percent in percents)
     )

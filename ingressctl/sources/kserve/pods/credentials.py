@@ -17,6 +17,8 @@ from ingressctl.sources.kserve.pods.editing import Container, EnvVar, PodSpec
 
 SERVICE_ACCOUNT: Kind = ("", "ServiceAccount")
 IAM_ROLE_ANNOTATION = "eks.amazonaws.com/role-arn"
+MAX_SECRETS = 100
+"""Each is read from the API server for every new pod."""
 CA_FILE = "AWS_CA_BUNDLE"
 CA_CONFIG_MAP = "AWS_CA_BUNDLE_CONFIGMAP"
 
@@ -77,6 +79,10 @@ def add_credentials(
     annotated = context.annotations.get(config.storageSecretNameAnnotation)
     listed = [item["name"] for item in found.get("secrets") or () if item.get("name")]
     secret_names = [annotated] if annotated else listed
+    if len(secret_names) > MAX_SECRETS:
+        raise PodError(
+            f"ServiceAccount {account} lists {len(listed):,} Secrets; the limit is {MAX_SECRETS}"
+        )
     for name, secret in zip(secret_names, context.fetch(SECRET, secret_names), strict=True):
         if secret is None:
             origin = (

@@ -62,6 +62,11 @@ def test_s3_settings_come_from_annotations_then_data_then_configuration():
     assert (found["AWS_DEFAULT_REGION"], found["S3_VERIFY_SSL"]) == ("b", "0")
 
 
+def test_an_account_with_too_many_secrets_is_refused_before_they_are_read():
+    result = mutate(pod("s3://b/m"), account(*(f"s{number}" for number in range(101))))
+    assert "lists 101 Secrets; the limit is 100" in result.refusal
+
+
 def test_an_iam_role_needs_no_secret():
     annotations = {"eks.amazonaws.com/role-arn": "arn", "serving.kserve.io/s3-region": "eu"}
     result = mutate(

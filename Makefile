@@ -13,44 +13,52 @@ help:
 	@echo "make demo   send real requests to two services through a local Envoy"
 	@echo "make test   run the tests that need no cluster"
 	@echo "make check  check formatting, types and import layers"
-	@echo "make e2e    run the tests on a real API server, istiod and pods (needs Go)"
-	@echo "make e2e-knative  run Knative's conformance suites and the Knative tests on every provider"
+	@echo "make e2e    run the tests on a real API server, istiod and a real node (needs Go and root)"
+	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
 
-.PHONY: help test e2e e2e-traffic e2e-rest e2e-knative soak e2e-shell check bench demo docs readme chart lock clean
+.PHONY: help test e2e e2e-full e2e-node e2e-traffic e2e-rest e2e-knative soak e2e-shell node-shell check bench demo docs readme chart lock clean
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
 
 # The cluster binaries are built once per machine. Without Go, the tests are skipped.
-e2e: $(STAMP)
-	$(BIN)/python -m e2e.bed build
+e2e: MARKERS = not soak and not full
+e2e-full e2e-knative: MARKERS = not soak
+e2e-full e2e-knative: PROGRAMS = build-all
+PROGRAMS = build
+
+e2e e2e-full: $(STAMP)
+	$(BIN)/python -m e2e.bed $(PROGRAMS)
 	$(BIN)/python -m e2e.pods.images.kserve_home
+	$(BIN)/python -m e2e.node build
 ifdef ARGS
 	$(E2E) e2e $(ARGS)
 else
-	$(MAKE) --jobs=2 --keep-going --output-sync e2e-traffic e2e-rest
+	$(MAKE) --jobs=2 --keep-going --output-sync MARKERS='$(MARKERS)' e2e-node e2e-traffic e2e-rest
 endif
 
-# The traffic tests mostly wait, so they run beside the others, in their own network namespace.
-E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE
+# Many tests mostly wait, so two groups run at a time, each in its own network namespace.
+E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
+NODE_TESTS = $(wildcard e2e/test_node_*.py)
 TRAFFIC_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds knative install))
+KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
+
+e2e-node:
+	$(E2E) $(NODE_TESTS)
 
 e2e-traffic:
 	$(E2E) $(TRAFFIC_TESTS)
 
 e2e-rest:
-	$(E2E) e2e $(addprefix --ignore=,$(TRAFFIC_TESTS))
-
-# `make e2e` runs most of these only on the envoy provider.
-KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
+	$(E2E) e2e $(addprefix --ignore=,$(NODE_TESTS) $(TRAFFIC_TESTS))
 
 e2e-knative: $(STAMP)
-	$(BIN)/python -m e2e.bed build
+	$(BIN)/python -m e2e.bed $(PROGRAMS)
 	$(BIN)/python -m e2e.pods.images.kserve_home
-	$(E2E) -m '' $(KNATIVE_TESTS) $(ARGS)
+	$(E2E) $(KNATIVE_TESTS) $(ARGS)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
@@ -60,10 +68,13 @@ soak: $(STAMP)
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs e2e/test_chaos.py
-	INGRESSCTL_EVERY_WRITE=1 $(E2E) -m '' e2e/test_load*.py e2e/test_install_upgrade.py
+	INGRESSCTL_EVERY_WRITE=1 $(E2E) e2e/test_load*.py e2e/test_install_upgrade.py
 
 e2e-shell: $(STAMP)
 	@$(BIN)/python -m e2e.bed shell
+
+node-shell: $(STAMP)
+	@$(BIN)/python -m e2e.node shell
 
 check: $(STAMP)
 	$(BIN)/ruff format --check .

@@ -14,6 +14,8 @@ from e2e import charts
 from e2e.bed import gateways, prerequisites, timing
 from e2e.bed.bed import ALL, CRDS, Bed
 from e2e.knative.network_layers import NetworkLayer
+from e2e.node import bucket
+from e2e.node.node import Node
 from e2e.pods.images import kserve_home
 from e2e.pods.runtime import PodRuntime
 
@@ -52,6 +54,20 @@ def make_bed(request: pytest.FixtureRequest) -> Iterator[Callable[..., Bed]]:
                 _skip_or_fail(error)
 
         yield start
+
+
+@pytest.fixture(scope="module")
+def node(request: pytest.FixtureRequest) -> Iterator[Node]:
+    """Provide a cluster with a real node, in the module's CLUSTER_DOMAIN if it has one."""
+    logs = LOGS / request.module.__name__.rsplit(".", 1)[-1]
+    domain = getattr(request.module, "CLUSTER_DOMAIN", "cluster.local")
+    with contextlib.ExitStack() as started:
+        try:
+            cluster = started.enter_context(Node.boot(logs=logs, cluster_domain=domain))
+        except prerequisites.UnavailableError as error:
+            _skip_or_fail(error)
+        started.enter_context(bucket.serve())
+        yield cluster
 
 
 @pytest.fixture(scope="module")
@@ -112,8 +128,8 @@ def kserve() -> Path:
 def _no_part_ended(request: pytest.FixtureRequest) -> Iterator[None]:
     """Fail a test, with the log tail, if a cluster component exited during it."""
     yield
-    if "bed" in request.fixturenames:
-        request.getfixturevalue("bed").check()
+    for name in {"bed", "node"}.intersection(request.fixturenames):
+        request.getfixturevalue(name).check()
 
 
 def _skip_or_fail(error: prerequisites.UnavailableError) -> NoReturn:

@@ -13,13 +13,14 @@ from typing import Any
 
 from e2e.bed import go_build, programs
 from e2e.bed.bed import Bed
+from e2e.node.node import Node
 
 ROOT = Path(__file__).resolve().parents[1]
 INSTALLATION = ROOT / "docs" / "installation.md"
 SCALE_TO_ZERO = ROOT / "docs" / "scale-to-zero.md"
-TIMEOUT_SECONDS = 180
+TIMEOUT_SECONDS = 420
 
-# Pods share the host's files, so a volume at /tmp could hide this checkout.
+# Simulated pods share the host's files, so a volume at /tmp could hide this checkout.
 HELM = """
 case $1 in install|upgrade)
     set -- "$@" --post-renderer=sed '--post-renderer-args=s|/tmp\\b|/var/tmp|g'
@@ -50,7 +51,8 @@ class Terminal:
         for name in ("crds", "templates"):
             (self.folder / name).symlink_to(ROOT / name)
         self._add_command("kubectl", go_build.ensure_built(programs.KUBECTL))
-        self._add_command("helm", go_build.ensure_built(programs.HELM), prelude=HELM)
+        prelude = "" if isinstance(bed, Node) else HELM
+        self._add_command("helm", go_build.ensure_built(programs.HELM), prelude=prelude)
         self._add_command("ingressctl", sys.executable, "-m", "ingressctl")
         self._environment = {
             "PATH": os.pathsep.join([str(self.folder / "bin"), os.environ["PATH"]]),

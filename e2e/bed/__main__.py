@@ -1,29 +1,28 @@
-"""Entry points: `build` for ``make e2e`` and `shell` for ``make e2e-shell``."""
+"""Entry points: `build` for ``make e2e``, `build-all` for ``make e2e-full``, and `shell`."""
 
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterable
 
 from e2e.bed import conda, go_build, go_modules, prerequisites, programs, shell, timing
 
 
-def build() -> int:
+def build(selected: Iterable[programs.Program]) -> int:
     """Build the missing programs, printing progress, and return the exit code."""
     code = 0
-    missing = [
-        program for program in programs.ALL if not go_build.get_binary_path(program).exists()
-    ]
+    missing = [program for program in selected if not go_build.get_binary_path(program).exists()]
     try:
         if missing:
             go_build.find_go()
     except prerequisites.UnavailableError as error:
-        return _report_missing(error)
+        return prerequisites.report(error)
     for program in missing:
         print(f"building {program.name} ...", flush=True)
         try:
             go_build.ensure_built(program)
         except prerequisites.UnavailableError as error:
-            code |= _report_missing(error)
+            code |= prerequisites.report(error)
         else:
             print(timing.format_span(*timing.spans[-1]), flush=True)
     return code | _fetch()
@@ -37,26 +36,24 @@ def _fetch() -> int:
         for package in conda.ALL:
             conda.ensure_program(package)
     except prerequisites.UnavailableError as error:
-        return _report_missing(error)
+        return prerequisites.report(error)
     return 0
-
-
-def _report_missing(error: prerequisites.UnavailableError) -> int:
-    """Report a missing prerequisite and return the exit code."""
-    print(f"skipped: {error}", flush=True)
-    return int(prerequisites.is_failure())
 
 
 def main() -> int:
     """Run the requested command and return its exit code."""
-    command = {"build": build, "shell": shell.run}.get(" ".join(sys.argv[1:]))
+    command = {
+        "build": lambda: build(programs.DEFAULT),
+        "build-all": lambda: build(programs.ALL),
+        "shell": shell.run,
+    }.get(" ".join(sys.argv[1:]))
     if command is None:
-        print("usage: python -m e2e.bed build|shell", file=sys.stderr)
+        print("usage: python -m e2e.bed build|build-all|shell", file=sys.stderr)
         return 2
     try:
         return command()
     except prerequisites.UnavailableError as error:
-        return _report_missing(error)
+        return prerequisites.report(error)
     except KeyboardInterrupt:
         return 130
 

@@ -43,15 +43,10 @@ def start(
     return process, url
 
 
-def _build_flags(
-    keys: ClusterKeys, etcd: str, port: int, log: Path, settings: Settings
-) -> list[str]:
-    fairness = str(settings.priority_and_fairness).lower()
+def build_common_flags(keys: ClusterKeys, etcd: str) -> list[str]:
+    """Return the flags that are the same with and without a real node."""
     return [
         f"--etcd-servers={etcd}",
-        f"--advertise-address={ADVERTISED}",
-        f"--bind-address={settings.address}",
-        f"--secure-port={port}",
         f"--tls-cert-file={keys.server.certificate}",
         f"--tls-private-key-file={keys.server.key}",
         f"--client-ca-file={keys.ca}",
@@ -61,11 +56,23 @@ def _build_flags(
         f"--service-cluster-ip-range={SERVICES}",
         "--allow-privileged=true",
         "--authorization-mode=RBAC",
+        "--profiling=false",
+    ]
+
+
+def _build_flags(
+    keys: ClusterKeys, etcd: str, port: int, log: Path, settings: Settings
+) -> list[str]:
+    fairness = str(settings.priority_and_fairness).lower()
+    return [
+        *build_common_flags(keys, etcd),
+        f"--advertise-address={ADVERTISED}",
+        f"--bind-address={settings.address}",
+        f"--secure-port={port}",
         "--disable-admission-plugins=ServiceAccount",  # it would mount a token in every pod
         "--enable-aggregator-routing=true",
         "--endpoint-reconciler-type=none",
         f"--enable-priority-and-fairness={fairness}",
-        "--profiling=false",
         f"--cert-dir={log.parent}",
         *settings.extra,
     ]

@@ -15,3 +15,9 @@ class UnavailableError(Exception):
 def is_failure() -> bool:
     """Return whether a missing prerequisite fails the test, as it does in CI."""
     return os.environ.get("CI", "").lower() in {"true", "1"}
+
+
+def report(error: UnavailableError) -> int:
+    """Print a missing prerequisite and return the exit code."""
+    print(f"skipped: {error}", flush=True)
+    return int(is_failure())

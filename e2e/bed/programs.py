@@ -85,8 +85,10 @@ API_TEST_IMAGES = tuple(
 # Contour uses the same Kubernetes libraries as Knative, so one module compiles them once.
 CONTOUR = Program("contour", "knative", "github.com/projectcontour/contour/cmd/contour")
 
+DEFAULT = (ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, HELM, *NODE, ISTIOD, QUEUE_PROXY)
+"""The programs of `make e2e`. A test that needs another one must be marked `full`."""
 ALL = (
-    *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, HELM, *NODE, ISTIOD),
-    *(*KNATIVE, INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
+    *DEFAULT,
+    *(*KNATIVE[:-1], INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
     *(API_CONFORMANCE, *API_TEST_IMAGES),
 )

@@ -13,26 +13,29 @@ from e2e.bed.bed import Bed
 
 def run() -> int:
     """Run a cluster until the shell exits; return the exit code. Raises UnavailableError."""
-    for number in (signal.SIGTERM, signal.SIGHUP):  # clean up when the terminal closes
-        signal.signal(number, lambda number, _: sys.exit(128 + number))
     with Bed.start() as bed:
-        _run_shell(bed)
+        run_shell(
+            bed,
+            "There is no node: pods stay Pending, and the controller is `ingressctl run --dev`.\n"
+            f"GATEWAY={bed.gateway.address} is Envoy, once a Gateway has a listener at port 80.",
+            GATEWAY=bed.gateway.address,
+        )
     return 0
 
 
-def _run_shell(bed: Bed) -> None:
+def run_shell(bed: Bed, hint: str, **variables: str) -> None:
+    """Print a hint, and run the user's shell with access to the cluster until it exits."""
+    for number in (signal.SIGTERM, signal.SIGHUP):  # clean up when the terminal closes
+        signal.signal(number, lambda number, _: sys.exit(128 + number))
     for span in timing.spans:
         print(timing.format_span(*span))
     print(f"logs: {bed.logs}")
     print("KUBECONFIG is set, kubectl, helm and ingressctl are on PATH; exit stops the cluster.")
-    print("There is no node: pods stay Pending, and the controller is `ingressctl run --dev`.")
-    print(f"GATEWAY={bed.gateway.address} is Envoy, once a Gateway has a listener at port 80.")
-    sys.stdout.flush()
+    print(hint, flush=True)
     previous = signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C belongs to the shell
     try:
-        subprocess.run(
-            [os.environ.get("SHELL", "/bin/sh")], env=_build_environment(bed), check=False
-        )
+        environment = {**_build_environment(bed), **variables}
+        subprocess.run([os.environ.get("SHELL", "/bin/sh")], env=environment, check=False)
     finally:
         signal.signal(signal.SIGINT, previous)
 
@@ -42,5 +45,4 @@ def _build_environment(bed: Bed) -> dict[str, str]:
         str(go_build.ensure_built(program).parent) for program in (programs.KUBECTL, programs.HELM)
     ]
     path = os.pathsep.join((*folders, os.path.dirname(sys.executable), os.environ.get("PATH", "")))
-    overrides = {"PATH": path, "KUBECONFIG": str(bed.kubeconfig), "GATEWAY": bed.gateway.address}
-    return {**os.environ, **overrides}
+    return {**os.environ, "PATH": path, "KUBECONFIG": str(bed.kubeconfig)}

@@ -56,8 +56,7 @@ def main() -> int:
     try:
         print(ensure_python())
     except UnavailableError as error:
-        print(f"skipped: {error}")
-        return int(prerequisites.is_failure())
+        return prerequisites.report(error)
     return 0
 
 

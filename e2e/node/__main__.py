@@ -1,0 +1,31 @@
+"""Entry points: `build` prepares the images, and `shell` runs a shell beside a node."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+
+from e2e.bed import prerequisites, shell
+from e2e.node import bucket
+from e2e.node.images import catalog
+from e2e.node.node import Node
+
+
+def main() -> int:
+    """Run the requested command and return its exit code."""
+    parser = argparse.ArgumentParser(prog="python -m e2e.node")
+    parser.add_argument("command", choices=("build", "shell"))
+    parser.add_argument("--cluster-domain", default="cluster.local")
+    args = parser.parse_args()
+    try:
+        catalog.ensure_all()
+        if args.command == "shell":
+            with Node.boot(cluster_domain=args.cluster_domain) as node, bucket.serve():
+                shell.run_shell(node, f"The chart's image.repository is {catalog.REPOSITORY}.")
+    except prerequisites.UnavailableError as error:
+        return prerequisites.report(error)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,104 @@
+"""The images in the node's registry, and their inputs."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import yaml
+
+from e2e.bed import gateways, go_build, helm, programs
+from e2e.bed.prerequisites import UnavailableError
+from e2e.node import packages, registry
+from e2e.node.images.builder import ensure_image
+from e2e.pods.images import kserve_home
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[2]
+
+RELEASED_COMMIT = "1b727284"
+REPOSITORY = "registry.example.com/ingressctl"
+PAUSE = "registry.k8s.io/pause:3"
+MODEL = "registry.example.com/model:1"
+PRIVATE_MODEL = f"{registry.PRIVATE_HOST}/model:1"
+
+_SOURCES = (
+    *("Containerfile", "requirements.lock", "pyproject.toml", "README.md", "LICENSE"),
+    *("ingressctl", "templates", "crds"),
+)
+_DEBIAN_PACKAGES = (
+    "python3,python3-venv,python3-pip,python-is-python3,ca-certificates,netbase,tzdata"
+)
+
+
+def ensure_all() -> None:
+    """Build the images that are missing or outdated. Raises UnavailableError."""
+    values = yaml.safe_load((helm.CHART / "values.yaml").read_text("utf-8"))
+    _ensure_stand_ins(values)
+    _ensure_kserve_image(values)
+    for tag, checkout in (("0.1.0", ROOT), (RELEASED_COMMIT, ensure_released_checkout())):
+        context = {name: checkout / name for name in _SOURCES}
+        ensure_image(f"{REPOSITORY}:{tag}", checkout / "Containerfile", context)
+
+
+def ensure_released_checkout() -> Path:
+    """Return a directory with the sources of the previous release. Raises UnavailableError."""
+    folder = go_build.get_cache_dir() / "node" / RELEASED_COMMIT
+    with go_build.lock("released"):
+        if not folder.exists():
+            command = ("git", "archive", RELEASED_COMMIT, *_SOURCES)
+            archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
+            if archive.returncode:
+                raise UnavailableError(f"{RELEASED_COMMIT} is missing", "run git fetch --unshallow")
+            folder.mkdir(parents=True)
+            subprocess.run(("tar", "-x"), cwd=folder, input=archive.stdout, check=True)
+    return folder
+
+
+def _ensure_stand_ins(values: helm.Values) -> None:
+    ensure_image(
+        "docker.io/library/python:3.11-slim",
+        HERE / "python.Containerfile",
+        {"registry.crt": registry.ensure_certificate()},
+        generate=_bootstrap_debian,
+    )
+    catatonit = packages.ensure_unpacked() / "usr/bin/catatonit"
+    ensure_image(PAUSE, HERE / "pause.Containerfile", {"catatonit": catatonit})
+    ensure_image(
+        MODEL,
+        HERE / "model.Containerfile",
+        {"model.py": HERE / "model.py"},
+        aliases=["ghcr.io/knative/helloworld-go:latest"],
+    )
+    envoy = Path(gateways.find_envoy())
+    libraries = re.findall(r"/(lib\S+) \(", packages.run_tool("ldd", envoy))
+    files = {"usr/local/bin/envoy": envoy, **{name: Path("/", name) for name in libraries}}
+    ensure_image(values["gateway"]["image"], HERE / "envoy.Containerfile", files)
+    queue = {"queue": go_build.ensure_built(programs.QUEUE_PROXY)}
+    ensure_image(values["knativeServing"]["queueProxyImage"], HERE / "queue.Containerfile", queue)
+
+
+def _ensure_kserve_image(values: helm.Values) -> None:
+    home = kserve_home.ensure_python().parents[1]
+    (installed,) = home.glob("lib/*/site-packages")
+    unused = shutil.ignore_patterns("tests", "pip", "azure", "boto*", "hf_xet")
+    scripts = Path(kserve_home.__file__).parent
+    context = {name: scripts / name for name in ("storage_initializer.py", "sklearn_server.py")}
+    ensure_image(
+        values["configuration"]["images"]["storageInitializer"],
+        HERE / "kserve.Containerfile",
+        {**context, "pyvenv.cfg": home / "pyvenv.cfg"},  # it changes with the requirements
+        generate=lambda folder: shutil.copytree(installed, folder / "packages", ignore=unused),
+        aliases=[values["runtimes"]["images"]["sklearn"]],
+    )
+
+
+def _bootstrap_debian(context: Path) -> None:
+    skipped = (f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("doc", "man", "locale"))
+    packages.run_tool(
+        *"unshare --mount --pid --fork --kill-child --mount-proc mmdebstrap".split(),
+        *("--mode=root", "--variant=minbase", f"--include={_DEBIAN_PACKAGES}"),
+        *("--dpkgopt=force-unsafe-io", *skipped, "bookworm", context / "debian.tar"),
+    )

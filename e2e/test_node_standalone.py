@@ -1,0 +1,150 @@
+"""The Standalone guide works as written on a real node, and so does what a user tries next."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+from e2e import charts, terminal
+from e2e.addons import manifests
+from e2e.bed import poll
+from e2e.node import bucket, sandbox, workloads
+from e2e.node.node import OPEN_FILES
+from e2e.terminal import Terminal
+
+INSTANCES = '{"instances": [[6.8, 2.8, 4.8, 1.4]]}'
+UPGRADE = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
+
+
+@pytest.fixture(scope="module")
+def shell(node):
+    shell = Terminal(node)
+    assert [item["code"] for item in shell.check()] == ["IC5701"], "an empty cluster lacks the CRDs"
+    node.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted")
+    shell.run(terminal.read_commands("Standalone")[0])
+    manifests.expose(node, charts.NAMESPACE, "ingressctl-gateway")
+    return shell
+
+
+def build_model(**env):
+    """Return a predictor with a `model`, which canaries require, whose image is the echo model."""
+    (container,) = workloads.build_predictor(**env)["containers"]
+    return {"model": {**container, "modelFormat": {"name": "sklearn"}, "storageUri": bucket.URI}}
+
+
+def list_processes(command):
+    """Return the /proc directories of the node's processes whose command line has this word."""
+    found = []
+    for folder in Path("/proc").glob("[0-9]*"):
+        try:
+            is_in_node = str(sandbox.FIRST_ID) in (folder / "uid_map").read_text()
+            if is_in_node and command in (folder / "cmdline").read_text().split("\0"):
+                found.append(folder)
+        except OSError:
+            continue
+    return found
+
+
+def test_the_kubelet_can_change_no_cgroup_or_kernel_setting(node):
+    kubelet = next(item for item in list_processes("kubelet") if item.stat().st_uid)
+    assert kubelet.stat().st_uid == sandbox.FIRST_ID
+    # The last mount at each path hides the earlier ones.
+    mounts = {line.split()[4]: line for line in (kubelet / "mountinfo").read_text().splitlines()}
+    cgroups = [line for line in mounts.values() if " - cgroup" in line]
+    assert cgroups
+    assert all(line.split()[5].startswith("ro") for line in cgroups)
+
+
+def test_the_first_model_predicts_over_https_in_a_restricted_namespace(node, shell):
+    (shell.folder / "iris.yaml").write_text(terminal.read_block("Serve a model", "yaml"))
+    script, prediction = terminal.read_commands("Serve a model")
+    assert shell.run(script).splitlines()[-1] == prediction
+    url = node.kubectl("get", "isvc", "iris", "-o=jsonpath={.status.url}")
+    assert url == "https://iris-default.example.com"
+    assert shell.check() == []
+    assert "0 to create, 0 to change, 0 to remove" in shell.run("ingressctl preview -f iris.yaml")
+
+
+def test_a_graph_answers_in_a_restricted_namespace_and_beside_the_release(node, shell):
+    url = "http://iris-predictor.default/v1/models/iris:predict"
+    namespaces = ("default", charts.NAMESPACE)
+    graphs = (workloads.build_graph("chain", {"serviceUrl": url}, namespace=n) for n in namespaces)
+    workloads.apply_and_wait(node, *graphs)
+    for namespace in namespaces:
+        assert workloads.post(f"chain-{namespace}.example.com", INSTANCES) == {"predictions": [1]}
+    version = shell.run(
+        "kubectl -n ingressctl exec deployment/chain -- sh -c 'env; ingressctl version'"
+    )
+    assert "INGRESSCTL_METRICS_PORT=tcp://" in version
+
+
+@pytest.mark.parametrize("command", ["run", "router"])
+def test_servers_raise_their_open_file_limit(shell, command):
+    processes = list_processes(command)
+    assert processes
+    for process in processes:
+        assert (
+            int(re.search(r"open files +(\d+)", (process / "limits").read_text())[1]) > OPEN_FILES
+        )
+
+
+def test_a_canary_without_traffic_is_reached_by_tag(node, shell):
+    node.kubectl("create", "namespace", "demo")
+    canary = {"name": "blue", **build_model(VERSION="v2")}
+    spec = {
+        "predictor": build_model(),
+        "canary": [{"trafficPercent": 0, "predictor": canary}],
+    }
+    annotations = {"serving.kserve.io/enable-tag-routing": "true"}
+    service = workloads.build_service("wine", spec, namespace="demo", annotations=annotations)
+    workloads.apply_and_wait(node, service)
+    tag_host = "blue-wine-predictor-demo.example.com"
+    echoed = poll.until("the canary", lambda: workloads.post(tag_host), seconds=120, interval=0.5)
+    assert echoed["version"] == "v2"
+    tagged = workloads.post("wine-demo.example.com", headers={"Knative-Serving-Tag": "blue"})
+    assert tagged["version"] == "v2"
+    assert workloads.post("wine-demo.example.com")["version"] == "v1"
+
+
+def test_no_container_restarted(node, shell):
+    workloads.check_pods(node)
+
+
+def test_new_pods_serve_a_model_whose_update_crashes(node, shell):
+    patch = {"spec": {"predictor": build_model(CRASH="1")}}
+    node.kubectl("patch", "isvc/wine", "-n", "demo", "--type=merge", "-p", json.dumps(patch))
+    shell.run("kubectl -n demo wait isvc/wine --for=condition=Ready=false --timeout=2m")
+    for name in ("ingressctl", "ingressctl-gateway"):
+        node.kubectl("rollout", "restart", f"deployment/{name}", "-n", charts.NAMESPACE)
+        workloads.wait_for_release(node)
+    assert workloads.post("wine-demo.example.com").get("version") == "v1"
+    assert workloads.post("blue-wine-predictor-demo.example.com").get("version") == "v2"
+    shell.run("kubectl -n demo delete isvc/wine")
+
+
+def test_an_upgrade_keeps_the_certificate_until_the_domain_changes(shell):
+    read = "kubectl -n ingressctl get secret ingressctl-self-signed -o jsonpath='{.data.tls\\.crt}'"
+    first = shell.run(read)
+    shell.run(UPGRADE)
+    assert shell.run(read) == first
+    shell.run(f"{UPGRADE} --set 'configuration.ingress.additionalIngressDomains={{example.org}}'")
+    assert shell.run(read) != first
+
+
+def test_check_tells_a_viewer_what_it_cannot_verify(shell):
+    shell.run(
+        "kubectl create clusterrole viewer --verb=list --resource='*.*'\n"
+        "kubectl create clusterrolebinding viewer --clusterrole=viewer --user=viewer"
+    )
+    (finding,) = shell.check("--as=viewer")
+    assert "permissions: no permission to create subjectaccessreviews" in finding["message"]
+
+
+def test_check_reports_a_permission_that_the_controller_lost(shell):
+    shell.run("kubectl delete clusterrolebinding ingressctl-ingressctl-provider-envoy")
+    (finding,) = shell.check()
+    assert finding["message"] == (
+        "ServiceAccount ingressctl may not get, list, watch "
+        "endpointslices.discovery.k8s.io cluster-wide"
+    )

@@ -283,7 +283,7 @@ def _find_cause(
     if found is None and (node.state.status == "True" or result is None):
         # No status reports this, because the revision itself is healthy.
         outage = next((item for item in reported if item.code == activator.CODE), None)
-        return outage and RootCause.from_finding(outage, node.ref)
+        return None if outage is None else RootCause.from_finding(outage, node.ref)
     if load_failure := load_failures.find_load_failure(node.obj or {}):
         hint = _suggest_next_step(found) if found else ""
         return RootCause(node.ref, load_failure.reason, load_failure.message, hint)

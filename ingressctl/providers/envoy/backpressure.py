@@ -8,7 +8,7 @@ per routing priority: each route has a copy that matches uploads and uses the se
 
 from __future__ import annotations
 
-import socket
+import sys
 from http import HTTPStatus
 
 from envoy.config.cluster.v3 import cluster_pb2
@@ -28,6 +28,10 @@ STREAM_WINDOW_BYTES = 256 << 10
 
 _CONNECTION_WINDOW_BYTES = (1 << 31) - 1
 """The maximum. Stalled streams would use up a smaller window and block the connection's others."""
+
+_IPPROTO_TCP = 6
+_TCP_NOTSENT_LOWAT = 0x201 if sys.platform == "darwin" else 25
+"""Envoy runs on the same operating system: Linux in a cluster, or this machine under ``up``."""
 
 _UNSENT_BYTES = 64 << 10
 _SMALL_BODY_BYTES = 16 << 10
@@ -55,7 +59,7 @@ def limit_unsent_data(cluster: cluster_pb2.Cluster) -> None:
     That memory counts toward the container's limit, but Envoy's overload manager cannot see it.
     """
     cluster.upstream_bind_config.socket_options.add(
-        level=socket.IPPROTO_TCP, name=socket.TCP_NOTSENT_LOWAT, int_value=_UNSENT_BYTES
+        level=_IPPROTO_TCP, name=_TCP_NOTSENT_LOWAT, int_value=_UNSENT_BYTES
     )
 
 

@@ -1,46 +1,14 @@
-"""Replace a graph's routers when it is edited, and report whether that has finished.
-
-The kubelet refreshes a mounted ConfigMap only about once a minute, and does not report it. A
-checksum in the pod template makes an edit a rollout instead, whose progress is in the workload's
-status. A graph gets the checksum with its first edit, so routers that predate it keep running.
-"""
+"""Report whether an edit of a graph has reached all its routers."""
 
 from __future__ import annotations
 
-import hashlib
-import json
-from typing import Any
-
-from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.sources.kserve.inferencegraph import graph_json, router_pod, router_status
+from ingressctl.api.refs import Raw
+from ingressctl.sources.kserve.inferencegraph import graph_checksum, graph_json, router_status
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
-from ingressctl.sources.kserve.inferencegraph.scope import CONFIG_MAP, GraphScope
-
-CHECKSUM = "ingressctl.dev/graph-checksum"
+from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
 UPDATING = ConditionState("Unknown", "RouterUpdating", "routers still serve the previous graph")
 _FAILED = "RouterUpdateFailed"
-_SCALING_FIELDS = frozenset({"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric"})
-
-
-def build_annotations(scope: GraphScope) -> dict[str, str]:
-    """Return the annotations of the pod template and the ConfigMap.
-
-    The one on the ConfigMap records the edit, in case the workload cannot be written right after.
-    """
-    if not scope.mounts_graph:
-        return {}
-    stored = (
-        scope.reads.get(scope.build_ref(CONFIG_MAP, router_pod.get_configmap_name(scope))) or {}
-    )
-    checksum = _compute_checksum(graph_json.serialize(scope.spec, None))
-    mounted = (stored.get("data") or {}).get(router_pod.GRAPH_FILE)
-    is_edited = (
-        CHECKSUM in annotations_of(stored)
-        or CHECKSUM in annotations_of(_get_template(router_status.get_workload(scope)))
-        or (mounted is not None and _compute_checksum(mounted) != checksum)
-    )
-    return {CHECKSUM: checksum} if is_edited else {}
 
 
 def check_progress(
@@ -82,27 +50,12 @@ def _check_knative(router: ConditionState) -> ConditionState:
 
 
 def _has_current_graph(scope: GraphScope, workload: Raw) -> bool:
-    template = _get_template(workload)
     if scope.mounts_graph:
-        return annotations_of(template).get(CHECKSUM) == build_annotations(scope).get(CHECKSUM)
+        desired = graph_checksum.build_annotations(scope).get(graph_checksum.CHECKSUM)
+        return graph_checksum.read_checksum(workload) == desired
     return graph_json.get_stored_argument(workload) == graph_json.serialize(scope.spec, workload)
 
 
 def _is_unobserved(workload: Raw) -> bool:
     observed = (workload.get("status") or {}).get("observedGeneration")
     return observed is not None and observed < (workload["metadata"].get("generation") or 0)
-
-
-def _get_template(workload: Raw | None) -> Raw:
-    template: Raw = ((workload or {}).get("spec") or {}).get("template") or {}
-    return template
-
-
-def _compute_checksum(text: str) -> str:
-    """Ignore the formatting, and the fields that only the autoscaler reads."""
-    try:
-        document: Any = json.loads(text)
-        fields = {key: value for key, value in document.items() if key not in _SCALING_FIELDS}
-    except (ValueError, AttributeError, RecursionError):  # the ConfigMap was edited by hand
-        return ""
-    return hashlib.sha256(json.dumps(fields, sort_keys=True).encode()).hexdigest()[:16]

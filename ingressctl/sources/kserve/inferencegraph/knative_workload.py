@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import knative_hosts
 from ingressctl.sources.kserve.common import initial_scale, visibility
-from ingressctl.sources.kserve.inferencegraph import graph_updates, router_pod
+from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import (
     GRAPH_LABEL,
     KIND_LABEL,
@@ -100,7 +100,7 @@ def _build_template_annotations(scope: GraphScope) -> dict[str, str]:
         f"{AUTOSCALING}{key}": str(value) for key, value in scale.items() if value is not None
     }
     own.setdefault(f"{AUTOSCALING}class", _select_autoscaler_class(scope))
-    return {**own, **scaling, **graph_updates.build_annotations(scope)}
+    return {**own, **scaling, **graph_checksum.build_annotations(scope)}
 
 
 def is_initial_scale_valid(scope: GraphScope) -> bool:

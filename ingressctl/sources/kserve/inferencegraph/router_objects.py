@@ -11,7 +11,7 @@ from ingressctl.core.source import scaling
 from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
-    graph_updates,
+    graph_checksum,
     knative_workload,
     router_pod,
     standard_workload,
@@ -39,7 +39,7 @@ def build_desired(scope: GraphScope) -> tuple[Child, ...]:
     if not scope.mounts_graph or not scope.writes_workloads:
         return children
     mounted = scope.build_ref(CONFIG_MAP, router_pod.get_configmap_name(scope))
-    body = router_pod.build_configmap(scope, graph_updates.build_annotations(scope))
+    body = router_pod.build_configmap(scope, graph_checksum.build_annotations(scope))
     return (Child(mounted, body, "workloads"), *children)
 
 

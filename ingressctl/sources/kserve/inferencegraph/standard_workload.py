@@ -7,7 +7,7 @@ from typing import Any
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
-from ingressctl.sources.kserve.inferencegraph import graph_updates, router_pod
+from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import DEPLOYMENT, GRAPH_LABEL, GraphScope
 
 PORT = 80
@@ -51,7 +51,7 @@ def build_deployment(scope: GraphScope) -> Raw:
     metadata = {
         key: value for key, value in skeleton["metadata"].items() if key != "ownerReferences"
     }
-    if checksum := graph_updates.build_annotations(scope):
+    if checksum := graph_checksum.build_annotations(scope):
         metadata["annotations"] = {**metadata.get("annotations", {}), **checksum}
     spec: dict[str, Any] = {
         "selector": {"matchLabels": {"app": get_app_label(scope)}},

@@ -42,6 +42,21 @@ def test_invalid_flags_are_named(flags, message):
     assert message in raised.value.problems[0].cause
 
 
+async def test_a_secret_that_the_gateway_starts_to_use_is_read(server, kubeconfig):
+    xds, http, https = (allocate_port() for _ in range(3))
+    config, proxies = configure(
+        xds_port=xds, gateway_port=http, gateway_https_port=https, gateway_tls_namespace=["gw"]
+    )
+    secret = AUTHORITY.issue_secret("gw", "cert", "a.example.com")
+    server.put(builders.config(), secret)
+    async with running_replica(kubeconfig, config, proxies):
+        issued = await eventually("issued", lambda: server.get("Secret", rbac.CERTIFICATES, "ns"))
+        credentials = {name: base64.b64decode(text) for name, text in issued["data"].items()}
+        async with fleet.run_envoy([xds], credentials):
+            server.put(builders.config(gatewayCertificates=["gw/cert"]))
+            await wait_for_certificate(https, "a.example.com", secret)
+
+
 async def test_the_controller_follows_secrets_and_the_configmap(server, kubeconfig):
     xds, http, https = (allocate_port() for _ in range(3))
     config, proxies = configure(

@@ -7,6 +7,7 @@ invalid configuration. It reports these to a `CacheObserver`.
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import replace
 from typing import Protocol
@@ -15,7 +16,8 @@ from ingressctl.api.formats import selectors
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
-from ingressctl.core.kinds import Resource
+from ingressctl.core import withheld_secrets
+from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
@@ -94,6 +96,8 @@ class ClusterCache:
         self._deferred: set[Ref] = set()
         self._config_deleted = False
         self.running = False
+        self.secret_users: Counter[Ref] = Counter()
+        """How many users each Secret has. The data of the others is not cached."""
 
     @property
     def has_synced(self) -> bool:
@@ -171,6 +175,9 @@ class ClusterCache:
         self._report_validation(ref, obj, checked, last_valid)
         if checked.obj is None:
             self._apply_change(ref, stored, None)
+        elif ref[:2] == SECRET and ref not in self.secret_users:
+            withheld = withheld_secrets.withhold(checked.obj)
+            self._apply_change(ref, stored, serialization.serialize(withheld))
         elif checked.obj is not last_valid:
             self._apply_change(ref, stored, serialization.serialize(checked.obj))
 

@@ -25,6 +25,7 @@ from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
+from ingressctl.cluster.controller.secret_loader import SecretLoader, SecretUser
 from ingressctl.cluster.controller.serving_runtime import ServingRuntime
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import (
@@ -143,6 +144,9 @@ class Controller:
             enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
             may_write=may_write,
         )
+        self._secrets = SecretLoader(client, self.cache)
+        if isinstance(route_sink, SecretUser):
+            route_sink.report_secrets(self._secrets.record_gateway)
         self._may_write = may_write
         self._now = client.now
         self._conflicts = ConflictTracker()
@@ -181,6 +185,7 @@ class Controller:
         try:
             async with asyncio.TaskGroup() as group:
                 group.create_task(self._guard.run())
+                group.create_task(self._secrets.run())
                 if self._serving is not None:
                     group.create_task(self._serving.run())
                 for _ in range(self._options.workers):
@@ -244,7 +249,8 @@ class Controller:
     async def _process(self, ref: Ref) -> None:
         """Reconcile one object, keeping any failure from affecting the others."""
         try:
-            await self._reconcile(ref)
+            while not await self._reconcile(ref):
+                await asyncio.sleep(0)
         except NotLeaderError:
             self._reporter.count_result(ref, "success")
         except StaleWriteError as error:
@@ -264,16 +270,17 @@ class Controller:
         self._status_delay.forget(ref)
         return self.queue.add_with_backoff(ref, at_least, cap=cap)
 
-    async def _reconcile(self, ref: Ref) -> None:
+    async def _reconcile(self, ref: Ref) -> bool:
+        """Return False if the object must be reconciled again, with a Secret that was loaded."""
         obj = self.cache.store.get(ref)
         is_suspended = self._serving is not None and self._serving.is_suspended(ref)
         if obj is None or is_suspended or not self._matches_selector(obj):
             self._forget(ref)
-            return
+            return True
         if ref[:2] in self._kserve_kinds and self._lacks_config():
             self._reporter.report_missing_config(ref, self._config)
             self.cache.store.record_lookups(ref, (Lookup("get", self._config, False),))
-            return
+            return True
         try:
             result = self._run_reconciler(ref, obj, self._sources[ref.group, ref.kind])
         except Exception:
@@ -281,7 +288,19 @@ class Controller:
             if not result.errors:
                 await self._write(ref, obj, result)
                 raise
+        if self._secrets.record(result):
+            await self._load_secrets(obj, result)
+            return False
         self._finish_reconcile(ref, obj, result, *await self._write(ref, obj, result))
+        return True
+
+    async def _load_secrets(self, obj: Raw, result: ReconcileResult) -> None:
+        """Until they can be read, proxies serve the routes as they do for an invalid Secret."""
+        try:
+            await self._secrets.load(result.ref)
+        except (ApiStatusError, TransportError):
+            self._publisher.publish(obj, result)
+            raise
 
     async def _write(
         self, ref: Ref, obj: Raw, result: ReconcileResult
@@ -431,6 +450,7 @@ class Controller:
         self._rollouts.forget(ref)
         self._publisher.forget(ref)
         self._guard.forget(ref)
+        self._secrets.forget(ref)
         if self._serving is not None:
             self._serving.forget(ref)
 

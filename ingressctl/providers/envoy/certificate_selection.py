@@ -20,6 +20,7 @@ from ingressctl.api.formats.certificates import Certificate, CertificateError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.model import Route, Tls
+from ingressctl.core.withheld_secrets import is_withheld
 from ingressctl.core.world import World
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
@@ -68,11 +69,13 @@ def find_route_secret(
 class CertificateSelector:
     """The Secrets in use, each with its last valid certificate.
 
-    `on_load` is called when a Secret's certificate or error changes.
+    `on_load` is called when a Secret's certificate or error changes, and `on_use` with all Secrets
+    in use when they change.
     """
 
     def __init__(self) -> None:
         self.on_load: Callable[[LoadResult], None] = lambda _: None
+        self.on_use: Callable[[Iterable[Ref]], None] = lambda _: None
         self._secrets: dict[Ref, LoadResult] = {}
         self._world = World({})
         self._gateway_secrets: Mapping[str, tuple[Ref, ...]] = {}
@@ -159,7 +162,9 @@ class CertificateSelector:
         selection = {**dict.fromkeys(self._list_inherited(gateway)), **gateway}
         for key, ref in self._route_secrets.items():
             if key.listener in self._gateway_secrets and _SERVER_NAME.fullmatch(key.host):
-                selection[key] = self._get(ref) or _find_covering(key, gateway)
+                is_loading = not self._secrets[ref].error
+                fallback = None if is_loading else _find_covering(key, gateway)
+                selection[key] = self._get(ref) or fallback
         return selection
 
     def _sync_secrets(self) -> None:
@@ -167,12 +172,17 @@ class CertificateSelector:
         listeners = self._gateway_secrets
         used = {ref for key, ref in self._route_secrets.items() if key.listener in listeners}
         used.update(*listeners.values())
+        if used != self._secrets.keys():
+            self.on_use(used)
         self._secrets = {ref: result for ref, result in self._secrets.items() if ref in used}
         for ref in sorted(used.difference(self._secrets)):
             self._load(ref)
 
     def _load(self, ref: Ref) -> None:
         before = self._secrets.get(ref, LoadResult(ref))
+        if is_withheld(self._world.get(ref)):  # it changes once its data has been read
+            self._secrets[ref] = before
+            return
         try:
             result = LoadResult(ref, _read_certificate(ref, self._world))
         except CertificateError as error:

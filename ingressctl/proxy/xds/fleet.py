@@ -132,6 +132,10 @@ class EnvoyFleet:
         self._requeue = wake
         self._world = world
 
+    def report_secrets(self, report: Callable[[Iterable[Ref]], None]) -> None:
+        """Call `report` with all TLS Secrets in use whenever they change."""
+        self._resources.certificates.on_use = report
+
     def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
         """Switch to the certificates and CAs in `data`; `host` is the TLS server name."""
         self._credentials.renew(data, host)

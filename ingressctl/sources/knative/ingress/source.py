@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw
+from ingressctl.core import withheld_secrets
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.source import permissions
@@ -18,7 +19,6 @@ _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
 _SECRETS = Resource(*SECRET, "secrets", ("v1",))
 _ENDPOINT_SLICES = Resource(*readiness.ENDPOINT_SLICE, "endpointslices", ("v1",))
 _CERTIFICATE_KEYS = frozenset({"tls.crt", "ca.crt"})
-_KEPT_METADATA = frozenset({"name", "namespace", "uid", "resourceVersion", "labels"})
 
 
 def _format_class(obj: Raw) -> str:
@@ -34,10 +34,9 @@ def _format_hosts(obj: Raw) -> str:
 
 def _trim_secret(obj: Raw) -> Raw:
     """Keep the data only of certificates. Other Secrets are sensitive, and some are large."""
-    if not _CERTIFICATE_KEYS.isdisjoint(obj.get("data") or ()):
-        return managed_fields.compact(obj)
-    meta = {key: value for key, value in obj["metadata"].items() if key in _KEPT_METADATA}
-    return {"apiVersion": obj["apiVersion"], "kind": obj["kind"], "metadata": meta}
+    if _CERTIFICATE_KEYS.isdisjoint(obj.get("data") or ()):
+        return withheld_secrets.reduce_to_metadata(obj)
+    return managed_fields.compact(obj)
 
 
 INGRESS = Source(

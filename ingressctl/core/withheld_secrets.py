@@ -1,0 +1,31 @@
+"""The form in which the controller caches a TLS Secret that nothing uses."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Raw
+
+_MARKER = "withheld"
+"""A field that no API server returns, so a Secret's author cannot set it."""
+
+_PUBLIC_KEY = "ca.crt"
+_KEPT_METADATA = frozenset({"name", "namespace", "uid", "resourceVersion", "labels"})
+
+
+def reduce_to_metadata(secret: Raw) -> Raw:
+    """Drop the data, and the annotations, in which ``kubectl apply`` stores a copy of it."""
+    metadata = {key: value for key, value in secret["metadata"].items() if key in _KEPT_METADATA}
+    return {"apiVersion": secret["apiVersion"], "kind": secret["kind"], "metadata": metadata}
+
+
+def withhold(secret: Raw) -> Raw:
+    """Keep only the CA certificate of a Secret's data, and mark it if that drops anything."""
+    data = secret.get("data") or {}
+    if data.keys() <= {_PUBLIC_KEY}:
+        return secret
+    public = {"data": {_PUBLIC_KEY: data[_PUBLIC_KEY]}} if _PUBLIC_KEY in data else {}
+    return {**reduce_to_metadata(secret), **public, _MARKER: True}
+
+
+def is_withheld(secret: Raw | None) -> bool:
+    """Return whether a Secret must be read from the API server before it can be used."""
+    return secret is not None and _MARKER in secret

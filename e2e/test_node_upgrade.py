@@ -88,15 +88,18 @@ def test_an_upgrade_to_the_new_defaults_disrupts_nothing(node, shell):
             kubectl apply --server-side --field-manager=ingressctl -f crds/knative/
             helm upgrade prod templates/chart -n ingressctl {VALUES}
         """)
+        workloads.wait_for_release(node)
+        # Only the second upgrade adds the registry to the names of the runtimes' images.
+        shell.run(f"helm upgrade prod templates/chart -n ingressctl {VALUES}")
+    assert "docker.io/kserve/" in node.kubectl("get", "clusterservingruntimes", "-o=json")
     workloads.check_pods(node)
     assert shell.check() == []
 
 
 @pytest.mark.full
 def test_a_rollback_and_the_documented_upgrade_fail_no_request(node, shell):
-    shell.run("kubectl delete isvc/iris --cascade=foreground")
     with expect_no_disruption(node):
-        shell.run("helm rollback prod -n ingressctl")
+        shell.run("helm rollback prod 1 -n ingressctl")
     with expect_no_disruption(node):
         command = terminal.read_commands("Upgrade and uninstall")[0]
         shell.run(command.replace("upgrade ingressctl", "upgrade prod"))

@@ -31,6 +31,21 @@
 {{- printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- end -}}
 
+{{/*
+Return `image`, or its name without docker.io/ if the stored `object` (the arguments of a lookup)
+has that name and the running controller would take the longer one for a new image. It stays the
+leader during the upgrade, and would restart the models.
+*/}}
+{{- define "ingressctl.modelImage" -}}
+{{- $short := trimPrefix "docker.io/" .image -}}
+{{- $controller := lookup "apps/v1" "Deployment" .root.Release.Namespace (include "ingressctl.fullname" .root) -}}
+{{- $stored := "" -}}
+{{- if and $controller (not (dig "metadata" "annotations" "ingressctl.dev/keeps-image-names" "" $controller)) -}}
+{{- $stored = lookup (index .object 0) (index .object 1) (index .object 2) (index .object 3) | toJson -}}
+{{- end -}}
+{{- contains (printf "\"%s" $short) $stored | ternary $short .image -}}
+{{- end -}}
+
 {{/* Fixed across releases because the controller's certificate is issued for this name. */}}
 {{- define "ingressctl.xdsService" -}}ingressctl-xds{{- end -}}
 {{- define "ingressctl.xdsReplicas" -}}ingressctl-xds-replicas{{- end -}}

@@ -14,7 +14,9 @@ data:
     "ingress" (include "ingressctl.configuration.ingress" . | fromJson)
     "router" (include "ingressctl.configuration.router" . | fromJson) }}
   {{- if .Values.webhook.enabled }}
-  {{- $_ := set $data "storageInitializer" (dict "image" .Values.configuration.images.storageInitializer "enableModelcar" true) }}
+  {{- $object := list "v1" "ConfigMap" (include "ingressctl.configNamespace" .) "inferenceservice-config" }}
+  {{- $initializer := include "ingressctl.modelImage" (dict "root" . "image" .Values.configuration.images.storageInitializer "object" $object) }}
+  {{- $_ := set $data "storageInitializer" (dict "image" $initializer "enableModelcar" true) }}
   {{- $_ := set $data "agent" (dict "image" .Values.configuration.images.agent) }}
   {{- end }}
   {{- range $key, $value := mergeOverwrite $data (deepCopy .Values.configuration.extra) }}

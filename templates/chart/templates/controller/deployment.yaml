@@ -7,6 +7,8 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
+  annotations:
+    ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
 spec:
   replicas: {{ .Values.replicas }}
   selector:

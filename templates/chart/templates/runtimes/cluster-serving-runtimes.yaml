@@ -24,7 +24,8 @@ spec:
     prometheus.kserve.io/path: /metrics
   containers:
   - name: kserve-container
-    image: {{ quote $image }}
+    {{- $object := list "serving.kserve.io/v1alpha1" "ClusterServingRuntime" "" (printf "kserve-%s" $runtime.server) }}
+    image: {{ include "ingressctl.modelImage" (dict "root" $ "image" $image "object" $object) | quote }}
     args:
     - --model_name={{ "{{.Name}}" }}
     - --model_dir=/mnt/models

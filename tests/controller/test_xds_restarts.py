@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+from dataclasses import replace
 
 import pytest
 import pytest_asyncio
@@ -15,7 +16,7 @@ from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.controller.steps import FROZEN, GRAPH, PAUSED, PRIVATE, SERVICE, wait_until_ready
 from tests.controller.test_foreign_objects import graph
-from tests.controller.xds_cluster import CRASH, LOADING, XdsCluster, component, config
+from tests.controller.xds_cluster import CRASH, LOADING, SETTINGS, XdsCluster, component, config
 from tests.envoy import fleet, https_gateway
 from tests.envoy.https_gateway import AUTHORITY
 from tests.ports import allocate_port
@@ -209,3 +210,22 @@ async def test_key_is_stored_only_while_its_certificate_is_in_use(cluster, serve
     server.put(config(ingressDomain="a.test"))
     await eventually("none is in use", lambda: count_keys() == 0)
     await cluster.wait_until_stored()
+
+
+async def test_routes_are_recorded_beside_kserve(server, kubeconfig):
+    async with XdsCluster(server, kubeconfig) as cluster:
+        await deploy(cluster, builders.service("iris"))
+        before = cluster.replica.resources
+        await cluster.stop()
+        cluster.remove_records()
+        stored = server.get(SERVICE, "iris")["status"]
+        cluster.settings = replace(SETTINGS, beside_kserve=True, write=frozenset({"routes"}))
+        await cluster.start()
+        await eventually("recorded", lambda: route_record.read(server.get(SERVICE, "iris")))
+        await cluster.settle()
+        await cluster.stop()
+        assert server.get(SERVICE, "iris")["status"] | {"annotations": {}} == stored | {
+            "annotations": {}
+        }
+        server.patch(SERVICE, "iris", {"spec": {"predictor": {"timeout": 9, "minReplicas": -1}}})
+        assert (await cluster.start()).resources == before

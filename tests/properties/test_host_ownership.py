@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections import defaultdict
 from datetime import timedelta
 from random import Random
@@ -261,3 +262,32 @@ def test_cluster_local_rule_cannot_claim_a_host_of_another_namespace(host):
     cluster.apply(obj)
     assert cluster.get_ready(obj)["reason"] == "HostNotAllowed"
     assert cluster.list_routed() == {"web.prod.svc.cluster.local": {"prod"}}
+
+
+@pytest.mark.parametrize(("path", "status"), [("/serving/ml-prod/iris/v1", "False"), ("/", "True")])
+def test_kingress_cannot_add_a_path_to_the_shared_host(path, status):
+    cluster = Cluster("envoy", pathTemplate="/serving/{{ .Namespace }}/{{ .Name }}")
+    obj = cluster.kingress("prod", "example.com")
+    obj["spec"]["rules"][0]["http"]["paths"][0]["path"] = path
+    cluster.apply(obj)
+    assert cluster.get_ready(obj)["status"] == status
+
+
+@pytest.mark.parametrize("is_model_first", [True, False])
+def test_knative_service_without_a_kingress_competes_with_a_model(is_model_first):
+    cluster, iris = Cluster("envoy"), model("iris", "ml-prod")
+    cluster.settings = dataclasses.replace(
+        cluster.settings, write=frozenset({"routes", "workloads"}), ingress_classes=frozenset()
+    )
+    edits = (iris, tagged("ml", "prod", "iris"))
+    for obj in (tagged("ml", "prod"), *(edits if is_model_first else reversed(edits))):
+        cluster.apply(obj)
+    result = engine.run(
+        cluster.world, cluster.settings, now=START, sources=engine.SOURCES | engine.SECOND_HOPS
+    )
+    routes = (route for step in result.steps for route in step.emission.routes)
+    holders = {
+        one.ref.namespace for one in routes if any(host.name == IRIS for host in one.hosts())
+    }
+    assert holders == {"ml-prod" if is_model_first else "prod"}
+    assert (cluster.get_ready(iris)["status"] == "True") == is_model_first

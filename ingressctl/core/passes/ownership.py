@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import stored_routes
-from ingressctl.core.kinds import KNATIVE_INGRESS
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.model import Group, Host, Route
 from ingressctl.core.outcome import Finding
 from ingressctl.core.values import replace
@@ -22,9 +22,11 @@ CODE = "IC2101"
 SERVED = "*/"
 """The prefix of claims that follow from stored routes instead of a service's or graph's spec.
 
-A KIngress of any class claims its hosts under it. So does a service or graph for the hosts that
-its kept routes still have.
+A KIngress of any class, or a Knative Service that Envoy routes without one, claims its hosts under
+it. So does a service or graph for the hosts that its kept routes still have.
 """
+
+_KNATIVE_KINDS = (KNATIVE_INGRESS, KNATIVE_SERVICE)
 
 
 def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
@@ -89,7 +91,7 @@ def rank_across_kinds(claim: Claim) -> tuple[bool, bool, str]:
 
 def find_service_claim(host: str, reads: Reads) -> Claim | None:
     """Return the strongest claim of an InferenceService or graph on a lowercase host."""
-    kept = (one for one in reads.claims(SERVED + host) if one.holder[:2] != KNATIVE_INGRESS)
+    kept = (one for one in reads.claims(SERVED + host) if one.holder[:2] not in _KNATIVE_KINDS)
     return min((*_rank_own_claims(host, reads)[:1], *kept), key=rank_across_kinds, default=None)
 
 
@@ -109,7 +111,9 @@ def _rank_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
 
 
 def _can_compete(holder: Ref, service: Ref, reads: Reads) -> bool:
-    """A KIngress in the service's own namespace may be the one that serves it."""
+    """One of Knative's objects in the service's own namespace may be the one that serves it."""
+    if holder[:2] == KNATIVE_SERVICE:
+        return holder.namespace != service.namespace
     if holder[:2] != KNATIVE_INGRESS:
         return holder != service
     serves_kingresses = reads.settings.ingress_classes != frozenset()

@@ -8,10 +8,14 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Owner, Raw, owner_of
+from ingressctl.api.switches import Switch
 from ingressctl.core import naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.model import Host
 from ingressctl.core.outcome import Fault, Keep, Outcome
-from ingressctl.core.world import Reads
+from ingressctl.core.passes import ownership
+from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.knative import traffic
 
 PROVIDER = "envoy"
@@ -23,4 +27,42 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         route = traffic.build_route(obj, reads=reads)
     except (naming.NameFault, configmaps.ConfigError) as error:
         return Outcome(faults=(Fault(str(error), "routes"),), keep=Keep(everything=True))
-    return Outcome(routes=(route,) if route else (), provider=PROVIDER)
+    if route is None:
+        return Outcome(provider=PROVIDER)
+    route = route.filter_hosts(lambda host: not _is_lost(host, route.owner, reads))
+    return Outcome(routes=(route,), provider=PROVIDER)
+
+
+def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+    """Claim the public hosts of a Knative Service that Envoy routes without a KIngress."""
+    settings, owner = reads.settings, owner_of(obj)
+    is_second_hop = settings.provider == PROVIDER and settings.ingress_classes == frozenset()
+    if not is_second_hop or "serving" in settings.write:
+        return ()
+    try:
+        route = traffic.build_route(obj, reads=reads)
+    except (naming.NameFault, configmaps.ConfigError):
+        return ()
+    public = (host for host in (route.hosts() if route else ()) if host.reach == "public")
+    return tuple(_build_claim(host, owner) for host in dict.fromkeys(public))
+
+
+CLAIMANT = Claimant(KNATIVE_SERVICE, list_claims)
+
+
+def _build_claim(host: Host, owner: Owner) -> Claim:
+    """No record shows which of its hosts a Knative Service serves, so only its age counts."""
+    return Claim(owner.ref, ownership.SERVED + host.name.lower(), False, owner.created)
+
+
+def _is_lost(host: Host, owner: Owner, reads: Reads) -> bool:
+    """Return whether the host belongs to an InferenceService or graph in another namespace."""
+    if host.reach != "public" or not reads.differs(Switch.EXCLUSIVE_HOSTS):
+        return False
+    rival, rank = (
+        ownership.find_service_claim(host.name.lower(), reads),
+        ownership.rank_across_kinds,
+    )
+    if rival is None or rival.holder.namespace == owner.ref.namespace:
+        return False
+    return rank(rival) <= rank(_build_claim(host, owner))

@@ -33,6 +33,7 @@ SERVICE = Source(
     checks=(checks.check, admission.check_config_maps, resolution_checks.check, visibility.check),
     check_visibility=visibility.check_object,
     is_second_hop=True,
+    claimant=reconcile.CLAIMANT,
     edit_canaries=actions.apply,
     columns=(
         Column("URL", build_status_cell("url")),

@@ -6,9 +6,11 @@ from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import conditions, kinds, stored_routes
+from ingressctl.core.model import ACME_PATH
 from ingressctl.core.outcome import Finding
 from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.values import replace
@@ -207,6 +209,8 @@ def _find_other_holder(
         return claims[0].holder
     if not reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
         return None
+    if _competes_for_shared_paths(host, ingress, reads):
+        return Ref(*kinds.CONFIG_MAP, reads.settings.config_namespace, configmaps.NAME)
     rival = ownership.find_service_claim(host.lower(), reads)
     if rival is None:
         return None if claims and claims[0].holds else _find_shadowed_service(host, ingress, reads)
@@ -214,6 +218,24 @@ def _find_other_holder(
         return None
     keeps = claims and ownership.rank_across_kinds(claims[0]) < ownership.rank_across_kinds(rival)
     return None if keeps else rival.holder
+
+
+def _competes_for_shared_paths(host: str, ingress: KIngress, reads: Reads) -> bool:
+    """On a host of path-based routing, only a catch-all rule cannot outrank a service's path."""
+    if host.lower() not in reads.derived(("shared-hosts",), _list_shared_hosts):
+        return False
+    paths = (path for rule in ingress.rules if host in rule.hosts for path in rule.paths)
+    return any(path.path.strip("/") and not path.path.startswith(ACME_PATH) for path in paths)
+
+
+def _list_shared_hosts(reads: Reads) -> frozenset[str]:
+    text = reads.config(reads.settings.config_namespace, configmaps.NAME, "ingress")
+    try:
+        config = configmaps.parse_ingress(text, gateway_optional=True)
+    except configmaps.ConfigError:
+        return frozenset()
+    hosts = (config.pathTemplateHosts or (config.ingressDomain,)) if config.pathTemplate else ()
+    return frozenset(map(str.lower, hosts))
 
 
 def _find_shadowed_service(host: str, ingress: KIngress, reads: Reads) -> Ref | None:

@@ -29,8 +29,8 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         return Outcome(faults=(Fault(str(error), "routes"),), keep=Keep(everything=True))
     if route is None:
         return Outcome(provider=PROVIDER)
-    route = route.filter_hosts(lambda host: not _is_lost(host, route.owner, reads))
-    return Outcome(routes=(route,), provider=PROVIDER)
+    kept = route.filter_hosts(lambda host: not _is_lost(host, route.owner, reads))
+    return Outcome(routes=(kept,), provider=PROVIDER)
 
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:

@@ -4,6 +4,7 @@ Only the tests that use `replica` have a webhook server.
 """
 
 import json
+import re
 import subprocess
 import sys
 
@@ -15,6 +16,7 @@ from e2e.bed import bed as beds
 from e2e.bed import go_build, helm, ports, programs
 from e2e.bed.kubectl import KubectlError
 from tests.apiserver import builders
+from tests.oversized import combinations
 
 MODEL_LABEL = {"serving.kserve.io/inferenceservice": "iris"}
 
@@ -104,6 +106,14 @@ class TestWhileServing:
                 create(bed, obj)
         with pytest.raises(KubectlError, match=r"denied the request: \[IC1102\]"):
             bed.apply(json.dumps(builders.config(domainTemplate="{{ .Name")))
+
+    @pytest.mark.parametrize(
+        "name", ["doubling variable", "10,000 loops", "2,000 steps", "long header patterns"]
+    )
+    def test_an_expensive_object_is_denied_by_field(self, bed, name):
+        field, build = combinations.REFUSED[name]
+        with pytest.raises(KubectlError, match=rf"denied the request: .*{re.escape(field)}"):
+            create(bed, build()[0])
 
     def test_a_model_pod_gets_its_download_with_the_accounts_credentials(self, bed):
         account = {"apiVersion": "v1", "kind": "ServiceAccount", "secrets": [{"name": "s3"}]}

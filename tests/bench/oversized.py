@@ -57,7 +57,7 @@ def iter_cases(per_kind: int, seed: int) -> Iterator[tuple[str, str, Callable[[]
         yield str(case), PROVIDERS[index % len(PROVIDERS)], case.build
 
 
-def main(per_kind: str = "40", seed: str = "0", pattern: str = "") -> None:
+def main(per_kind: str = "15", seed: str = "0", pattern: str = "") -> None:
     for objects in generator.SEEDS.values():
         for provider in PROVIDERS:
             for work in list_work(objects, provider).values():

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-import copy
 from collections.abc import Mapping
+
+import orjson
 
 from ingressctl.api.kserve import pod_config
 from ingressctl.api.kserve.configmaps import ConfigError
@@ -25,6 +26,9 @@ from ingressctl.sources.kserve.pods import (
 )
 from ingressctl.sources.kserve.pods.context import NotFetchedError, PodContext, PodError
 from ingressctl.sources.kserve.pods.editing import PodSpec
+
+MAX_SPEC_BYTES = 1536 * 1024
+"""The webhook sees a pod before etcd refuses it for its size."""
 
 ACCELERATOR_ANNOTATION = "serving.kserve.io/gke-accelerator"
 ACCELERATOR_SELECTOR = "cloud.google.com/gke-accelerator"
@@ -49,7 +53,10 @@ def mutate(pod: Raw, *, world: World, settings: Settings, fetched: Fetched) -> P
 def _complete(original: Raw, context: PodContext) -> Raw:
     if not context.reads.differs(Switch.DEFAULT_AGENT_CONFIG):
         _require_complete_config(context)
-    spec = copy.deepcopy(original["spec"])
+    serialized = orjson.dumps(original["spec"])
+    if len(serialized) > MAX_SPEC_BYTES:
+        raise PodError(f"spec has {len(serialized):,} bytes; the limit is {MAX_SPEC_BYTES:,}")
+    spec = orjson.loads(serialized)
     metadata = {**original["metadata"], "annotations": dict(context.annotations)}
     pod = {**original, "metadata": metadata, "spec": spec}
     _select_accelerator(spec, context.annotations)

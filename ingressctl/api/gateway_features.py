@@ -26,6 +26,7 @@ class Feature(Enum):
     REQUEST_HEADERS = "the request headers filter", ""
     RESPONSE_HEADERS = "the response headers filter", "HTTPRouteResponseHeaderModification"
     BACKEND_FILTERS = "a filter on a backendRef", "HTTPRouteBackendRequestHeaderModification"
+    BACKEND_RESPONSE_HEADERS = "the response headers filter on a backendRef", ""
     HOST_REWRITE = "a Host rewrite", "HTTPRouteHostRewrite"
     PREFIX_REWRITE = "a rewrite of the path prefix", "HTTPRoutePathRewrite"
     FULL_REWRITE = "a rewrite of the whole path", "HTTPRoutePathRewrite"
@@ -66,6 +67,11 @@ class Implementation:
     def lacks(self, feature: Feature) -> bool:
         """Return whether routes for this implementation must not use the feature."""
         return feature in self.rejected or feature in self.unsupported
+
+    @property
+    def lacks_backend_responses(self) -> bool:
+        """Whether it cannot set a response header, such as a cookie, for one backend of a rule."""
+        return self.lacks(Feature.BACKEND_FILTERS) or self.lacks(Feature.BACKEND_RESPONSE_HEADERS)
 
 
 GENERIC = Implementation("")
@@ -115,7 +121,11 @@ KNOWN = (
         "traefik.io/gateway-controller",
         "traefik",
         rejected=frozenset({Feature.MIRROR, Feature.CORS}),
-        unsupported=frozenset({Feature.TIMEOUT, Feature.BACKEND_TIMEOUT}),
+        # Version 3.7.1 applies one rule's backendRef filters to all rules with that backend. This
+        # is harmless for Knative's request headers, which depend only on the backend.
+        unsupported=frozenset(
+            {Feature.TIMEOUT, Feature.BACKEND_TIMEOUT, Feature.BACKEND_RESPONSE_HEADERS}
+        ),
         unlisted=frozenset({Feature.PARENT_PORT}),
     ),
 )

@@ -32,7 +32,9 @@ def downgrade_rule(rule: Raw, implementation: Implementation, losses: Losses) ->
         return rule
     result = dict(rule)
     if implementation.lacks(Feature.BACKEND_FILTERS):
-        _move_backend_filters(result, losses)
+        _move_backend_filters(result, "RequestHeaderModifier", losses)
+    if implementation.lacks_backend_responses:
+        _move_backend_filters(result, "ResponseHeaderModifier", losses)
     if implementation.lacks(Feature.FULL_REWRITE):
         _replace_full_rewrite(result)
     if implementation.lacks(Feature.TIMEOUT) and result.pop("timeouts", None):
@@ -75,22 +77,20 @@ def _replace_full_rewrite(rule: dict[str, Any]) -> None:
             ]
 
 
-def _move_backend_filters(rule: dict[str, Any], losses: Losses) -> None:
-    """Set the headers that all backends share on the rule instead."""
+def _move_backend_filters(rule: dict[str, Any], kind: str, losses: Losses) -> None:
+    """Remove one kind of filter from the backends, and set their shared headers on the rule."""
     backends: Sequence[Raw] = rule.get("backendRefs") or ()
-    if not any(backend.get("filters") for backend in backends):
-        return
     by_share = sorted(backends, key=lambda backend: -backend.get("weight", 1))
-    filters = list(rule.get("filters") or ())
-    for kind in _HEADER_FIELDS:
-        each = [_read_headers(backend.get("filters") or (), kind) for backend in by_share]
-        if headers := _select_shared_headers(each, losses):
-            filters = _set_headers(filters, kind, headers)
-    rule["filters"] = filters
-    rule["backendRefs"] = [
-        {name: value for name, value in backend.items() if name != "filters"}
-        for backend in backends
-    ]
+    each = [_read_headers(backend.get("filters") or (), kind) for backend in by_share]
+    if headers := _select_shared_headers(each, losses):
+        rule["filters"] = _set_headers(rule.get("filters") or (), kind, headers)
+    rule["backendRefs"] = [_remove_filter(backend, kind) for backend in backends]
+
+
+def _remove_filter(backend: Raw, kind: str) -> Raw:
+    kept = [item for item in backend.get("filters") or () if item["type"] != kind]
+    fields = {name: value for name, value in backend.items() if name != "filters"}
+    return {**fields, "filters": kept} if kept else fields
 
 
 def _select_shared_headers(each: Sequence[Mapping[str, str]], losses: Losses) -> dict[str, str]:

@@ -45,8 +45,10 @@ def _iter_rule_features(rule: Raw) -> Iterator[tuple[Feature, str]]:
                 yield Feature.MULTIPLE_MIRRORS, f"filters[{index}]"
             has_mirror = True
     for index, backend in enumerate(rule.get("backendRefs") or ()):
-        if backend.get("filters"):
+        for item in backend.get("filters") or ():
             yield Feature.BACKEND_FILTERS, f"backendRefs[{index}].filters"
+            if item.get("responseHeaderModifier"):
+                yield Feature.BACKEND_RESPONSE_HEADERS, f"backendRefs[{index}].filters"
     for name, feature in _BY_TIMEOUT_FIELD.items():
         if (rule.get("timeouts") or {}).get(name):
             yield feature, f"timeouts.{name}"

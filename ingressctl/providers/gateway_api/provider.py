@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.gateway_features import GENERIC, Feature, Implementation
+from ingressctl.api.gateway_features import GENERIC, Implementation
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_limits
 from ingressctl.core import emitting, lowering
@@ -123,7 +123,7 @@ def _drop_sticky_rules(route: Route, reads: Reads) -> tuple[Route, tuple[Finding
     for group in route.groups:
         kept = tuple(rule for rule in group.rules if rule.tag or not rule.pinned)
         served_by = GENERIC if kept == group.rules else _load_implementation(group, reads)
-        if served_by.lacks(Feature.BACKEND_FILTERS):
+        if served_by.lacks_backend_responses:
             losses = {"sticky canaries": "select the variant with a tag instead"}
             findings += downgrade.report_losses(route.owner.ref, served_by, losses)
             groups.append(replace(group, rules=kept))

@@ -85,7 +85,7 @@ def assert_accepted(routes, name):
         rules = route["spec"]["rules"]
         assert "RegularExpression" not in {m["path"]["type"] for r in rules for m in r["matches"]}
         backends = [backend for rule in rules for backend in rule.get("backendRefs", ())]
-        assert not any("filters" in backend for backend in backends) or name == "traefik"
+        assert not any("filters" in backend for backend in backends)
         if name == "gke":
             assert not any("port" in parent for parent in route["spec"]["parentRefs"])
             assert all(json.dumps(rule).count('"RequestMirror"') < 2 for rule in rules)
@@ -239,6 +239,14 @@ def test_a_kingress_names_its_revision_on_the_rule(name):
     assert knative.send(cluster) == {"old": 0.1, "new": 0.9}
     assert {one["Knative-Serving-Revision"] for one in list_set_headers(cluster)} == {"new"}
     assert cluster.codes == ["IC4001"]
+
+
+def test_traefik_keeps_the_revision_header_of_each_backend():
+    cluster = start_kingress("traefik")
+    cluster.settle(kingress.rule(build_revision_path(old=10, new=90)))
+    (route,) = cluster.world.list(HTTP_ROUTE)
+    assert all(backend["filters"] for backend in route["spec"]["rules"][-1]["backendRefs"])
+    assert not cluster.codes
 
 
 def test_a_kingress_follows_the_ingress_setting_for_the_same_gateway_only():

@@ -1,0 +1,68 @@
+"""Install Traefik as a Gateway API implementation."""
+
+from __future__ import annotations
+
+from e2e.addons import manifests
+from e2e.bed import conda
+from e2e.bed.bed import Bed
+from e2e.pods import objects
+
+NAME = "traefik"
+"""The name of its namespace, image, Service and GatewayClass."""
+LABELS = {"app": NAME}
+
+_OBJECTS = f"""
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{name: {NAME}, namespace: {NAME}}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {{name: {NAME}}}
+rules:
+- apiGroups: ["", discovery.k8s.io]
+  resources: [configmaps, endpointslices, namespaces, secrets, services]
+  verbs: [get, list, watch]
+- {{apiGroups: [gateway.networking.k8s.io], resources: ["*"], verbs: [get, list, watch, update]}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {{name: {NAME}}}
+roleRef: {{apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {NAME}}}
+subjects: [{{kind: ServiceAccount, name: {NAME}, namespace: {NAME}}}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {{name: {NAME}}}
+spec: {{controllerName: traefik.io/gateway-controller}}
+"""
+
+
+def build_images() -> dict[str, list[str]]:
+    """Return the command for Traefik's image. Raises UnavailableError."""
+    return {NAME: [str(conda.ensure_program(conda.TRAEFIK))]}
+
+
+def install(bed: Bed) -> str:
+    """Start Traefik, and return the IP at which it listens on ports 80 and 443."""
+    container = {
+        "name": NAME,
+        "image": NAME,
+        "args": [
+            *("--entrypoints.http.address=:80", "--entrypoints.https.address=:443"),
+            *("--providers.kubernetesgateway", "--providers.providersthrottleduration=100ms"),
+            f"--providers.kubernetesgateway.statusaddress.ip={manifests.LOAD_BALANCER}",
+            *("--global.checknewversion=false", "--global.sendanonymoususage=false", "--ping"),
+        ],
+        "readinessProbe": {"httpGet": {"path": "/ping", "port": 8080}, "periodSeconds": 1},
+    }
+    pod = {"serviceAccountName": NAME, "containers": [container]}
+    ports = [{"name": "http", "port": 80}, {"name": "https", "port": 443}]
+    service = objects.build_service(
+        NAME, namespace=NAME, type="LoadBalancer", selector=LABELS, ports=ports
+    )
+    manifests.apply(bed, [objects.build_namespace(NAME)])
+    bed.apply(_OBJECTS)
+    manifests.apply(bed, [service, manifests.build_deployment(NAME, NAME, LABELS, pod)])
+    manifests.wait_for_deployments(bed, NAME)
+    return manifests.expose(bed, NAME, NAME)

@@ -98,7 +98,8 @@ def test_every_value_is_used(path: tuple[str, ...]) -> None:
 def test_the_templates_know_no_further_values() -> None:
     known = {".".join(path) for path in leaves(VALUES)}
     used = set(re.findall(r"\.Values\.([A-Za-z.]+)", TEMPLATES))
-    ingress = {f"configuration.ingress.{key}" for key in ("gatewayCertificates", "ingressDomain")}
+    keys = ("gatewayCertificates", "gatewayImplementation", "ingressDomain")
+    ingress = {f"configuration.ingress.{key}" for key in keys}
     assert used - known == {"knative", *ingress}
 
 

@@ -64,6 +64,7 @@ SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
 soak: $(STAMP)
 	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 tests/fuzz tests/unit/api/formats/test_gjson.py
+	INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 -m soak tests/oversized
 	$(BIN)/python -m pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build

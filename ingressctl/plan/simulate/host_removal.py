@@ -11,7 +11,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.drift import managed_fields
 from ingressctl.plan.simulate import sync_and_prune
 
-_HOSTNAME = re.compile(r"[\w-]+(?:\.[\w-]+)+")
+_HOSTNAME = re.compile(r"(?<![\w-])[\w-]+(?:\.[\w-]+)+")
 
 
 def find_hosts(route: Raw, prefix: str, cluster_domain: str) -> list[str]:

@@ -145,3 +145,12 @@ def test_a_placeholder_service_changes_its_type_in_place(bed):
             f"the Service follows {entry}",
             lambda expected=expected: read_service() == (uid, expected),
         )
+
+
+@pytest.mark.usefixtures("taken_over")
+def test_domain_mappings_can_be_deleted_without_a_controller(bed):
+    def list_finalizers():
+        return [meta.get("finalizers") for meta in read(bed, "domainmappings", "metadata").values()]
+
+    assert list_finalizers()
+    wait_until("Knative's finalizers are released", lambda: not any(list_finalizers()))

@@ -187,6 +187,7 @@ class Switch(StrEnum):
     ACTIVATOR_LEAST_BUSY = "A-1"
     HIDE_PRIVATE_TAGS = "S-28"
     KEEP_UNAUTHORIZED_TAG = "S-40"
+    OMIT_DOMAIN_FINALIZER = "S-41"
     REJECT_IGNORED_VISIBILITY = "A2"
 
     @property

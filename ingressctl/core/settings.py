@@ -48,3 +48,5 @@ class Settings:
     """The Service (``namespace/name``) whose pods hold requests for revisions without capacity."""
     has_serving_config: bool = False
     """Whether the snapshot has all ConfigMaps of a cluster where ingressctl replaces Serving."""
+    watched_namespaces: frozenset[str] | None = None
+    """The namespaces that a controller watches; empty means all. None outside of a controller."""

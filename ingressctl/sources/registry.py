@@ -28,6 +28,7 @@ _SERVING = (
     configuration.CONFIGURATION,
     route.ROUTE,
     domain_mapping.DOMAIN_MAPPING,
+    domain_mapping.DOMAIN_CLAIM,
     revision.REVISION,
     pod_autoscaler.POD_AUTOSCALER,
     metric.METRIC,

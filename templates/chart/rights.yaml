@@ -329,7 +329,7 @@ roles:
     rules:
     - apiGroups: [networking.internal.knative.dev]
       resources: [clusterdomainclaims]
-      verbs: [create, delete]
+      verbs: [create, patch, delete]
 - name: workloads
   place: everywhere
   when: [workloads]

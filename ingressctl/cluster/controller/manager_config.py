@@ -103,7 +103,8 @@ def resolve_settings(config: ManagerConfig) -> Settings:
     unwatched = {KNATIVE_SERVICE, COLLECTOR} - watched
     if not config.mutates_pods:  # KServe's sources infer from this that no sidecar is injected
         unwatched.add(POD)
-    return replace(config.settings, absent=config.settings.absent | unwatched)
+    absent, namespaces = config.settings.absent | unwatched, frozenset(config.namespaces)
+    return replace(config.settings, absent=absent, watched_namespaces=namespaces)
 
 
 def build_options(config: ManagerConfig, namespace: str) -> ControllerOptions:

@@ -142,7 +142,8 @@ DIFFERENCES = (
     Difference(
         (Switch.CONSISTENT_COMPONENT_HOST,),
         "After a promotion, the published component URL differs from the routed host.",
-        "A component is routed at the host that its status URL names.",
+        "A component is routed at the host that its status URL names. A host that KServe routed "
+        "stays.",
         "The published URL works.",
     ),
     Difference(
@@ -258,7 +259,7 @@ DIFFERENCES = (
         "Port 80 targets the first container port, and routes use it even if the Service has no "
         "such port.",
         "Port 80 targets the first port that is not gRPC, and routes use a port that the Service "
-        "has.",
+        "has. A Service that KServe created keeps its ports.",
         "Otherwise REST clients reach a gRPC server or no server.",
     ),
     Difference(

@@ -34,6 +34,13 @@ DIFFERENCES = (
         "Anyone can send that header to a public gateway.",
     ),
     Difference(
+        (Switch.OMIT_DOMAIN_FINALIZER,),
+        "Every DomainMapping has a finalizer, which deletes its automatic ClusterDomainClaim.",
+        "DomainMappings have no finalizer. An automatic claim is labeled, and deleted once its "
+        "DomainMapping is gone.",
+        "Without a running controller, a finalizer keeps the namespace from being deleted.",
+    ),
+    Difference(
         (Switch.KEEP_UNAUTHORIZED_TAG,),
         "A Revision fails with ContainerMissing if its registry denies the controller access.",
         "If no pull Secret applies to the image, the Revision uses the tag and gets a Warning "

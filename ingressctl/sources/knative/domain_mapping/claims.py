@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Ref
+from datetime import datetime
+
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core import knative_hosts
-from ingressctl.core.outcome import Fault
+from ingressctl.core.outcome import Fault, Outcome, Patch
 from ingressctl.core.passes import tenancy
-from ingressctl.core.serving.resources import DOMAIN_CLAIM, KINGRESS
+from ingressctl.core.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
 from ingressctl.core.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.world import Reads
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.reconciliation import Reconciliation
 
 DOMAIN_CLAIMED = "DomainClaimed"
+USER_LABEL = "ingressctl.dev/claimed-by"
+"""Names the namespace of the DomainMapping with which an automatic claim is deleted."""
 
 
 def find_holder(domain: str, reads: Reads) -> str | None:
@@ -53,11 +58,39 @@ def release(mapping: Ref, reads: Reads) -> SharedChanges:
     return SharedChanges()
 
 
+def is_released_by_label(reads: Reads) -> bool:
+    """Return whether `reconcile` releases claims, in place of a finalizer on the mapping.
+
+    Only a controller knows that a mapping is gone. A simulation may not have read its namespace.
+    """
+    is_controller = reads.settings.watched_namespaces is not None
+    return is_controller and reads.differs(Switch.OMIT_DOMAIN_FINALIZER)
+
+
+def mark_for_release(state: Reconciliation) -> None:
+    """Label the mapping's automatic claim, so that `reconcile` deletes it without a finalizer."""
+    if not release(state.owner.ref, state.reads).is_empty:
+        labels = {USER_LABEL: state.namespace}
+        state.patches.append(Patch(_get_ref(state.name), {"metadata": {"labels": labels}}))
+
+
+def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    """Delete a labeled claim whose DomainMapping no longer exists in a watched namespace."""
+    namespace, watched = labels_of(obj).get(USER_LABEL), reads.settings.watched_namespaces
+    if not namespace or watched is None or (watched and namespace not in watched):
+        return Outcome(objects=())
+    mapping = Ref(*DOMAIN_MAPPING.identity, namespace, ref_of(obj).name)
+    shared = SharedChanges() if reads.exists(mapping) else release(mapping, reads)
+    return Outcome(objects=(), shared=shared)
+
+
 def _create(state: Reconciliation) -> None:
+    is_labeled = is_released_by_label(state.reads)
+    labels = {"labels": {USER_LABEL: state.namespace}} if is_labeled else {}
     claim = {
         "apiVersion": DOMAIN_CLAIM.api_version(DOMAIN_CLAIM.versions[0]),
         "kind": DOMAIN_CLAIM.kind,
-        "metadata": {"name": state.name},
+        "metadata": {"name": state.name, **labels},
         "spec": {"namespace": state.namespace},
     }
     state.shared = SharedChanges(objects=(SharedObject(claim),))

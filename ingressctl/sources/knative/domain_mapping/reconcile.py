@@ -29,7 +29,11 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     if is_terminating(obj):
         return _finalize(obj, reads)
     state = Reconciliation(obj, DEPENDENTS, reads, now)
-    state.finalizers = Finalizers(add=(FINALIZER,))
+    if claims.is_released_by_label(reads):
+        claims.mark_for_release(state)
+        state.finalizers = Finalizers(remove=(FINALIZER,))
+    else:
+        state.finalizers = Finalizers(add=(FINALIZER,))
     if not is_observed(obj):
         child_ingress.mark_not_configured(state)
     try:

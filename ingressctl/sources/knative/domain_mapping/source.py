@@ -1,4 +1,4 @@
-"""The source declaration for DomainMappings."""
+"""The source declarations for DomainMappings and their ClusterDomainClaims."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.sources.knative.domain_mapping import reconcile
+from ingressctl.sources.knative.domain_mapping import claims, reconcile
 
 _CHILDREN = (resources.KINGRESS, resources.CERTIFICATE)
 _TARGETS = (resources.KSERVICE, resources.ROUTE, resources.SERVICE)
@@ -22,12 +22,19 @@ DOMAIN_MAPPING = Source(
         replace(permissions.allow_write(resources.DOMAIN_MAPPING, SERVING), verbs=("patch",)),
         *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),
         *(permissions.allow_write(one, SERVING) for one in _CHILDREN),
-        permissions.allow_read(resources.DOMAIN_CLAIM, SERVING),
-        replace(
-            permissions.allow_write(resources.DOMAIN_CLAIM, SERVING), verbs=("create", "delete")
-        ),
     ),
     feature=SERVING,
     short_names=("dm",),
     columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
+)
+
+DOMAIN_CLAIM = Source(
+    resource=resources.DOMAIN_CLAIM,
+    reconcile=claims.reconcile,
+    permissions=(
+        permissions.allow_read(resources.DOMAIN_CLAIM, SERVING),
+        permissions.allow_write(resources.DOMAIN_CLAIM, SERVING),
+    ),
+    feature=SERVING,
+    columns=(),
 )

@@ -51,7 +51,7 @@ class ContainerConfig(ConfigModel):
 class StorageInitializerConfig(ContainerConfig):
     """The `storageInitializer` key."""
 
-    image: StrictStr = "docker.io/kserve/storage-initializer:latest"
+    image: StrictStr = "kserve/storage-initializer:latest"
     caBundleConfigMapName: StrictStr = ""
     caBundleVolumeMountPath: StrictStr = "/etc/ssl/custom-certs"
     enableModelcar: StrictBool = False
@@ -65,7 +65,7 @@ class StorageInitializerConfig(ContainerConfig):
 class AgentConfig(ContainerConfig):
     """The `agent` key."""
 
-    image: StrictStr = "docker.io/kserve/agent:latest"
+    image: StrictStr = "kserve/agent:latest"
 
 
 class LogStorage(ConfigModel):

@@ -121,6 +121,7 @@ def build_connection_manager(
         http2_protocol_options={"allow_connect": True},
     )
     listeners.lift_limits(http)
+    http.delayed_close_timeout.seconds = backpressure.CLOSE_DELAY_SECONDS
     backpressure.set_windows(http.http2_protocol_options)
     http.route_config.validate_clusters.value = False
     http.route_config.virtual_hosts.add(name=_PROCESSOR, domains=["*"], routes=routes)

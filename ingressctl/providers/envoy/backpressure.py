@@ -26,6 +26,10 @@ CONNECTION_BUFFER_BYTES = 32 << 10
 STREAM_WINDOW_BYTES = 256 << 10
 """These two limit what Envoy reads ahead of the receiver, for HTTP/1 and HTTP/2."""
 
+CLOSE_DELAY_SECONDS = 3
+"""Closing a connection with an unread upload resets it, so a busy client needs this time to read
+the refusal. It also delays the close that tells an HTTP/1 client of an aborted response."""
+
 _CONNECTION_WINDOW_BYTES = (1 << 31) - 1
 """The maximum. Stalled streams would use up a smaller window and block the connection's others."""
 

@@ -10,13 +10,10 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as hcm,
 )
 
+from ingressctl.providers.envoy import backpressure
 from ingressctl.providers.envoy.options import GatewayOptions
 
 HTTP2_MAX_STREAMS = 1024
-
-_CLOSE_DELAY_SECONDS = 5
-"""Closing a connection with an unread upload resets it, so a busy client needs this time to read
-the response that refused the upload."""
 
 _LOG_FIELDS = {
     "time": "%START_TIME%",
@@ -47,7 +44,7 @@ def apply_limits(manager: hcm.HttpConnectionManager, options: GatewayOptions) ->
         (manager.request_headers_timeout, options.header_timeout_seconds),
         (manager.stream_idle_timeout, options.stream_idle_timeout_seconds),
         (common.idle_timeout, options.idle_timeout_seconds),
-        (manager.delayed_close_timeout, _CLOSE_DELAY_SECONDS),
+        (manager.delayed_close_timeout, backpressure.CLOSE_DELAY_SECONDS),
     ):
         timeout.FromTimedelta(timedelta(seconds=seconds))
     manager.http2_protocol_options.max_concurrent_streams.value = HTTP2_MAX_STREAMS

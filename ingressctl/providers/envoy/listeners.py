@@ -32,7 +32,6 @@ from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 
 ALL_INTERFACES = "::"
 BROADCAST_ADDRESS = "255.255.255.255"
-_PROXY_CLOSE_DELAY_SECONDS = 30
 
 _LUA_HELPERS = r"""
 local function spelling(sent)
@@ -176,8 +175,6 @@ def lift_limits(result: manager.HttpConnectionManager) -> None:
     """Disable stream timeouts and raise the header limits."""
     result.stream_idle_timeout.SetInParent()
     result.request_timeout.SetInParent()
-    # The client is a proxy, which closes the connection once it has read an early response.
-    result.delayed_close_timeout.seconds = _PROXY_CLOSE_DELAY_SECONDS
     result.max_request_headers_kb.value = clusters.MAX_HEADERS_KB
     result.common_http_protocol_options.CopyFrom(
         protocol_pb2.HttpProtocolOptions(max_headers_count={"value": clusters.UNLIMITED})

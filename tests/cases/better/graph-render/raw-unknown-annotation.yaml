@@ -82,6 +82,7 @@ expected: |
             privileged: false
             runAsNonRoot: true
             readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
             allowPrivilegeEscalation: false
             capabilities:
               drop:

@@ -7,8 +7,10 @@ so it never visits more values than the limit. docs/limits.md lists the limits f
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sized
 from typing import Any, NamedTuple
+
+import orjson
 
 from ingressctl.api.refs import Kind, Raw, group_of
 
@@ -17,7 +19,7 @@ MAX_KINGRESS_VALUES = 20_000
 """A Route's KIngress has about a hundred values for each tag."""
 MAX_ITEMS = 2_048
 MAX_CHARACTERS = 512 * 1024
-MAX_KEY_LENGTH = 512
+MAX_KEY_LENGTH = 2_048
 MAX_DEPTH = 32
 MAX_MODEL_FORMATS = 256
 MAX_CANARIES = 32
@@ -39,6 +41,7 @@ _GROUPS = frozenset(
         "networking.internal.knative.dev",
     )
 )
+_COLLECTIONS = frozenset({dict, list})
 _METADATA_FIELDS = ("labels", "annotations", "ownerReferences", "finalizers")
 
 Path = tuple[str | int, ...]
@@ -123,11 +126,12 @@ def find_violation(obj: Raw) -> Violation | None:
     metadata, spec = obj.get("metadata"), obj.get("spec")
     known = metadata if isinstance(metadata, dict) else {}
     written = {key: known[key] for key in _METADATA_FIELDS if key in known}
+    violation = _check_size("metadata", written, MAX_VALUES) if written else None
+    if violation or _is_small(spec):
+        return violation
     kind = (group_of(str(obj.get("apiVersion"))), str(obj.get("kind")))
     max_values = MAX_KINGRESS_VALUES if kind == _KINGRESS else MAX_VALUES
-    if violation := _check_size("metadata", written, max_values) or _check_size(
-        "spec", spec, max_values
-    ):
+    if violation := _check_size("spec", spec, max_values):
         return violation
     for total in TOTALS.get(kind, ()):
         if violation := _check_total(total, obj):
@@ -138,9 +142,9 @@ def find_violation(obj: Raw) -> Violation | None:
 class _ExceededError(Exception):
     """Collects the path on its way out, so that a valid object costs no paths."""
 
-    def __init__(self, problem: str) -> None:
+    def __init__(self, problem: str, *keys: str | int) -> None:
         super().__init__(problem)
-        self.reversed_path: list[str | int] = []
+        self.reversed_path = list(keys)
 
 
 class _Counter:
@@ -154,34 +158,40 @@ class _Counter:
 
     def add(self, value: dict[str, Any] | list[Any], depth: int) -> None:
         self.values += len(value)
-        if len(value) > MAX_ITEMS:
-            raise _ExceededError(f"has {len(value):,} items; the limit is {MAX_ITEMS:,}")
-        if self.values > self.max_values:
-            raise _ExceededError(_describe_excess(self.part, self.max_values, "values"))
-        if depth > MAX_DEPTH:
-            raise _ExceededError(f"is nested more than {MAX_DEPTH} levels deep")
+        if len(value) > MAX_ITEMS or self.values > self.max_values or depth > MAX_DEPTH:
+            raise _ExceededError(self._describe(value, depth))
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
-            if isinstance(key, str):
-                self._add_key(key)
-            try:
-                if isinstance(item, str):
-                    self._add_text(item)
-                elif isinstance(item, (dict, list)):
+            if type(key) is str:
+                self.characters += (length := len(key))
+                if length > MAX_KEY_LENGTH:
+                    problem = f"has a key of {length:,} characters; the limit is {MAX_KEY_LENGTH:,}"
+                    raise _ExceededError(problem)
+            if type(item) is str:
+                self.characters += len(item)
+            elif type(item) in _COLLECTIONS:
+                try:
                     self.add(item, depth + 1)
-            except _ExceededError as error:
-                error.reversed_path.append(key)
-                raise
+                except _ExceededError as error:
+                    error.reversed_path.append(key)
+                    raise
+            if self.characters > MAX_CHARACTERS:
+                raise _ExceededError(_describe_excess(self.part, MAX_CHARACTERS, "characters"), key)
 
-    def _add_key(self, key: str) -> None:
-        if len(key) > MAX_KEY_LENGTH:
-            problem = f"has a key of {len(key):,} characters; the limit is {MAX_KEY_LENGTH}"
-            raise _ExceededError(problem)
-        self._add_text(key)
+    def _describe(self, value: Sized, depth: int) -> str:
+        if len(value) > MAX_ITEMS:
+            return f"has {len(value):,} items; the limit is {MAX_ITEMS:,}"
+        if depth > MAX_DEPTH:
+            return f"is nested more than {MAX_DEPTH} levels deep"
+        return _describe_excess(self.part, self.max_values, "values")
 
-    def _add_text(self, text: str) -> None:
-        self.characters += len(text)
-        if self.characters > MAX_CHARACTERS:
-            raise _ExceededError(_describe_excess(self.part, MAX_CHARACTERS, "characters"))
+
+def _is_small(spec: Any) -> bool:
+    """Return whether the JSON is too short to exceed any limit, as most specs are."""
+    try:
+        text = orjson.dumps(spec)
+    except TypeError:  # too deep, or not valid JSON
+        return False
+    return len(text) <= MAX_KEY_LENGTH and text.count(b"{") + text.count(b"[") <= MAX_DEPTH
 
 
 def _check_size(part: str, value: Any, max_values: int) -> Violation | None:

@@ -149,6 +149,21 @@ def test_large_objects_of_real_use_are_admitted():
     assert not get_step(readers.reconcile([obj], PROVIDER), ref_of(obj)).errors
 
 
+@pytest.mark.parametrize(
+    ("limit", "build"),
+    [
+        (limits.MAX_ITEMS, lambda size: {"a": [0] * size}),
+        (limits.MAX_KEY_LENGTH, lambda size: {"a" * size: 0}),
+        (limits.MAX_CHARACTERS, lambda size: {"a": "a" * (size - 1)}),
+        (limits.MAX_DEPTH, lambda size: generator.nest(size - 1)),
+        (limits.MAX_VALUES, lambda size: [[0] * 1999] * 4 + [[0] * (size - 8001)]),
+    ],
+)
+def test_each_limit_is_exact(limit, build):
+    assert limits.find_violation({"spec": build(limit)}) is None
+    assert limits.find_violation({"spec": build(limit + 1)}).path.startswith("spec")
+
+
 def test_a_route_within_the_limits_has_a_kingress_within_them():
     steps = readers.reconcile(combinations.build_tags_with({}), PROVIDER).steps
     assert [step.errors for step in steps if step.ref.kind == "Ingress"] == [()]

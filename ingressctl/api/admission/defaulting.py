@@ -54,10 +54,11 @@ def default(
 
 
 def _copy_json(value: Any) -> Any:
-    """Deep-copy JSON data, except for the status, which defaulting never changes."""
+    """Deep-copy JSON data, except for the status and managedFields, which get no defaults."""
     if isinstance(value, dict):
         return {
-            key: inner if key == "status" else _copy_json(inner) for key, inner in value.items()
+            key: inner if key in ("status", "managedFields") else _copy_json(inner)
+            for key, inner in value.items()
         }
     if isinstance(value, list):
         return [_copy_json(inner) for inner in value]

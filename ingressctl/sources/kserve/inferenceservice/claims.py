@@ -31,11 +31,11 @@ from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, t
 
 def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
     """Return a claim for each public host of the service."""
-    if limits.find_violation(obj):
-        return claim_priority.build_claims(obj, (), reads, kept=True)
     try:
         config, ingress = configuration.load(reads), configuration.load_ingress(reads)
         service = views.get_view(obj, reads.world)
+        if len(service.canaries) > limits.MAX_CANARIES:  # it is rejected, and each has a host
+            return claim_priority.build_claims(obj, (), reads, kept=True)
         names = tuple(
             _list_public_hosts(
                 service, deployment_modes.resolve(service, config, reads), ingress, reads

@@ -30,3 +30,12 @@ workload-render/update-hpa-to-keda: &class-annotation
 - "sync-service-metadata: the Service has the autoscaler class annotation too"
 workload-render/update-keda-to-hpa: *class-annotation
 workload-render/update-keda-to-none: *class-annotation
+graph-render/knative-autoscaler-config-missing: &router
+- "restricted-pod-security: the corrected expectation shows the whole router container"
+graph-render/knative-last-applied-copied: *router
+graph-render/knative-min-scale-annotation-overwritten: *router
+graph-render/raw-class-none-leaves-hpa: *router
+graph-render/raw-timeout-ignored: *router
+graph-render/raw-unknown-annotation: *router
+graph-render/url-huggingface: *router
+graph-render/url-runtime-overrides-explicit-protocol: *router

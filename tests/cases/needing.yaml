@@ -34,7 +34,6 @@ graph-render/knative-autoscaler-config-missing: &router
 - "restricted-pod-security: the corrected expectation shows the whole router container"
 graph-render/knative-last-applied-copied: *router
 graph-render/knative-min-scale-annotation-overwritten: *router
-graph-render/raw-class-none-leaves-hpa: *router
 graph-render/raw-timeout-ignored: *router
 graph-render/raw-unknown-annotation: *router
 graph-render/url-huggingface: *router

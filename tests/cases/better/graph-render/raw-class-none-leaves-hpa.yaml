@@ -85,7 +85,6 @@ expected: |
             privileged: false
             runAsNonRoot: true
             readOnlyRootFilesystem: true
-            seccompProfile: {type: RuntimeDefault}
             allowPrivilegeEscalation: false
             capabilities:
               drop:

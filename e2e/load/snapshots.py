@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from e2e.pods import api
+from ingressctl.core import route_record
 from ingressctl.plan.apply import planner
 
 Object = dict[str, Any]
@@ -90,6 +91,9 @@ def _strip_volatile(obj: Object) -> Object:
     kept["spec"] = {key: value for key, value in spec.items() if key not in SERVER_ASSIGNED}
     if "predictor" in spec:
         kept["status"] = _normalize_status(obj.get("status") or {})
+        if (routes := route_record.read(obj)) is not None:  # compressed, and contains the UID
+            readable = repr([(route.ref.name, route.groups) for route in routes])
+            kept["status"] = route_record.with_text(kept["status"], readable)
     return {"metadata": meta, **kept}
 
 

@@ -69,28 +69,39 @@ class Upload:
 
     async def _run(self, port, host, size):
         """Return the status and the body, or 0 and the error."""
-        reader, writer = await asyncio.open_connection(LOOPBACK, port)
-        # Thousands of clients with the default buffers would exhaust the machine's TCP memory.
-        writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
-        writer.write(format_headers(host, size))
-        sender = asyncio.create_task(self._send(writer, size))
-        try:
-            lines = (await reader.readuntil(b"\r\n\r\n")).decode().lower().splitlines()
-            length = dict(line.split(": ", 1) for line in lines[1:-1])["content-length"]
-            return int(lines[0].split()[1]), (await reader.readexactly(int(length))).decode()
-        except (ConnectionError, asyncio.IncompleteReadError) as error:
-            return 0, type(error).__name__
-        finally:
-            sender.cancel()
-            writer.transport.abort()
+        with socket.socket() as client:
+            client.setblocking(False)
+            # Thousands of clients with the default buffers would exhaust the machine's TCP memory.
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
+            await asyncio.get_running_loop().sock_connect(client, (LOOPBACK, port))
+            sender = asyncio.create_task(self._send(client, host, size))
+            try:
+                return await read_response(client)
+            except ConnectionError as error:
+                return 0, type(error).__name__
+            finally:
+                sender.cancel()
+                await asyncio.wait([sender])
 
-    async def _send(self, writer, size):
+    async def _send(self, client, host, size):
+        """Unlike an asyncio stream, keep a response that arrived before a write failed."""
+        send = asyncio.get_running_loop().sock_sendall
         with contextlib.suppress(ConnectionError):
+            await send(client, format_headers(host, size))
             while chunk := CHUNK[: size - self.sent]:
-                writer.write(chunk)
+                await send(client, chunk)
                 self.sent += len(chunk)
-                await writer.drain()
                 await asyncio.sleep(0)
+
+
+async def read_response(client):
+    received = ""
+    while data := await asyncio.get_running_loop().sock_recv(client, 1 << 16):
+        received += data.decode()
+        headers, end, body = received.partition("\r\n\r\n")
+        if end and f"content-length: {len(body)}" in headers.lower().splitlines():
+            return int(headers.split()[1]), body
+    raise ConnectionAbortedError
 
 
 @contextlib.asynccontextmanager

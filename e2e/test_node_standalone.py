@@ -30,6 +30,7 @@ def shell(node):
 def build_model(**env):
     """Return a predictor with a `model`, which canaries require, whose image is the echo model."""
     (container,) = workloads.build_predictor(**env)["containers"]
+    del container["name"]
     return {"model": {**container, "modelFormat": {"name": "sklearn"}, "storageUri": bucket.URI}}
 
 

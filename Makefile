@@ -90,7 +90,7 @@ demo: $(STAMP)
 	$(BIN)/python -m tests.demo
 
 docs readme: $(STAMP)
-	$(BIN)/python -m tests.docs.generator
+	$(BIN)/python -m tools.docs.generator
 
 $(STAMP): pyproject.toml requirements.lock
 	@command -v $(PYTHON) >/dev/null || { echo "make: $(PYTHON) is missing: install Python 3.11 or newer, or name it with PYTHON=..." >&2; exit 1; }

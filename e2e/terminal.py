@@ -16,8 +16,8 @@ from e2e.bed.bed import Bed
 from e2e.node.node import Node
 
 ROOT = Path(__file__).resolve().parents[1]
-INSTALLATION = ROOT / "docs" / "installation.md"
-SCALE_TO_ZERO = ROOT / "docs" / "scale-to-zero.md"
+INSTALLATION = ROOT / "docs" / "install" / "helm.md"
+SCALE_TO_ZERO = ROOT / "docs" / "knative" / "scale-to-zero.md"
 TIMEOUT_SECONDS = 420
 
 # Simulated pods share the host's files, so a volume at /tmp could hide this checkout.

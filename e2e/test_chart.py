@@ -74,7 +74,9 @@ def test_the_api_server_takes_every_object(cluster: Bed, values: Mapping[str, An
 
 def list_migration_flags() -> list[list[str]]:
     """Return the flags of each `helm install` of the migration guide."""
-    lines = (DOCS / "migrating-from-kserve.md").read_text("utf-8").replace("\\\n", " ").splitlines()
+    lines = (
+        (DOCS / "install" / "from-kserve.md").read_text("utf-8").replace("\\\n", " ").splitlines()
+    )
     commands = [shlex.split(line) for line in lines if line.strip().startswith("$ helm install ")]
     return [words[words.index("--create-namespace") + 1 :] for words in commands]
 

@@ -2,7 +2,7 @@
 
 The API server stores up to 1.5 MiB, which is half a million list items. Within these limits, every
 later step may take time in proportion to the object. The check itself stops at the first violation,
-so it never visits more values than the limit. docs/limits.md lists the limits for users.
+so it never visits more values than the limit. docs/reference/limits.md lists the limits for users.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ MAX_MESSAGE_LENGTH = 2_048
 
 REASON = "LimitExceeded"
 """The reason of the Ready condition, for kinds that have no other for an invalid spec."""
-REMEDY = "reduce it, or split the object; see docs/limits.md"
+REMEDY = "reduce it, or split the object; see docs/reference/limits.md"
 
 _GROUPS = frozenset(
     (

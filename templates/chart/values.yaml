@@ -1,5 +1,5 @@
 # Default values. values.schema.json rejects unknown keys. The files in values/ override them for
-# each kind of installation; see docs/installation.md.
+# each kind of installation; see docs/install/helm.md.
 
 # -- Routing providers the controller may use: istio, ingress, gateway_api, envoy, contour,
 # openshift, traefik, and the names in templateProviders. Each adds a ClusterRole.
@@ -124,7 +124,7 @@ knative:
   # (the Envoy gateway). Uninstall Knative's own adapter for each of them.
   ingressClasses: []
 
-# Revisions and scale to zero without Knative's own controllers. See docs/scale-to-zero.md.
+# Revisions and scale to zero without Knative's own controllers. See docs/knative/scale-to-zero.md.
 knativeServing:
   # -- Reconcile Knative Serving's resources and deploy the activator. Requires webhook.enabled and
   # the CRDs in crds/knative/, or Knative's. It turns on knative.enabled, and an empty
@@ -312,7 +312,7 @@ serviceMonitor:
   # -- Labels that Prometheus uses to select the ServiceMonitor.
   labels: {}
 
-# The gateway for the envoy provider, configured over xDS. See docs/envoy-gateway.md.
+# The gateway for the envoy provider, configured over xDS. See docs/gateways/envoy.md.
 gateway:
   # -- Deploy the gateway. Requires envoy in providers.
   enabled: false

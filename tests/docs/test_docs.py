@@ -5,7 +5,7 @@ import re
 import pytest
 
 from ingressctl.plan import doc_tables
-from tests.docs import generator
+from tools.docs import generator
 
 each_page = pytest.mark.parametrize(
     "page", generator.PAGES, ids=lambda page: str(page.relative_to(generator.ROOT))

@@ -54,7 +54,7 @@ class Gate(_Section, frozen=True):
 
 
 class Plan(_Section, frozen=True):
-    """A rollout plan. The fields are described in docs/rollouts.md."""
+    """A rollout plan. The fields are described in docs/guides/rollouts.md."""
 
     steps: Annotated[tuple[Step, ...], msgspec.Meta(min_length=1)]
     canary: str = ""

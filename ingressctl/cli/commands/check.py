@@ -116,7 +116,7 @@ def _read_installation(
         forbidden=context.forbidden,
     )
     if not (installed.controllers or installed.unchecked):
-        printer.info("notice: no ingressctl controller is installed; see docs/installation.md")
+        printer.info("notice: no ingressctl controller is installed; see docs/install/helm.md")
     return installed
 
 

@@ -1,6 +1,6 @@
 """A minimal server for one bidirectional gRPC method, on a Unix socket that only Envoy uses.
 
-See "Dependencies" in docs/architecture.md for why this is not grpcio.
+See "Dependencies" in docs/development/architecture.md for why this is not grpcio.
 """
 
 from __future__ import annotations

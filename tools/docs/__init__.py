@@ -1,0 +1,1 @@
+"""Generate parts of the manual, and build its site."""

@@ -1,0 +1,87 @@
+"""Regenerate the generated blocks in the README and docs/ (``make docs``).
+
+    <!-- generated: NAME -->  ...  <!-- end -->
+
+NAME is a key of TABLES, ``file PATH`` for a manifest, or ``run ARGS`` for the output of
+``ingressctl ARGS`` and its exit code.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+from ingressctl.cli import plugins, reference
+from ingressctl.core import findings
+from ingressctl.plan import doc_tables
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
+BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
+
+
+def format_findings() -> str:
+    """Return the table of finding codes."""
+    rows = [
+        (f"`{code}`", row.level, row.title, _show_fields(row.template), _show_fields(row.help))
+        for code, row in sorted(findings.TABLE.items())
+    ]
+    return doc_tables.format_table(("Code", "Level", "Problem", "Message", "Fix"), rows)
+
+
+def _show_fields(template: str) -> str:
+    if re.fullmatch(r"\{\w+\}", template):
+        return "(varies)"
+    text = re.sub(r"(?<!\{)\{(\w+)[^{}]*\}", lambda field: field[1].upper(), template)
+    return text.replace("{{", "{").replace("}}", "}")
+
+
+TABLES = {
+    "always": doc_tables.format_fixed_differences,
+    "cli": reference.render_markdown,
+    "findings": format_findings,
+    "providers": lambda: doc_tables.format_providers(plugins.load_providers()),
+    "rbac": lambda: doc_tables.format_roles(plugins.load_providers()),
+    "switches": doc_tables.format_switches,
+}
+
+
+def generate(name: str) -> str:
+    """Return the body of one block."""
+    if name.startswith("run "):
+        return run_command(shlex.split(name.removeprefix("run ")))
+    if name.startswith("file "):
+        text = (ROOT / name.removeprefix("file ")).read_text("utf-8")
+        return f"```yaml\n{text.rstrip()}\n```\n"
+    return TABLES[name]()
+
+
+def run_command(arguments: list[str]) -> str:
+    """Return a console block with stdout and stderr interleaved as on a terminal."""
+    env = {key: value for key, value in os.environ.items() if not key.startswith("INGRESSCTL_")}
+    result = subprocess.run(
+        [sys.executable, "-u", "-m", "ingressctl", *arguments],
+        cwd=ROOT,
+        env={**env, "NO_COLOR": "1", "COLUMNS": "80", "KUBECONFIG": "/nonexistent"},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+    lines = [f"$ ingressctl {shlex.join(arguments)}", result.stdout.rstrip()]
+    lines += [f"$ echo $?\n{result.returncode}"] if result.returncode else []
+    return "```console\n" + "\n".join(lines) + "\n```\n"
+
+
+def _regenerate(block: re.Match[str]) -> str:
+    return f"<!-- generated: {block['name']} -->\n{generate(block['name'])}<!-- end -->"
+
+
+if __name__ == "__main__":
+    for page in PAGES:
+        page.write_text(BLOCK.sub(_regenerate, page.read_text("utf-8")), "utf-8")

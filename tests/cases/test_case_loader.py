@@ -32,6 +32,10 @@ def test_repository_has_no_case_from_an_upstream_test_file():
     assert [entry.name for entry in entries if case_loader.is_upstream(entry.case)] == []
 
 
+def test_every_suite_runs_without_upstream_cases():
+    assert {run.suite for run in case_loader.load_runs()} == set(case_loader.SUITES)
+
+
 @pytest.mark.parametrize("source", ["a.go, f; b_test.go, TestF", "python/test_graph.py test_x"])
 def test_go_and_python_test_files_count_as_upstream(source):
     assert case_loader.is_upstream({"source": source})

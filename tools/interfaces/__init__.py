@@ -1,0 +1,1 @@
+"""Record the public interfaces, and check that the released ones still exist."""

@@ -12,14 +12,17 @@ endif
 help:
 	@echo "make demo   send real requests to two services through a local Envoy"
 	@echo "make test   run the tests that need no cluster"
-	@echo "make check  check formatting, types and import layers"
+	@echo "make check  check formatting, types, import layers and released interfaces"
 	@echo "make e2e    run the tests on a real API server, istiod and a real node (needs Go and root)"
 	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
+	@echo "make dist   build the wheel and the chart (needs Helm)"
+	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test e2e e2e-full e2e-node e2e-traffic e2e-rest e2e-knative soak e2e-shell node-shell check bench demo docs readme chart lock clean
+.PHONY: check-workflows dist image
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
@@ -82,6 +85,27 @@ check: $(STAMP)
 	$(BIN)/ruff check .
 	$(BIN)/mypy
 	$(BIN)/lint-imports
+	$(BIN)/python -m tools.interfaces
+
+# actionlint runs shellcheck on the scripts of a workflow if it is on the PATH.
+LINTERS := $(abspath build/linters)
+check-workflows: $(LINTERS)/bin/actionlint
+	PATH="$(LINTERS)/bin:$$PATH" actionlint .github/workflows/*.yaml
+
+$(LINTERS)/bin/actionlint:
+	micromamba create -qy -p $(LINTERS) -c conda-forge actionlint=1.7.12 shellcheck
+
+HELM ?= helm
+dist: $(STAMP)
+	$(BIN)/python -m hatchling build --target wheel --directory dist
+	$(HELM) package templates/chart --destination dist
+
+IMAGE ?= ingressctl
+IMAGE_OUTPUT ?= type=oci,dest=dist/ingressctl-image.tar
+image:
+	mkdir -p dist
+	docker buildx build --platform linux/amd64,linux/arm64 --file Containerfile \
+	    --tag $(IMAGE) --output $(IMAGE_OUTPUT) .
 
 bench: $(STAMP)
 	$(BIN)/python -m tests.bench
@@ -112,4 +136,4 @@ lock: $(STAMP)
 	    --output-file requirements.lock pyproject.toml
 
 clean:
-	rm -rf $(VENV) build .mypy_cache .ruff_cache .pytest_cache .hypothesis
+	rm -rf $(VENV) build dist .mypy_cache .ruff_cache .pytest_cache .hypothesis

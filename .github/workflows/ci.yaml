@@ -1,0 +1,120 @@
+# Every step that checks or builds the project is a make target, so that it also runs locally.
+# docs/development/releasing.md lists the variables and secrets of the release jobs.
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  verify:
+    name: make ${{ matrix.targets }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        targets: [check check-workflows, test, e2e]
+    # The test clusters need root on Debian 12, and create their own namespaces.
+    container:
+      image: python:3.11-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade tests install earlier releases
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - name: Install the Debian packages
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          apt-get update -q
+          grep -v '^#' e2e/packages.txt | xargs apt-get install -y -q --no-install-recommends
+      - run: make ${{ matrix.targets }}
+
+  package:
+    if: github.ref_type == 'tag'
+    needs: verify
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - uses: azure/setup-helm@v4
+      - run: make dist
+      - name: Check that the wheel and the chart have the version of the tag
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          ls "dist/ingressctl-$version-py3-none-any.whl" "dist/ingressctl-$version.tgz"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: dist/
+
+  image:
+    needs: package
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      - if: vars.IMAGE_REGISTRY != ''
+        uses: docker/login-action@v3
+        with:
+          registry: ${{ vars.IMAGE_REGISTRY }}
+          username: ${{ secrets.REGISTRY_USERNAME }}
+          password: ${{ secrets.REGISTRY_PASSWORD }}
+      - name: Build and push the image
+        if: vars.IMAGE_REGISTRY != ''
+        env:
+          REPOSITORY: ${{ vars.IMAGE_REGISTRY }}/${{ vars.IMAGE_NAME || 'ingressctl' }}
+        run: make image IMAGE="$REPOSITORY:${GITHUB_REF_NAME#v}" IMAGE_OUTPUT=type=registry
+      - name: Build the image as an archive
+        if: vars.IMAGE_REGISTRY == ''
+        run: make image IMAGE="ingressctl:${GITHUB_REF_NAME#v}"
+      - if: vars.IMAGE_REGISTRY == ''
+        uses: actions/upload-artifact@v4
+        with:
+          name: image
+          path: dist/
+
+  release:
+    needs: image
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: "{packages,image}"
+          path: dist
+          merge-multiple: true
+      - name: Draft the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes dist/*

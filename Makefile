@@ -88,11 +88,11 @@ check: $(STAMP)
 	$(BIN)/python -m tools.interfaces
 
 # actionlint runs shellcheck on the scripts of a workflow if it is on the PATH.
-LINTERS := $(abspath build/linters)
+LINTERS := $(abspath $(VENV)/linters)
 check-workflows: $(LINTERS)/bin/actionlint
 	PATH="$(LINTERS)/bin:$$PATH" actionlint .github/workflows/*.yaml
 
-$(LINTERS)/bin/actionlint:
+$(LINTERS)/bin/actionlint: | $(STAMP)
 	micromamba create -qy -p $(LINTERS) -c conda-forge actionlint=1.7.12 shellcheck
 
 HELM ?= helm
@@ -108,10 +108,10 @@ image:
 	    --tag $(IMAGE) --output $(IMAGE_OUTPUT) .
 
 bench: $(STAMP)
-	$(BIN)/python -m tests.bench
+	$(BIN)/python -m benchmarks
 
 demo: $(STAMP)
-	$(BIN)/python -m tests.demo
+	$(BIN)/python -m tools.demo
 
 docs readme: $(STAMP)
 	$(BIN)/python -m tools.docs.generator
@@ -122,13 +122,12 @@ $(STAMP): pyproject.toml requirements.lock
 	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	$(BIN)/python -m pip install -q --require-hashes -r requirements.lock
 	$(BIN)/python -m pip install -q --no-deps --no-build-isolation -e .
-	$(BIN)/python -m compileall -q ingressctl tests e2e
+	$(BIN)/python -m compileall -q ingressctl tests e2e tools benchmarks
 	@touch $@
 
 chart: $(STAMP)
-	$(BIN)/python -m tests.unit.chart.files
-	$(BIN)/python -m tests.webhook.chart_registry
-	$(BIN)/python -m tests.unit.api.schemas.test_knative_crds
+	$(BIN)/python -m tools.chart
+	$(BIN)/python -m tools.crds
 
 lock: $(STAMP)
 	$(BIN)/python -m piptools compile -q --all-extras --generate-hashes --strip-extras --allow-unsafe \

@@ -14,7 +14,7 @@ import yaml
 
 from e2e import charts, webhooks
 from e2e.bed import bed as beds
-from e2e.bench import cluster
+from e2e.scale import cluster
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH

@@ -14,8 +14,8 @@ import pytest
 from e2e import charts, controllers
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.bench import cluster
 from e2e.controllers import Controller
+from e2e.scale import cluster
 from e2e.test_controller import (
     FLAGS,
     VALUES,

@@ -14,7 +14,7 @@ import yaml
 from e2e import charts, controllers
 from e2e.bed import bed as beds
 from e2e.bed import poll
-from e2e.bench import cluster
+from e2e.scale import cluster
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH
 from ingressctl.plan import rbac

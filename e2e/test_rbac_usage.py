@@ -19,8 +19,8 @@ from e2e import charts, controllers
 from e2e.bed import apiserver, poll
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
-from e2e.bench.cluster import build_accepted_status
 from e2e.controllers import Controller
+from e2e.scale.cluster import build_accepted_status
 from ingressctl.plan import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
 

@@ -20,11 +20,11 @@ from typing import Any
 from e2e import audit, charts, controllers
 from e2e.audit import AuditEntry, AuditLog
 from e2e.bed.bed import Bed
-from e2e.bench import processes
-from e2e.bench.cluster import AVAILABLE, HTTP_ROUTE, ReadinessMarker
 from e2e.controllers import Controller
 from e2e.replay.cluster import CaseCluster
 from e2e.replay.preview_runner import READER, PreviewRunner
+from e2e.scale import processes
+from e2e.scale.cluster import AVAILABLE, HTTP_ROUTE, ReadinessMarker
 from ingressctl.api import admission
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.client.rest import RestClient

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 import yaml
 
-from tests.bench import builders
+from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.test_traffic import PRIVATE, preview, report, service, virtual_service
 

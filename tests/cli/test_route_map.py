@@ -11,7 +11,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 from ingressctl.cli.output.diagrams import svg
-from tests.bench import builders
+from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.test_traffic import PRIVATE, preview, service, virtual_service
 from tests.unit.cli.output import test_diagrams

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ingressctl.cli.output import progress
-from tests.bench import builders
+from tests import builders
 from tests.cli.cli_runner import run
 
 SETUPS = [

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.installation.platforms import select_requirements
+from tools.platforms import select_requirements
 
 
 @pytest.mark.parametrize("platform", ["macos13-x86_64", "macos14-arm64"])

@@ -1,6 +1,6 @@
 """Oversized objects are refused by field, and stored ones fail without losing their routes.
 
-tests/bench/oversized.py measures what they cost. INGRESSCTL_FUZZ_SEED selects other cases.
+benchmarks/oversized.py measures what they cost. INGRESSCTL_FUZZ_SEED selects other cases.
 """
 
 import json

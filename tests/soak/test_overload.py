@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from tests.bench import overload
+from benchmarks import overload
 
 pytestmark = pytest.mark.soak
 

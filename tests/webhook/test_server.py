@@ -15,8 +15,8 @@ from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.plan import rbac
 from ingressctl.plan.admission import decisions
 from tests.apiserver import builders, replica
-from tests.webhook import chart_registry
 from tests.webhook.harness import apply_patch, build_review, running_webhooks, until
+from tools import chart
 
 JSON = {"Content-Type": "application/json"}
 MODE = "serving.kserve.io/deploymentMode"
@@ -215,4 +215,4 @@ def test_patches_escape_their_keys():
 
 
 def test_the_chart_lists_the_registered_kinds():
-    assert chart_registry.PATH.read_text("utf-8") == chart_registry.render(), "run make chart"
+    assert chart.WEBHOOK_TABLE.read_text("utf-8") == chart.render_webhook_table(), "run make chart"

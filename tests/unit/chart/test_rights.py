@@ -18,7 +18,7 @@ from ingressctl.plan.simulate import engine
 from ingressctl.providers.envoy import service_discovery
 from ingressctl.sources import registry
 from tests import worlds
-from tests.unit.chart import files
+from tools import chart
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 WORLDS = 12
@@ -95,7 +95,7 @@ def with_verb(verb: str, given: tuple[rbac.Role, ...]) -> set[Kind]:
 
 
 def test_the_chart_has_the_table() -> None:
-    assert files.RIGHTS.read_text("utf-8") == files.render_rbac_table(), "write it anew: make chart"
+    assert chart.RBAC_TABLE.read_text("utf-8") == chart.render_rbac_table(), "run make chart"
 
 
 @each_provider

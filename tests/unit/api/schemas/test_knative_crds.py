@@ -1,18 +1,14 @@
-"""crds/knative/ matches its definitions. Run this module to regenerate the files."""
+"""crds/knative/ matches its definitions."""
 
-from pathlib import Path
-
-from ingressctl.api.schemas import crds, knative_crds
+from ingressctl.api.schemas import knative_crds
 from ingressctl.core.kinds import Resource
 from ingressctl.core.serving import resources
-
-FOLDER = Path(__file__).parents[4] / "crds" / "knative"
-FILES = crds.render_files(knative_crds.DEFINITIONS)
+from tools import crds
 
 
 def test_the_files_are_current():
-    stored = {path.name: path.read_text() for path in FOLDER.iterdir()}
-    assert stored == FILES, f"run python -m {__name__}"
+    stored = {path.name: path.read_text() for path in crds.FOLDER.iterdir()}
+    assert stored == crds.render_files(), "run make chart"
 
 
 def test_every_knative_resource_of_the_controller_has_a_crd():
@@ -25,8 +21,3 @@ def test_every_knative_resource_of_the_controller_has_a_crd():
         (item.group, item.kind, item.plural, item.version, item.namespaced)
         for item in knative_crds.DEFINITIONS
     }
-
-
-if __name__ == "__main__":
-    for name, text in FILES.items():
-        (FOLDER / name).write_text(text)

@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
 from ingressctl.core.world import World
 from ingressctl.plan.simulate import engine
-from tests.bench import builders
+from tests import builders
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 

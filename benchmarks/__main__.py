@@ -1,0 +1,310 @@
+"""Run the benchmarks and print the median of each figure (``make bench``).
+
+Absolute times depend on the machine, so compare figures only within one run. Each benchmark runs in
+its own process and prints JSON. ``python -m benchmarks NAME...`` runs a subset.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from rich.console import Console
+from rich.table import Table
+
+from benchmarks.router import __main__ as graphs
+
+ROOT = Path(__file__).resolve().parents[1]
+RUNS = 3
+
+
+@dataclass(frozen=True)
+class ResultRow:
+    """One row of the results. `target` is the documented goal, if there is one."""
+
+    label: str
+    median: float
+    spread: str
+    unit: str
+    target: str = ""
+
+
+@dataclass(frozen=True)
+class Benchmark:
+    """A command that prints a JSON object, and the keys to report from it."""
+
+    name: str
+    arguments: tuple[str, ...]
+    rows: tuple[tuple[str, str, str, str], ...]
+    runs: int = RUNS
+    seconds: int = 600
+
+
+def define_render_benchmark(mode: str, provider: str) -> Benchmark:
+    label = f"10,000 InferenceServices, bytes to {provider}"
+    return Benchmark(
+        f"render-{provider}",
+        ("-m", "benchmarks.render", mode, provider, "10000"),
+        (("cpu", f"{label}: CPU", "s", "< 3"), ("mb", f"{label}: memory", "MB", "< 300")),
+    )
+
+
+def define_controller_benchmark(services: int) -> Benchmark:
+    """Benchmark `run` against a real API server, which is built with Go if needed."""
+    label, big = f"run, {services:,} services", services == 10_000
+    return Benchmark(
+        f"controller-{services}",
+        ("-m", "benchmarks.controller", str(services)),
+        (
+            ("start_cpu", f"{label} in sync: start and first pass, CPU", "s", ""),
+            ("read_cpu", f"{label} in sync: list-only baseline, CPU", "s", ""),
+            (
+                "start_cpu_to_reads",
+                f"{label}: start-up CPU / bare reads",
+                "",
+                "<= 6" if big else "",
+            ),
+            ("start_mb", f"{label} in sync: peak memory", "MiB", "< 400" if big else ""),
+            ("start_writes", f"{label} in sync: writes", "", "0"),
+            ("resync_requests_beyond_leases", f"{label}: requests per resync", "", "0"),
+            ("cold_cpu", f"{label}: create all routes, CPU", "s", ""),
+            ("loop_cpu", f"{label}: write-only baseline, CPU", "s", ""),
+            ("cold_cpu_to_writes", f"{label}: cold CPU / bare writes", "", "<= 3" if big else ""),
+            ("cold_to_loop", f"{label}: create all routes, time / baseline", "", "<= 1.3"),
+            ("edit_p50_ms", f"{label}: edit to route, p50", "ms", ""),
+            (
+                "edit_to_both_writes",
+                f"{label}: edit to route / its two writes",
+                "",
+                "<= 1.5" if big else "",
+            ),
+            ("edit_p99_ms", f"{label}: edit to route, p99", "ms", "<= 50"),
+            ("domain_wall", f"{label}: domain change reaches all routes", "s", ""),
+            ("edit_during_domain_p50_ms", f"{label}: edit during domain change, p50", "ms", ""),
+        ),
+        runs=1,
+        seconds=3600,
+    )
+
+
+def define_router_benchmark(shape: str) -> Benchmark:
+    """Benchmark the graph router against a plain aiohttp baseline."""
+    rows = []
+    for size, delay in itertools.product(graphs.SIZES, graphs.DELAYS):
+        scenario = f"{shape}, {size // 1000} KB, {delay} ms"
+        for connections, kind in itertools.product(graphs.CONNECTIONS, graphs.ROUTERS):
+            label = f"{scenario}, {connections} connections, {kind}"
+            for key, name, unit in ROUTER_FIGURES:
+                found = graphs.key(kind, size, delay, connections, key)
+                rows.append((found, f"{label}: {name}", unit, ""))
+        for kind in graphs.ROUTERS:
+            key = graphs.key(kind, size, delay, graphs.CONNECTIONS[-1], "mb")
+            target = "" if kind == graphs.ROUTERS[-1] else "< 80"
+            rows.append((key, f"{scenario}, {kind}: memory", "MB", target))
+    return Benchmark(f"router-{shape}", ("-m", "benchmarks.router", shape), tuple(rows), runs=1)
+
+
+ROUTER_FIGURES = (
+    ("rps", "requests per second", ""),
+    ("p50_ms", "p50", "ms"),
+    ("p99_ms", "p99", "ms"),
+    ("cpu_us", "CPU per request", "us"),
+)
+
+BENCHMARKS = (
+    define_render_benchmark("Knative", "istio"),
+    define_render_benchmark("Standard", "gateway_api"),
+    Benchmark(
+        "commands",
+        ("-m", "benchmarks.commands"),
+        (
+            ("help", "ingressctl --help", "s", "< 0.25"),
+            ("preview_yaml", "preview of 1,000 services (YAML) against a folder", "s", "< 2"),
+            ("preview_json", "preview of 1,000 services (JSON) against a folder", "s", "< 1"),
+            ("explain", "explain over 1,000 services", "s", "< 0.5"),
+        ),
+    ),
+    Benchmark(
+        "traffic",
+        ("-m", "benchmarks.traffic", "1000", "10000"),
+        tuple(
+            row
+            for case in ("new", "edit", "domain")
+            for row in (
+                (f"{case}_added", f"traffic report, 1,000 services, {case}: added", "%", "<= 30"),
+                (f"{case}_growth", f"preview with report, {case}: 10,000 / 1,000", "", "<= 12"),
+            )
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "envoy",
+        ("-m", "benchmarks.envoy_change"),
+        (
+            ("p50", "one of 10,000 hosts, changed weight served: p50", "ms", "<= 5"),
+            ("p99", "one of 10,000 hosts, changed weight served: p99", "ms", "<= 20"),
+            ("request_us", "request with a lowercase Host", "us", ""),
+            ("capitals_us", "request with a mixed-case Host", "us", ""),
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "gateway",
+        ("-m", "benchmarks.envoy_gateway"),
+        (
+            ("failed", "one of two endpoints refuses connections: failures", "of 1,000", "0"),
+            ("slow", "share of a pod that is 100 times slower", "%", "<= 30"),
+            ("idle", "gateway memory: idle", "% of limit", ""),
+            ("oversized", "gateway memory: 10 unfinished 8 MB headers", "% of limit", "< 100"),
+            ("headers", "gateway memory: 12,000 unfinished headers", "% of limit", "< 100"),
+            ("bodies", "gateway memory: 1,500 unfinished uploads", "% of limit", "< 100"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "activator",
+        ("-m", "benchmarks.activator", "5000"),
+        (
+            ("pod_held_mb", "5,000 held requests: added memory of an activator pod", "MB", "< 300"),
+            ("post_held_mb", "5,000 held requests: the same with small bodies", "MB", "< 300"),
+            ("pod_total_mb", "5,000 held requests: total memory of the pod", "MB", ""),
+            ("floor_held_mb", "5,000 held requests: added memory of Envoy alone", "MB", ""),
+            ("pod_failed", "5,000 held requests: failures after their release", "", "0"),
+            ("up_held_mb", "5,000 held requests: added memory of up --run", "MB", ""),
+            ("up_floor_held_mb", "5,000 open requests: added memory of up alone", "MB", ""),
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "first-pass",
+        ("-m", "benchmarks.first_pass", "10000"),
+        (
+            ("cpu", "10,000 services in sync, decode and first pass: CPU", "s", ""),
+            ("mb", "10,000 services in sync, first pass: memory including input", "MB", ""),
+        ),
+        runs=1,
+    ),
+    define_controller_benchmark(2000),
+    define_controller_benchmark(10_000),
+    Benchmark(
+        "kingress",
+        ("-m", "benchmarks.kingress", "1000", "10000"),
+        (
+            ("write_p50_ms", "1,000 KIngresses: the API write alone, p50", "ms", ""),
+            ("istio_p50_ms", "1,000 KIngresses, write to served: istio, p50", "ms", ""),
+            ("envoy_p50_ms", "1,000 KIngresses, write to served: envoy, p50", "ms", ""),
+            ("speedup", "1,000 KIngresses, write to served: istio / envoy", "", ">= 10"),
+            ("larger_p50_ms", "10,000 KIngresses, write to served: envoy, p50", "ms", ""),
+            ("growth", "write to served, envoy: 10,000 / 1,000", "", "<= 2"),
+            ("istio_failures", "1,000 KIngress changes under load: istio failures", "", "0"),
+            ("envoy_failures", "1,000 KIngress changes under load: envoy failures", "", "0"),
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
+        "serving",
+        ("-m", "benchmarks.serving", "1000"),
+        (
+            ("knative_ready_p50_ms", "pod ready to first response: Knative, p50", "ms", ""),
+            ("ingressctl_ready_p50_ms", "pod ready to first response: ingressctl, p50", "ms", ""),
+            ("ready_ratio", "pod ready to first response: ingressctl / Knative", "", "<= 1"),
+            ("periodic_ratio", "the same with a periodic readiness probe", "", "<= 1"),
+            ("cold_ratio", "cold start without the model's load: ingressctl / Knative", "", ""),
+            ("knative_memory_mib", "1,000 Services, control plane: Knative", "MiB", ""),
+            ("ingressctl_memory_mib", "1,000 Services, control plane: ingressctl", "MiB", ""),
+            ("memory_ratio", "1,000 Services, memory: ingressctl / Knative", "", "<= 1"),
+            ("fill_ratio", "1,000 Services, time until Ready: ingressctl / Knative", "", ""),
+            ("ingressctl_serve_extra_hops", "Serve mode: extra hops per request", "", "0"),
+        ),
+        runs=1,
+        seconds=7200,
+    ),
+    Benchmark(
+        "admission",
+        ("-m", "benchmarks.admission", "10000"),
+        (
+            ("create_added_p50_ms", "admission, 10,000 services: added to a create, p50", "ms", ""),
+            ("create_added_p99_ms", "admission: added to a create, p99", "ms", "<= 10"),
+            ("update_added_p99_ms", "admission: added to an update, p99", "ms", "<= 10"),
+            ("busy_added_p99_ms", "admission: added during resyncs, p99", "ms", "<= 10"),
+            (
+                "create_floor_p99_ms",
+                "admission: added to a create by empty webhooks, p99",
+                "ms",
+                "",
+            ),
+            ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", ""),
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
+        "oversized",
+        ("-m", "benchmarks.oversized"),
+        tuple(
+            row
+            for reader in ("webhook", "update", "controller", "check")
+            for row in (
+                (f"{reader}_cpu", f"most expensive object, {reader}: CPU", "s", "<= 1"),
+                (f"{reader}_mb", f"most expensive object, {reader}: added memory", "MB", "<= 100"),
+            )
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
+        "file",
+        ("-m", "benchmarks.file_change"),
+        (("p50", "up: file change to first response: p50", "ms", "< 100"),),
+        runs=1,
+    ),
+    *(define_router_benchmark(shape) for shape in graphs.SHAPES),
+)
+
+
+def run_once(benchmark: Benchmark) -> dict[str, float]:
+    """Run a benchmark in a subprocess and return its results."""
+    process = subprocess.run(
+        [sys.executable, *benchmark.arguments],
+        cwd=ROOT,
+        stdout=subprocess.PIPE,
+        timeout=benchmark.seconds,
+        check=True,
+    )
+    values: dict[str, float] = json.loads(process.stdout)
+    return values
+
+
+def collect_rows(
+    benchmark: Benchmark, run: Callable[[Benchmark], dict[str, float]]
+) -> Iterator[ResultRow]:
+    """Yield a benchmark's rows, or none if it reported that it cannot run here."""
+    found = [run(benchmark) for _ in range(benchmark.runs)]
+    for key, label, unit, target in benchmark.rows if all(found) else ():
+        values = sorted(values[key] for values in found)
+        spread = f"{values[0]:.3g} - {values[-1]:.3g}" if len(values) > 1 else ""
+        yield ResultRow(label, statistics.median(values), spread, unit, target)
+
+
+def main(names: list[str]) -> None:
+    """Run the benchmarks and print the table. Progress goes to stderr."""
+    table = Table("figure", "median", "min - max", "unit", "target", box=None, pad_edge=False)
+    chosen = [benchmark for benchmark in BENCHMARKS if not names or benchmark.name in names]
+    for benchmark in chosen:
+        start = time.monotonic()
+        for row in collect_rows(benchmark, run_once):
+            table.add_row(row.label, f"{row.median:.3g}", row.spread, row.unit, row.target)
+        print(f"{benchmark.name}: {time.monotonic() - start:.0f} s", file=sys.stderr)
+    Console(width=110).print(table)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

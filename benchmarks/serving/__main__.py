@@ -1,0 +1,119 @@
+"""``python -m benchmarks.serving [N]``: compare ingressctl with Knative Serving.
+
+Each runs in turn on a new cluster with real pods, in a private network namespace. It measures cold
+starts, the request path, and the control plane's memory with N idle Services. Prints one JSON
+object.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import json
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+import aiohttp
+
+from benchmarks.controller import log_figures, log_progress
+from benchmarks.serving import services, stacks
+from benchmarks.serving.measurements import Figures, Measurements
+from benchmarks.serving.stacks import Stack
+from e2e.bed import bed as beds
+from e2e.bed import crds, gateways, go_build, prerequisites, programs
+from e2e.bed.bed import Bed
+from e2e.pods.runtime import PodRuntime
+from e2e.scale import cluster
+
+PROGRAMS = (
+    *(programs.ETCD, programs.APISERVER, programs.KUBECTL, programs.CONTROLLER_MANAGER),
+    *(programs.HELM, *programs.KNATIVE),
+)
+STACKS = {stack.name: stack for stack in (stacks.INGRESSCTL, stacks.KNATIVE)}
+RATIOS = {
+    "ready_ratio": "ready_p50_ms",
+    "periodic_ratio": "periodic_p50_ms",
+    "cold_ratio": "cold_p50_ms",
+    "memory_ratio": "memory_mib",
+    "fill_ratio": "fill_seconds",
+}
+"""The figures that are also reported as ingressctl's divided by Knative's."""
+ISOLATED = "INGRESSCTL_BENCH_ISOLATED"
+"""The environment variable that is set inside the network namespace."""
+
+
+async def measure(bed: Bed, stack: Stack, address: str, options: argparse.Namespace) -> Figures:
+    """Take the measurements of an installed stack. The large cluster comes last."""
+    async with (
+        cluster.connect(bed.kubeconfig) as api,
+        aiohttp.ClientSession(f"http://{address}") as gateway,
+    ):
+        measurements = Measurements(bed, stack, api, gateway)
+        figures = await measurements.time_cold_starts(options.cold_starts)
+        figures |= await measurements.count_hops()
+        log_figures(figures)
+        if options.size:
+            figures |= await measurements.fill(options.size)
+            log_figures(figures)
+    return figures
+
+
+def run_stack(stack: Stack, logs: Path, options: argparse.Namespace) -> Figures:
+    """Install and measure one stack on a new cluster. Raises UnavailableError."""
+    log_progress(f"installing {stack.name}")
+    with Bed.start((beds.CONTROLLERS,), logs=logs / stack.name) as bed:
+        hosts = [gateways.DEFAULT_SETTINGS.pod]
+        pods = PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=hosts, images=services.IMAGES)
+        pods.start()
+        bed.processes.append(pods)
+        figures = asyncio.run(measure(bed, stack, stack.install(bed), options))
+    return {f"{stack.name}_{name}": value for name, value in figures.items()}
+
+
+def isolate() -> None:
+    """Restart in a private network namespace. Raises UnavailableError."""
+    for program in PROGRAMS:  # nothing can be downloaded from inside
+        go_build.ensure_built(program)
+    crds.load_all()
+    command = [sys.executable, "-m", "e2e.pods.private", *sys.orig_argv]
+    os.execvpe(command[0], command, {**os.environ, ISOLATED: "1"})
+
+
+def run(options: argparse.Namespace) -> Figures:
+    """Measure the stacks and compare them. Raises UnavailableError."""
+    if ISOLATED not in os.environ:
+        isolate()
+    figures: Figures = {}
+    with tempfile.TemporaryDirectory() as logs:
+        for name in [options.only] if options.only else STACKS:
+            figures |= run_stack(STACKS[name], options.logs or Path(logs), options)
+    for ratio, name in RATIOS.items():
+        if all(f"{stack}_{name}" in figures for stack in STACKS):
+            figures[ratio] = figures[f"ingressctl_{name}"] / figures[f"knative_{name}"]
+    return figures
+
+
+def parse_options() -> argparse.Namespace:
+    """Parse the command line."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("size", type=int, nargs="?", default=1000)
+    parser.add_argument("--cold-starts", type=int, default=20, help="timed starts from zero")
+    parser.add_argument("--only", choices=STACKS, help="measure one implementation")
+    parser.add_argument("--logs", type=Path, help="a directory in which to keep the logs")
+    return parser.parse_args()
+
+
+def main() -> None:
+    """Run the benchmark and print its figures."""
+    try:
+        figures = run(parse_options())
+    except prerequisites.UnavailableError as error:
+        print(f"skipped: {error}", file=sys.stderr)
+        figures = {}
+    print(json.dumps(figures))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,1 +1,0 @@
-"""Benchmark the controller with thousands of InferenceServices on a real API server."""

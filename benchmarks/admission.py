@@ -32,7 +32,7 @@ from e2e.controllers import Controller
 from e2e.scale import cluster, processes
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 
 ROUNDS = 1000
 WARM_UP_ROUNDS = 50

@@ -32,7 +32,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient
 from ingressctl.core.drift import managed_fields
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 from tests.apiserver import builders
 
 TIMEOUT_SECONDS = 900.0

@@ -13,9 +13,9 @@ import statistics
 import sys
 import time
 
-from ingressctl.core.model import External, Group, Host, Route, Rule, Service, Split
+from ingressctl.core.model import External, Host, HostGroup, Route, Rule, Service, WeightedBackend
 from ingressctl.providers.envoy import snapshot
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local.gateway import LocalGateway
 from tests.envoy import route_builders
 from tests.ports import allocate_port
@@ -75,10 +75,12 @@ def host_name(number: int) -> str:
 def build_route(number: int, canary: int) -> Route:
     """Build a route that sends `canary` percent of traffic to the canary."""
     splits = tuple(
-        Split(Service("ns", name), 80, weight)
+        WeightedBackend(Service("ns", name), 80, weight)
         for name, weight in ((f"model-{number}", 100 - canary), ("canary", canary))
     )
-    group = Group((Host(host_name(number)),), (route_builders.PUBLIC,), (Rule("predict", splits),))
+    group = HostGroup(
+        (Host(host_name(number)),), (route_builders.PUBLIC,), (Rule("predict", splits),)
+    )
     return route_builders.route(f"model-{number}", group)
 
 

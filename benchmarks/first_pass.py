@@ -23,13 +23,13 @@ from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.controller.manager import GC_THRESHOLDS
 from ingressctl.cluster.workqueue import Priority
-from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.core.store.serialization import ObjectScanner
-from ingressctl.core.world import Lookup, World
-from ingressctl.plan import registry
-from ingressctl.plan.apply import planner
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.writes import planner
 from tests import builders
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
@@ -45,7 +45,7 @@ def build_converged_cluster(size: int) -> list[bytes]:
             add_server_metadata(cluster.build_service(number), number)
             for number in range(first, first + 100)
         ]
-        world = World.of([config, *services])
+        world = Snapshot.of([config, *services])
         for _ in range(8):
             done = engine.run(world, settings, now=NOW, passes=1)
             world = done.world.overlay(_mark_ready(obj) for obj in done.world)
@@ -121,8 +121,8 @@ def measure_first_pass(objects: list[bytes]) -> dict[str, float]:
     started = time.process_time()
     cache = ClusterCache(
         settings,
-        claimants=engine.CLAIMANTS,
-        sources=engine.SOURCES,
+        claimants=pipeline.CLAIMANTS,
+        sources=pipeline.SOURCES,
         enqueue=wake,
         observer=NullReporter(),
     )
@@ -138,9 +138,9 @@ def measure_first_pass(objects: list[bytes]) -> dict[str, float]:
     for ref in enqueued:
         obj = cache.store.get(ref)
         assert obj is not None
-        step = engine.reconcile_one(
+        step = pipeline.reconcile_one(
             obj,
-            engine.SOURCES[ref[:2]],
+            pipeline.SOURCES[ref[:2]],
             cache.store,
             cache.settings,
             now=NOW,

@@ -18,7 +18,7 @@ import uvloop
 
 from e2e.scale import cluster
 from ingressctl.cluster.controller.manager import GC_THRESHOLDS
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 
 KINDS = (
     cluster.INFERENCE_SERVICE,

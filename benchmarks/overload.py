@@ -21,7 +21,7 @@ from collections import Counter
 from pathlib import Path
 
 from e2e.gateway_pod import build_rig
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from tests.envoy import activator_rig, uploads
 from tests.envoy.activator_rig import LOOPBACK, NAME
 from tests.envoy.uploads import Upload

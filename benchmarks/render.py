@@ -20,8 +20,8 @@ import orjson
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline
 from tests import builders
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -47,12 +47,12 @@ def run(mode: str, provider: str, count: int) -> dict[str, float]:
     gc.set_threshold(50_000, 50, 1000)
     start = time.process_time()
     base = [builders.config(mode), builders.autoscaler(), builders.runtime()]
-    world = World.of([*base, *decode_pages(pages)])
+    world = Snapshot.of([*base, *decode_pages(pages)])
     settings = Settings(provider=provider, assume="ready")
     out: list[bytes] = []
-    reconcile: Any = engine.SOURCES[KIND]
+    reconcile: Any = pipeline.SOURCES[KIND]
     for obj in world.list(KIND):
-        step = engine.reconcile_one(obj, reconcile, world, settings, now=NOW)
+        step = pipeline.reconcile_one(obj, reconcile, world, settings, now=NOW)
         out += map(orjson.dumps, step.emission.objects)
     spent = time.process_time() - start
     peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024

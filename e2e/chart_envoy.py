@@ -12,8 +12,8 @@ from e2e import charts
 from e2e.bed import http_checks, poll, ports
 from e2e.bed.bed import Bed
 from e2e.bed.processes import Process
-from ingressctl.plan import rbac
 from ingressctl.proxy.local import envoy
+from ingressctl.reconcile.resources import rbac
 
 HOST = f"{rbac.XDS_SERVICE}.{charts.NAMESPACE}.svc"
 KEYS = ("ca.crt", "client.crt", "client.key")

@@ -14,7 +14,7 @@ from e2e.addons.manifests import Object
 from e2e.bed import http_checks
 from e2e.bed.bed import Bed
 from ingressctl.api.refs import ref_of
-from ingressctl.plan import kind_names
+from ingressctl.reconcile.resources import kind_names
 
 FILES = (
     *("configmaps", "clusterdomainclaims", "ksvcs", "domainmappings", "configurations", "routes"),

@@ -18,7 +18,7 @@ from e2e.scale import cluster
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 from tests.cases import case_loader
 

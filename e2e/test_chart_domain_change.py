@@ -7,7 +7,7 @@ import pytest
 from e2e import charts
 from e2e.bed.bed import CRDS
 from e2e.terminal import Terminal
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 pytestmark = pytest.mark.full
 

@@ -13,7 +13,7 @@ from e2e.pods import api
 from e2e.worlds import bulk_api, stubs
 from e2e.worlds.random_http_routes import BACKENDS, NAMESPACE, PORT, RouteSet
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.explain import model, tracer
 
 ADDRESSES = {name: stubs.get_address(index) for index, name in enumerate(BACKENDS)}
@@ -80,7 +80,7 @@ async def deploy_and_compare(bed, sets):
             stored = await bulk_api.store(client, objects)
         for item in sets:
             own = [obj for obj in stored if obj["metadata"]["name"].split("-")[0] == item.name]
-            world = World.of([*backends, *own])
+            world = Snapshot.of([*backends, *own])
             expected += [(request, predict(request, world, item.name)) for request in item.requests]
         (bed.logs / "routes.json").write_text(json.dumps(stored))
         assert {predicted[0] for _, predicted in expected} == {200, 302, 404, 500}

@@ -18,8 +18,8 @@ from e2e.pods import api
 from e2e.worlds import bulk_api, isolation, stubs, verification
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.explain import tracer
 
 SETS = 200
@@ -115,7 +115,7 @@ def draw_set(seed):
 
 
 def predict(seed, objects):
-    rng, world = random.Random(seed), World.of(objects)
+    rng, world = random.Random(seed), Snapshot.of(objects)
     for _ in range(REQUESTS):
         host = f"{rng.choice(('a', 'c.b', 'd.b', 'e'))}.s{seed}.test"
         headers = rng.choice(({}, {"x-a": "1"}, {"x-a": "1", "x-b": "2"}))

@@ -10,7 +10,7 @@ from e2e import charts, webhooks
 from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.test_controller import apply, get
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 from tests.unit.sources.kserve.pods.builders import account, config, obj, secret
 
 SECONDS = 90

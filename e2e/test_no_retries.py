@@ -25,9 +25,9 @@ from e2e.bed.bed import Bed
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import ref_of
 from ingressctl.cli import plugins
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile
 from tests.cases import case_loader, comparison, field_stage
@@ -159,7 +159,7 @@ def _routes(case: Mapping[str, Any], compat: str) -> list[dict[str, Any]]:
     """
     settings = Settings(compat=Compat.parse(compat))
     ran = engine.run(
-        World.of(comparison.parse_documents(case["input"])),
+        Snapshot.of(comparison.parse_documents(case["input"])),
         settings,
         now=datetime.now(UTC),
         sources={inferenceservices.KIND: reconcile.reconcile_routes},

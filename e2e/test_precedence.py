@@ -21,8 +21,8 @@ from e2e.worlds import bulk_api, verification
 from e2e.worlds.deployed_world import KINDS
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.explain import tracer
 
 SECONDS = 30
@@ -174,7 +174,7 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
     bed: Bed, entry: str, listener: int, hosts: tuple[str, ...]
 ) -> None:
     at = f"{bed.gateway.reached}:{bed.gateway.ports[listener]}"
-    world = World.of(asyncio.run(_stored(bed)))
+    world = Snapshot.of(asyncio.run(_stored(bed)))
     questions = [(host, path, headers) for host in hosts for path in PATHS for headers in HEADERS]
     said = {
         (host, path, len(headers)): _said(
@@ -199,7 +199,7 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
         assert wrong() == {}
 
 
-def _said(world: World, entry: str, listener: int, request: Request) -> str:
+def _said(world: Snapshot, entry: str, listener: int, request: Request) -> str:
     """The backend that explain names; "" for none."""
     asked = Request(request.method, request.host, request.path, request.headers, port=listener)
     explained = tracer.explain(

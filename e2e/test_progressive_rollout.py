@@ -14,7 +14,7 @@ from e2e.load.crash_proxy import CrashProxy
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from ingressctl.api.kserve import rollouts
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 from tests.prometheus import running_prometheus
 
 EXAMPLE = Path(__file__).parents[1] / "examples/rollout.yaml"

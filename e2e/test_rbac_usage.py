@@ -21,7 +21,7 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale.cluster import build_accepted_status
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
 
 SECONDS = 60

@@ -21,7 +21,7 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from ingressctl.cluster.controller.leader_election import LeaseTiming
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 
 VALUES = {"providers": ["gateway_api"], "write": ["routes", "workloads"], "beside": ""}

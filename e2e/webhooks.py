@@ -14,7 +14,7 @@ import yaml
 from e2e import charts, controllers
 from e2e.bed import apiserver, ports
 from e2e.bed.bed import Bed
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 API = apiserver.Settings(extra=("--enable-aggregator-routing=false",))
 CONFIGURATIONS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")

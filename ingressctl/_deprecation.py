@@ -14,7 +14,7 @@ import warnings
 from collections.abc import Callable, Mapping, Sequence
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder
-from types import CodeType, ModuleType
+from types import CodeType, ModuleType, new_class
 from typing import Any
 
 from ingressctl._moved import MOVED
@@ -116,7 +116,9 @@ class _PatchingLoader:
             names = set(MOVED[self._key][1])
             vars(module)["__getattr__"] = functools.partial(_resolve, self._key, names)
         for class_name, old, new in self._members:
-            setattr(getattr(module, class_name), old, _RenamedMember(class_name, old, new))
+            owner = getattr(module, class_name)
+            setattr(owner, old, _RenamedMember(class_name, old, new))
+            owner._renamed_members = {**getattr(owner, "_renamed_members", {}), old: new}
 
 
 class _RenamedMember:
@@ -137,6 +139,46 @@ class _RenamedMember:
         setattr(instance, self._new, value)
 
 
+class _StructAlias(type):
+    """Stands in for a msgspec Struct with renamed fields, whose constructor cannot be patched."""
+
+    _target: Any
+    _keywords: Mapping[str, str]
+
+    def __new__(cls, name: str, bases: tuple[type, ...], body: dict[str, Any], **kw: Any) -> Any:
+        if not bases:
+            return super().__new__(cls, name, bases, body)
+        bases = tuple(base._target if isinstance(base, cls) else base for base in bases)
+        return new_class(name, bases, kw, lambda namespace: namespace.update(body))
+
+    def __call__(cls, *args: Any, **kwargs: Any) -> Any:
+        return cls._target(*args, **{cls._keywords.get(k, k): v for k, v in kwargs.items()})
+
+    def __getattr__(cls, name: str) -> Any:
+        return getattr(cls._target, name)
+
+    def __instancecheck__(cls, instance: object) -> bool:
+        return isinstance(instance, cls._target)
+
+    def __subclasscheck__(cls, subclass: type) -> bool:
+        return issubclass(subclass, cls._target)
+
+    @property
+    def __signature__(cls) -> Any:
+        signature = import_module("inspect").signature(cls._target)
+        old = {new: old for old, new in cls._keywords.items()}
+        renamed = [one.replace(name=old.get(key, key)) for key, one in signature.parameters.items()]
+        return signature.replace(parameters=renamed)
+
+
+def get_current_member(owner: type, name: str) -> str:
+    """Return the current name of a class member, given its released or current name."""
+    member = getattr(owner, "_renamed_members", {}).get(name, name)
+    if member != name:
+        _warn(f"{owner.__name__}.{name}", member, stacklevel=4)
+    return str(member)
+
+
 def _resolve(module: str, names: set[str], name: str) -> Any:
     if name not in names:
         raise AttributeError(f"module {_PREFIX + module!r} has no attribute {name!r}")
@@ -153,8 +195,8 @@ def _load(module: str, name: str) -> Any:
 def _adapt_keywords(module: str) -> dict[str, Callable[..., Any]]:
     """Make a released module's callables accept their old keyword arguments.
 
-    Methods are patched in place, so that classes keep their identity. Functions are returned
-    as wrappers, keyed by their old names.
+    Methods are patched in place, so that classes keep their identity. Functions and msgspec
+    Structs are returned as wrappers, keyed by their old names.
     """
     renames = MOVED[module][1]
     keywords: dict[str, dict[str, str]] = {}
@@ -162,7 +204,7 @@ def _adapt_keywords(module: str) -> dict[str, Callable[..., Any]]:
         path, _, keyword = old.removesuffix(")").partition("(")
         if keyword:
             keywords.setdefault(path, {})[keyword] = new
-    functions = {}
+    functions: dict[str, Callable[..., Any]] = {}
     for path, mapping in keywords.items():
         name, _, method = path.partition(".")
         value = _load(module, name)
@@ -170,6 +212,8 @@ def _adapt_keywords(module: str) -> dict[str, Callable[..., Any]]:
             functions[name] = _translate_keywords(value, mapping)
         elif method:
             _patch_method(value, renames.get(path, method), mapping)
+        elif hasattr(value, "__struct_fields__"):
+            functions[name] = _StructAlias(name, (), {"_target": value, "_keywords": mapping})
         else:
             _patch_method(value, "__new__" if issubclass(value, tuple) else "__init__", mapping)
     return functions

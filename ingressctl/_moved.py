@@ -10,6 +10,7 @@ the renames, keyed by released names:
 """
 
 MOVED: dict[str, tuple[str, dict[str, str]]] = {
+    "api.admission": ("api.admission", {"Refusal": "FieldError"}),
     "api.admission.admitting": ("api.admission.pipeline", {}),
     "api.admission.canaries": ("api.admission.canaries", {"refusals": "validate"}),
     "api.admission.containers": (
@@ -127,6 +128,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"of_service": "validate_service_name", "of_predictor": "validate_predictor_name"},
     ),
     "api.admission.promotion": ("api.admission.updates", {"refusals": "validate"}),
+    "api.admission.refusals": ("api.admission.refusals", {"Refusal": "FieldError"}),
     "api.admission.resources": (
         "api.admission.resources",
         {"Defaults": "ResourceDefaults", "Defaults.of": "from_config", "Defaults.into": "apply_to"},
@@ -510,12 +512,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "api.formats.pydantic_errors",
         {"said": "get_message", "said(fault)": "detail", "bare": "strip_prefix"},
     ),
-    "cli.check": (
-        "cli.commands.check",
-        {
-            "command(form)": "output_format",
-        },
-    ),
+    "cli.check": ("cli.commands.check", {"command(form)": "output_format"}),
     "cli.clusters": (
         "cli.inputs.cluster_reader",
         {
@@ -538,22 +535,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "questions_beneath": "build_descendant_queries",
         },
     ),
-    "cli.completion": (
-        "cli.commands.completion",
-        {"candidates": "list_candidates"},
-    ),
-    "cli.describe": (
-        "cli.commands.describe",
-        {
-            "command(form)": "output_format",
-        },
-    ),
-    "cli.explain": (
-        "cli.commands.explain",
-        {
-            "command(form)": "output_format",
-        },
-    ),
+    "cli.completion": ("cli.commands.completion", {"candidates": "list_candidates"}),
+    "cli.describe": ("cli.commands.describe", {"command(form)": "output_format"}),
+    "cli.explain": ("cli.commands.explain", {"command(form)": "output_format"}),
     "cli.forms": (
         "cli.output.preview_format",
         {
@@ -594,13 +578,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Listing.everywhere": "all_namespaces",
         },
     ),
-    "cli.graph": (
-        "cli.commands.graph",
-        {
-            "Form": "OutputFormat",
-            "command(form)": "output_format",
-        },
-    ),
+    "cli.graph": ("cli.commands.graph", {"Form": "OutputFormat", "command(form)": "output_format"}),
     "cli.inputs": (
         "cli.inputs.manifest_files",
         {
@@ -689,10 +667,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "cli.preview": (
         "cli.commands.preview",
-        {
-            "Form": "OutputFormat",
-            "command(form)": "output_format",
-        },
+        {"Form": "OutputFormat", "command(form)": "output_format"},
     ),
     "cli.problems": (
         "cli.exit_status",
@@ -709,26 +684,13 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "cli.render": (
         "cli.commands.render",
-        {
-            "LOSS": "PROVIDER_CODE_PREFIX",
-            "command(form)": "output_format",
-        },
+        {"LOSS": "PROVIDER_CODE_PREFIX", "command(form)": "output_format"},
     ),
     "cli.router": (
         "cli.commands.router",
-        {
-            "Graph": "GraphFlags",
-            "Process": "ServerFlags",
-            "patterns": "parse_header_patterns",
-        },
+        {"Graph": "GraphFlags", "Process": "ServerFlags", "patterns": "parse_header_patterns"},
     ),
-    "cli.run": (
-        "cli.commands.run",
-        {
-            "Scope": "ScopeFlags",
-            "Process": "ProcessFlags",
-        },
-    ),
+    "cli.run": ("cli.commands.run", {"Scope": "ScopeFlags", "Process": "ProcessFlags"}),
     "cli.scene": (
         "cli.inputs.command_context",
         {
@@ -835,24 +797,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "names": "map_names",
         },
     ),
-    "cli.up": (
-        "cli.commands.up",
-        {
-            "NOTHING": "EMPTY_BASE",
-        },
-    ),
-    "cli.version": (
-        "cli.commands.version",
-        {
-            "command(form)": "output_format",
-        },
-    ),
+    "cli.up": ("cli.commands.up", {"NOTHING": "EMPTY_BASE"}),
+    "cli.version": ("cli.commands.version", {"command(form)": "output_format"}),
     "cli.wait": (
         "cli.commands.wait",
-        {
-            "command(wished)": "condition_text",
-            "FOLLOWED": "cli.inputs.cluster_watch:WATCHED_KINDS",
-        },
+        {"command(wished)": "condition_text", "FOLLOWED": "cli.inputs.cluster_watch:WATCHED_KINDS"},
     ),
     "cli.walks": (
         "cli.commands.explain_graph",
@@ -1280,8 +1229,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Writer.carry_out": "execute",
         },
     ),
+    "core.alias_service": ("core.routing.alias_service", {}),
+    "core.canary_weights": ("core.source.canary_weights", {}),
     "core.conditions": (
-        "core.conditions",
+        "core.status.conditions",
         {
             "SETTLED": "TRAFFIC_SETTLED",
             "Conditions.summarise": "recompute_ready",
@@ -1298,6 +1249,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "with_times": "restore_transition_times",
         },
     ),
+    "core.cors": ("core.routing.cors", {}),
     "core.dependencies": (
         "core.store.dependencies",
         {
@@ -1312,9 +1264,21 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Dependencies.claimed": "find_host_dependents",
         },
     ),
+    "core.derived_rules": ("core.routing.derived_rules", {}),
+    "core.difference_tables": ("core.compat.difference_tables", {}),
+    "core.difference_tables.difference": ("core.compat.difference_tables.difference", {}),
+    "core.difference_tables.graphs": ("core.compat.difference_tables.graphs", {}),
+    "core.difference_tables.kingress": ("core.compat.difference_tables.kingress", {}),
+    "core.difference_tables.routes": ("core.compat.difference_tables.routes", {}),
+    "core.difference_tables.serving": ("core.compat.difference_tables.serving", {}),
+    "core.difference_tables.workloads": ("core.compat.difference_tables.workloads", {}),
     "core.differences": (
-        "core.differences",
-        {"UnknownDifference": "UnknownSwitchError", "known": "is_known"},
+        "core.compat.differences",
+        {
+            "UnknownDifference": "UnknownSwitchError",
+            "known": "is_known",
+            "Compat.differs": "is_enabled",
+        },
     ),
     "core.findings": (
         "core.findings",
@@ -1330,9 +1294,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "core.indexes": (
         "core.store.object_store",
         {
-            "Spaces": "core.world:RefsByNamespace",
-            "Controller": "core.world:ControllerKey",
-            "Index": "core.world:ObjectIndex",
+            "Spaces": "core.snapshot:RefsByNamespace",
+            "Controller": "core.snapshot:ControllerKey",
+            "Index": "core.snapshot:ObjectIndex",
             "Index.refs": "list_refs",
             "Index.holds": "has_any",
             "Index.owned": "list_owned",
@@ -1342,7 +1306,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "core.knative_hosts": (
-        "core.knative_hosts",
+        "core.routing.knative_hosts",
         {
             "domain": "select_domain",
             "sub_name": "render_tagged_name",
@@ -1455,6 +1419,36 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "digest_of": "build_digest",
         },
     ),
+    "core.model": (
+        "core.model",
+        {
+            "Entry": "GatewayRef",
+            "Reach": "Visibility",
+            "Split": "WeightedBackend",
+            "Group": "HostGroup",
+        },
+    ),
+    "core.naming": ("core.naming", {"NameFault": "InvalidNameError"}),
+    "core.outcome": (
+        "core.results.outcome",
+        {
+            "Fault": "ReconcileFailure",
+            "Keep": "PrunePolicy",
+            "Outcome.again": "requeue_after",
+            "Outcome(again)": "requeue_after",
+            "Outcome.gone": "deletes",
+            "Outcome(gone)": "deletes",
+            "Outcome.answers_for": "ready_condition",
+            "Outcome(answers_for)": "ready_condition",
+            "Outcome.faults": "errors",
+            "Outcome(faults)": "errors",
+            "Keep.hidden": "remove_public",
+            "Keep(hidden)": "remove_public",
+            "Keep.among": "merge",
+            "Keep.holds": "retains",
+            "Keep.holds_any": "retains_any",
+        },
+    ),
     "core.ownedfields": (
         "core.drift.field_sets",
         {"Fields": "FieldSet", "exceed": "has_extra_fields", "exceed(wanted)": "desired"},
@@ -1497,6 +1491,18 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Picture.rightful(told)": "published",
         },
     ),
+    "core.ports": (
+        "core.provider",
+        {
+            "Emission": "ProviderOutput",
+            "Verdict": "Readiness",
+            "nothing": "empty_output",
+            "side_by_side": "concat_outputs",
+            "Verdict.again": "requeue_after",
+            "Verdict(again)": "requeue_after",
+        },
+    ),
+    "core.probes": ("core.results.probes", {}),
     "core.rewriting": (
         "core.table",
         {
@@ -1506,11 +1512,25 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "apply": "apply_filters",
         },
     ),
+    "core.route_status": ("core.status.route_status", {}),
     "core.routed": (
-        "core.stored_routes",
+        "core.status.stored_routes",
         {"weight": "get_weight", "names_service": "has_service_reference"},
     ),
+    "core.service_protocols": ("core.routing.service_protocols", {}),
+    "core.shared_objects": ("core.results.shared_objects", {}),
     "core.steering": ("core.control_annotations", {}),
+    "core.stored_routes": ("core.status.stored_routes", {}),
+    "core.table": (
+        "core.table",
+        {
+            "Loss": "SkippedRule",
+            "Refused": "InvalidBackend",
+            "Refusal": "RejectedRoute",
+            "Table.answer": "match",
+            "VirtualHost.hears": "matches_listener",
+        },
+    ),
     "core.templates": (
         "core.drift.spec_comparison",
         {
@@ -1522,6 +1542,18 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "same_spec(wanted)": "desired",
             "within": "is_subset",
             "within(wanted)": "desired",
+        },
+    ),
+    "core.world": (
+        "core.snapshot",
+        {
+            "World": "Snapshot",
+            "Reads": "Reader",
+            "Claim.holds": "is_serving_host",
+            "Claim(holds)": "is_serving_host",
+            "World.holds": "has_any",
+            "Reads.holds": "has_any",
+            "Reads.differs": "is_enabled",
         },
     ),
     "dataplane.router.accesslog": (
@@ -2210,8 +2242,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "plan.routing.cluster_dns",
         {"hop": "build_direct_hop", "service": "parse_service_host"},
     ),
+    "plan.admission": ("reconcile.admission", {}),
+    "plan.admission.decisions": ("reconcile.admission.decisions", {}),
+    "plan.admission.registration": ("reconcile.admission.registration", {}),
     "plan.admitting": (
-        "plan.simulate.admission_review",
+        "reconcile.admission.admission_review",
         {
             "ADMITTED": "ADMITTED_KINDS",
             "REFUSALS": "REJECTION_CODES",
@@ -2223,6 +2258,50 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "found": "collect_findings",
             "judge": "review",
             "RUNTIMES": "sources.kserve.admission:RUNTIMES",
+        },
+    ),
+    "plan.apply": ("reconcile.writes", {}),
+    "plan.apply.event_selection": ("reconcile.writes.event_selection", {}),
+    "plan.apply.exact_writes": ("reconcile.writes.exact_writes", {}),
+    "plan.apply.gateway_probes": ("reconcile.writes.gateway_probes", {}),
+    "plan.apply.planner": (
+        "reconcile.writes.planner",
+        {
+            "WritePlan.again": "requeue_after",
+            "WritePlan(again)": "requeue_after",
+            "WritePlan.answers_for": "ready_condition",
+            "WritePlan(answers_for)": "ready_condition",
+            "WritePlan.held": "delays_ready",
+            "WritePlan(held)": "delays_ready",
+            "WritePlan.routed": "writes_routes",
+            "WritePlan(routed)": "writes_routes",
+            "WritePlan.passing": "is_transient",
+            "WritePlan(passing)": "is_transient",
+        },
+    ),
+    "plan.apply.propagation": ("reconcile.writes.propagation", {}),
+    "plan.apply.rollout_steps": ("reconcile.writes.rollout_steps", {}),
+    "plan.apply.rollout_writes": ("reconcile.writes.rollout_writes", {}),
+    "plan.apply.safe_pruning": ("reconcile.writes.safe_pruning", {}),
+    "plan.apply.scale_downs": ("reconcile.writes.scale_downs", {}),
+    "plan.apply.served_hosts": ("reconcile.writes.served_hosts", {}),
+    "plan.apply.shared_writes": ("reconcile.writes.shared_writes", {}),
+    "plan.apply.status_conflicts": ("reconcile.writes.status_conflicts", {}),
+    "plan.apply.status_writes": ("reconcile.writes.status_writes", {}),
+    "plan.apply.write_conflicts": ("reconcile.writes.write_conflicts", {}),
+    "plan.apply.write_plan": (
+        "reconcile.writes.write_plan",
+        {
+            "WritePlan.again": "requeue_after",
+            "WritePlan(again)": "requeue_after",
+            "WritePlan.answers_for": "ready_condition",
+            "WritePlan(answers_for)": "ready_condition",
+            "WritePlan.held": "delays_ready",
+            "WritePlan(held)": "delays_ready",
+            "WritePlan.routed": "writes_routes",
+            "WritePlan(routed)": "writes_routes",
+            "WritePlan.passing": "is_transient",
+            "WritePlan(passing)": "is_transient",
         },
     ),
     "plan.applying": ("plan.simulate.dry_run", {"apply(laid)": "overlaid", "again": "readmit"}),
@@ -2253,21 +2332,29 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Changed.happens_in": "is_reproduced_in",
         },
     ),
+    "plan.cache_filter": ("reconcile.resources.cache_filter", {}),
     "plan.cascade": (
         "plan.simulate.engine",
         {
             "Touched": "ChangeSet",
             "Touched.concerns": "should_requeue",
             "Touched.answers": "can_affect",
-            "Step": "ReconcileResult",
+            "Step": "reconcile.pipeline:ReconcileResult",
             "Step.read_any": "has_read_any",
             "Step.read_any(touched)": "changes",
             "Step.faults": "errors",
             "Cascade": "Simulation",
             "one_pass": "run_one_pass",
-            "given_up": "reconcile_after_crash",
-            "withheld": "drop_routes_to_unowned",
-            "settle_parts": "sync_managed_parts",
+            "given_up": "reconcile.pipeline:reconcile_after_crash",
+            "withheld": "reconcile.pipeline:drop_routes_to_unowned",
+            "settle_parts": "reconcile.pipeline:sync_managed_parts",
+            "SOURCES": "reconcile.pipeline:SOURCES",
+            "SECOND_HOPS": "reconcile.pipeline:SECOND_HOPS",
+            "CLAIMANTS": "reconcile.pipeline:CLAIMANTS",
+            "reconcile_one": "reconcile.pipeline:reconcile_one",
+            "emit": "reconcile.pipeline:emit",
+            "Step.settlement": "changes",
+            "Step(settlement)": "changes",
         },
     ),
     "plan.chain": (
@@ -2407,7 +2494,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.contests": (
-        "plan.apply.write_conflicts",
+        "reconcile.writes.write_conflicts",
         {
             "TIMES": "MAX_REWRITES",
             "WITHIN": "WINDOW_SECONDS",
@@ -2545,7 +2632,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"Limit": "HopTimeout", "Leaf.limits": "timeouts", "leaves": "iter_leaves"},
     ),
     "plan.explanation_text": ("plan.explain.formats", {"STEP": "INDENT"}),
-    "plan.external": ("plan.simulate.external_weights", {"NOTE": "SAVED_WEIGHTS_ANNOTATION"}),
+    "plan.external": ("reconcile.diff.external_weights", {"NOTE": "SAVED_WEIGHTS_ANNOTATION"}),
     "plan.findings": (
         "plan.checks.runner",
         {
@@ -2577,7 +2664,15 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "urls": "list_urls",
         },
     ),
-    "plan.hiding": ("plan.simulate.visibility_labels", {"hidden": "enforce_private"}),
+    "plan.guard": ("reconcile.guard", {}),
+    "plan.guard.approval": ("reconcile.guard.approval", {}),
+    "plan.guard.baseline": ("reconcile.guard.baseline", {}),
+    "plan.guard.hosts": ("reconcile.guard.hosts", {}),
+    "plan.guard.protection": ("reconcile.guard.protection", {}),
+    "plan.guard.provisional": ("reconcile.guard.provisional", {}),
+    "plan.guard.recovery": ("reconcile.guard.recovery", {}),
+    "plan.guard.replay": ("reconcile.guard.replay", {}),
+    "plan.hiding": ("reconcile.retention.visibility_labels", {"hidden": "enforce_private"}),
     "plan.host_index": (
         "plan.routing.host_index",
         {"EVERYTHING": "ANY_HOST", "HostIndex.named": "find", "hosts_of": "list_host_patterns"},
@@ -2587,7 +2682,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"HostTables.of": "get_for_host", "HostTables.everything": "build_all"},
     ),
     "plan.intake": (
-        "plan.cache_filter",
+        "reconcile.resources.cache_filter",
         {
             "Taken": "FilterResult",
             "take": "filter_object",
@@ -2598,8 +2693,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "plan.internal": ("sources.kserve.checks.internal_domain", {"by_domain": "check_service"}),
     "plan.jsonpath": ("cli.output.jsonpath", {"Step": "Selector", "PathFault": "JsonPathError"}),
+    "plan.kind_names": ("reconcile.resources.kind_names", {}),
     "plan.kindnames": (
-        "plan.kind_names",
+        "reconcile.resources.kind_names",
         {
             "BENEATH": "DESCENDANT_RESOURCES",
             "EVERY": "ALL_RESOURCES",
@@ -2612,7 +2708,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.kinds": (
-        "plan.kinds",
+        "reconcile.resources.kinds",
         {
             "namespaced": "is_namespaced",
             "known": "is_known",
@@ -2621,7 +2717,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.leaving": (
-        "plan.apply.safe_pruning",
+        "reconcile.writes.safe_pruning",
         {
             "Leaving": "PruneSet",
             "Leaving(step)": "result",
@@ -2687,6 +2783,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "written": "format_path",
         },
     ),
+    "plan.manifests.equality": ("reconcile.diff.equality", {}),
     "plan.meeting": (
         "plan.explain.path_checks",
         {
@@ -2712,7 +2809,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.normalise": (
-        "plan.manifests.equality",
+        "reconcile.diff.equality",
         {
             "same": "is_equal",
             "same(foreign)": "ignore_foreign",
@@ -2784,7 +2881,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.probing": (
-        "plan.apply.gateway_probes",
+        "reconcile.writes.gateway_probes",
         {
             "Question": "GatewayProbe",
             "Answer": "ProbeResult",
@@ -2797,8 +2894,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "unanswered(question)": "probe",
         },
     ),
+    "plan.rbac": ("reconcile.resources.rbac", {}),
     "plan.registry": (
-        "plan.registry",
+        "reconcile.registry",
         {
             "providers": "load_providers",
             "routing_kinds": "list_routing_kinds",
@@ -2872,7 +2970,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.rights": (
-        "plan.rbac",
+        "reconcile.resources.rbac",
         {
             "Place": "RoleScope",
             "Writer": "ProviderInfo",
@@ -2920,7 +3018,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.settle": (
-        "plan.simulate.sync_and_prune",
+        "reconcile.diff.sync_and_prune",
         {
             "Settlement": "SyncResult",
             "Settlement.quiet": "is_empty",
@@ -2936,7 +3034,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.settling": (
-        "plan.apply.propagation",
+        "reconcile.writes.propagation",
         {
             "Bearings": "ApplyContext",
             "quiet_in": "compute_delay",
@@ -2972,7 +3070,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.shrinking": (
-        "plan.apply.scale_downs",
+        "reconcile.writes.scale_downs",
         {
             "shrinks": "is_scale_down",
             "shrinks(wanted)": "desired",
@@ -2980,6 +3078,32 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "meanwhile(wanted)": "desired",
         },
     ),
+    "plan.simulate.admission_review": ("reconcile.admission.admission_review", {}),
+    "plan.simulate.engine": (
+        "plan.simulate.engine",
+        {
+            "SOURCES": "reconcile.pipeline:SOURCES",
+            "SECOND_HOPS": "reconcile.pipeline:SECOND_HOPS",
+            "SERVING": "reconcile.pipeline:SERVING",
+            "CLAIMANTS": "reconcile.pipeline:CLAIMANTS",
+            "ReconcileResult": "reconcile.pipeline:ReconcileResult",
+            "reconcile_one": "reconcile.pipeline:reconcile_one",
+            "reconcile_after_crash": "reconcile.pipeline:reconcile_after_crash",
+            "drop_routes_to_unowned": "reconcile.pipeline:drop_routes_to_unowned",
+            "sync_managed_parts": "reconcile.pipeline:sync_managed_parts",
+            "emit": "reconcile.pipeline:emit",
+            "ReconcileResult.settlement": "changes",
+            "ReconcileResult(settlement)": "changes",
+        },
+    ),
+    "plan.simulate.exact_updates": ("reconcile.diff.exact_updates", {}),
+    "plan.simulate.external_weights": ("reconcile.diff.external_weights", {}),
+    "plan.simulate.host_removal": ("reconcile.retention.host_removal", {}),
+    "plan.simulate.removed_domains": ("reconcile.retention.removed_domains", {}),
+    "plan.simulate.shared_sync": ("reconcile.diff.shared_sync", {}),
+    "plan.simulate.sync_and_prune": ("reconcile.diff.sync_and_prune", {}),
+    "plan.simulate.visibility_labels": ("reconcile.retention.visibility_labels", {}),
+    "plan.simulate.workload_updates": ("reconcile.diff.workload_updates", {}),
     "plan.splitting": (
         "plan.describe.traffic_splits",
         {
@@ -3008,7 +3132,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.status_contests": (
-        "plan.apply.status_conflicts",
+        "reconcile.writes.status_conflicts",
         {
             "StatusContests": "StatusConflictTracker",
             "StatusContests.may_write": "should_write",
@@ -3031,7 +3155,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "undescribed": "find_undescribed",
         },
     ),
-    "plan.told": ("plan.apply.served_hosts", {"hosts": "list_hosts", "hosts(picture)": "store"}),
+    "plan.told": (
+        "reconcile.writes.served_hosts",
+        {"hosts": "list_hosts", "hosts(picture)": "store"},
+    ),
     "plan.trials": (
         "plan.simulate.config_overrides",
         {
@@ -3059,7 +3186,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.workloads": (
-        "plan.simulate.workload_updates",
+        "reconcile.diff.workload_updates",
         {
             "MANAGED": "MANAGED_ANNOTATIONS",
             "DEFAULTED": "AUTOSCALER_KINDS",
@@ -3069,13 +3196,23 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         },
     ),
     "plan.writes": (
-        "plan.apply.planner",
+        "reconcile.writes.planner",
         {
             "AGAIN": "HANDOVER_REQUEUE_SECONDS",
             "Plan": "WritePlan",
             "Plan.quiet": "is_empty",
             "plan": "build_plan",
             "plan(bearings)": "context",
+            "Plan.again": "requeue_after",
+            "Plan(again)": "requeue_after",
+            "Plan.answers_for": "ready_condition",
+            "Plan(answers_for)": "ready_condition",
+            "Plan.held": "delays_ready",
+            "Plan(held)": "delays_ready",
+            "Plan.routed": "writes_routes",
+            "Plan(routed)": "writes_routes",
+            "Plan.passing": "is_transient",
+            "Plan(passing)": "is_transient",
         },
     ),
     "plan.writing": (
@@ -3107,8 +3244,12 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "item_at": "find_list_item",
         },
     ),
+    "providers.envoy.activator": ("providers.envoy.activation.activator", {}),
+    "providers.envoy.activator_bootstrap": ("providers.envoy.activation.activator_bootstrap", {}),
+    "providers.envoy.authorization": ("providers.envoy.security.authorization", {}),
+    "providers.envoy.certificate_selection": ("providers.envoy.security.certificate_selection", {}),
     "providers.envoy.clusters": (
-        "providers.envoy.clusters",
+        "providers.envoy.upstream.clusters",
         {
             "cluster": "build_cluster",
             "is_hop": "is_gateway_hop",
@@ -3116,6 +3257,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "ads": "build_ads_source",
         },
     ),
+    "providers.envoy.downstream": ("providers.envoy.listener.downstream", {}),
     "providers.envoy.dumping": (
         "providers.envoy.config_dump",
         {
@@ -3129,7 +3271,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"nanoseconds": "parse_nanoseconds", "text": "format_nanoseconds"},
     ),
     "providers.envoy.facts": (
-        "providers.envoy.service_discovery",
+        "providers.envoy.upstream.service_discovery",
         {
             "Facts": "BackendResolver",
             "Unknown": "NullResolver",
@@ -3137,8 +3279,9 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "WorldFacts.moved": "handle_change",
         },
     ),
+    "providers.envoy.listener_set": ("providers.envoy.listener.listener_set", {}),
     "providers.envoy.listeners": (
-        "providers.envoy.listeners",
+        "providers.envoy.listener.listeners",
         {
             "EVERYWHERE": "ALL_INTERFACES",
             "NOBODY": "BROADCAST_ADDRESS",
@@ -3148,6 +3291,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "local": "build_internal_listener",
         },
     ),
+    "providers.envoy.load_balancing": ("providers.envoy.upstream.load_balancing", {}),
     "providers.envoy.matches": ("providers.envoy.matches", {"make": "build_route_match"}),
     "providers.envoy.names": (
         "providers.envoy.names",
@@ -3171,13 +3315,14 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "conflicts(asking)": "bindings",
         },
     ),
+    "providers.envoy.public_access": ("providers.envoy.security.public_access", {}),
     "providers.envoy.reading": (
-        "providers.envoy.table_reader",
+        "providers.envoy.routing.table_reader",
         {"table": "read_resources", "of_tables": "read_route_configurations"},
     ),
-    "providers.envoy.rewrites": ("providers.envoy.rewrites", {"put": "set_rewrite"}),
+    "providers.envoy.rewrites": ("providers.envoy.routing.rewrites", {"put": "set_rewrite"}),
     "providers.envoy.routes": (
-        "providers.envoy.routes",
+        "providers.envoy.routing.routes",
         {
             "route_configuration": "build_route_configuration",
             "route_configuration(facts)": "resolver",
@@ -3189,6 +3334,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "upstream(facts)": "resolver",
         },
     ),
+    "providers.envoy.service_discovery": ("providers.envoy.upstream.service_discovery", {}),
     "providers.envoy.snapshot": (
         "providers.envoy.snapshot",
         {
@@ -3203,6 +3349,8 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "upstreams_of": "list_upstreams",
         },
     ),
+    "providers.envoy.table_reader": ("providers.envoy.routing.table_reader", {}),
+    "providers.envoy.tls": ("providers.envoy.security.tls", {}),
     "providers.gateway_api.attach": (
         "providers.gateway_api.route_attachment",
         {
@@ -3255,7 +3403,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     "providers.istio.emit": (
         "providers.istio.emit",
         {
-            "external_name": "core.alias_service:build",
+            "external_name": "core.routing.alias_service:build",
             "virtual_service": "build_virtual_service",
             "gateway": "format_gateway",
             "authority": "build_authority_regex",

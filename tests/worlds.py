@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ingressctl.api.refs import Raw
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 
 NAMES = ("iris", "iris-2", "income", "a-predictor", "x", "iris-explainer-x")
 NAMESPACES = ("team-a", "team-b")
@@ -45,8 +45,8 @@ class GeneratedCluster:
     """(host, path) pairs that are likely to match a route."""
 
     @property
-    def world(self) -> World:
-        return World.of(self.objects)
+    def world(self) -> Snapshot:
+        return Snapshot.of(self.objects)
 
     def requests(self, count: int) -> list[Request]:
         """Generate `count` external requests, with no gateway set."""

@@ -5,14 +5,14 @@ from pathlib import Path
 import yaml
 
 from ingressctl.cli import plugins
-from ingressctl.plan import rbac
-from ingressctl.plan.admission import registration
+from ingressctl.reconcile.admission import registration
+from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry
 
 CHART = Path(__file__).resolve().parents[1] / "templates" / "chart"
 RBAC_TABLE = CHART / "rights.yaml"
 RBAC_HEADER = """\
-# RBAC rules, generated from ingressctl/plan/rbac.py by `make chart`. Do not edit.
+# RBAC rules, generated from ingressctl/reconcile/resources/rbac.py by `make chart`. Do not edit.
 # templates/rbac renders a role or a block of rules only if the features in `when` are enabled.
 """
 WEBHOOK_TABLE = CHART / "templates" / "webhook" / "_registry.tpl"

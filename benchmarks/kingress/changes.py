@@ -17,7 +17,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 
 CHANGE_SECONDS = 120
 FILL_SECONDS = 1800

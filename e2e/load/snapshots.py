@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from e2e.pods import api
-from ingressctl.core import route_record
-from ingressctl.plan.apply import planner
+from ingressctl.core.status import route_record
+from ingressctl.reconcile.writes import planner
 
 Object = dict[str, Any]
 

@@ -21,8 +21,8 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import World
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import comparison, evaluation, stages
 from tests.cases.case_loader import CaseRun
@@ -110,7 +110,7 @@ def build_settings(run: CaseRun) -> Settings:
     return replace(settings, write=stages.EVERYTHING)
 
 
-def _list_changed(before: World, after: World) -> Iterable[Ref]:
+def _list_changed(before: Snapshot, after: Snapshot) -> Iterable[Ref]:
     old, new = (
         {ref_of(obj): obj["metadata"].get("resourceVersion") for obj in world}
         for world in (before, after)
@@ -119,7 +119,7 @@ def _list_changed(before: World, after: World) -> Iterable[Ref]:
 
 
 async def _find_missing_events(
-    messages: Iterable[str], cluster: CaseCluster, world: World
+    messages: Iterable[str], cluster: CaseCluster, world: Snapshot
 ) -> list[str]:
     """Return a failure for each reconcile error that has no Event."""
     (service,) = stages.services(world)

@@ -17,8 +17,8 @@ from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile.resources import kinds
 
 SERVICE: Kind = ("", "Service")
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
@@ -110,10 +110,10 @@ class CaseCluster:
                 raise
         self._namespaces.add(namespace)
 
-    async def world(self) -> World:
+    async def world(self) -> Snapshot:
         """Return a snapshot of the compared kinds, skipping those that are not served."""
         lists = await asyncio.gather(*(self._list(kind) for kind in COMPARED_KINDS))
-        return World.of(
+        return Snapshot.of(
             [obj for found in lists for obj in found if not _is_kubernetes_service(obj)]
         )
 

@@ -22,11 +22,11 @@ from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.controller import manager
 from ingressctl.cluster.controller.manager_config import ManagerConfig
 from ingressctl.cluster.controller.reconcile_loop import Controller, ControllerOptions
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import Kind, Reads
-from ingressctl.plan import registry
+from ingressctl.reconcile import registry
 
 PROVIDERS = ("gateway_api", "ingress", "istio")
 SECONDS = 30.0
@@ -109,9 +109,9 @@ async def run_replica(
 def _record_errors(source: Reconcile, errors: dict[Ref, tuple[str, ...]]) -> Reconcile:
     """Wrap a reconciler to record the errors of each object's latest outcome."""
 
-    def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
         outcome = source(obj, reads=reads, now=now)
-        errors[ref_of(obj)] = tuple(str(error.message) for error in outcome.faults)
+        errors[ref_of(obj)] = tuple(str(error.message) for error in outcome.errors)
         return outcome
 
     return reconcile

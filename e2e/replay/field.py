@@ -29,10 +29,10 @@ from ingressctl.api import admission
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.drift import managed_fields
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.store import serialization
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.resources import kinds
 from tests.cases import (
     admission_stage,
     checks,
@@ -287,8 +287,8 @@ def _build_supporting_objects(objects: Iterable[Raw], run: CaseRun) -> Iterator[
         select_stage.KNATIVE_AUTOSCALER,
     ]
     settings = replace(stages.settings_of(run), write=frozenset({"workloads"}))
-    done = engine.run(World.of([*objects, *shipped]), settings, now=datetime.now(UTC), passes=1)
-    workloads = World.of(
+    done = engine.run(Snapshot.of([*objects, *shipped]), settings, now=datetime.now(UTC), passes=1)
+    workloads = Snapshot.of(
         child.body
         for step in done.steps
         for child in step.outcome.children

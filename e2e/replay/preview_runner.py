@@ -16,9 +16,9 @@ import yaml
 from e2e import audit
 from e2e.bed.bed import Bed
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.preview import redaction
+from ingressctl.reconcile.resources import kinds
 from tests.cases import comparison
 
 NAMESPACE, NAME = "elsewhere", "reader"
@@ -68,7 +68,7 @@ class PreviewRunner:
             "--output=yaml",
         ]
 
-    def check(self, expected: Mapping[str, Any], world: World) -> list[str]:
+    def check(self, expected: Mapping[str, Any], world: Snapshot) -> list[str]:
         """Return the latest preview's failures; `world` is what the controller created."""
         result = self._result
         if set(expected) - FIELDS or result is None:
@@ -89,7 +89,7 @@ class PreviewRunner:
         return failures
 
 
-def _compare_with_stored(printed: str, world: World) -> list[str]:
+def _compare_with_stored(printed: str, world: Snapshot) -> list[str]:
     """Check that the printed and stored objects serialize identically.
 
     InferenceServices are skipped because users own them, and API versions are not compared.

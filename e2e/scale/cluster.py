@@ -20,7 +20,7 @@ from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, TransportError
 from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 from tests.apiserver import builders
 
 MAX_CONCURRENCY = 48

@@ -8,7 +8,7 @@ from typing import Any
 
 from e2e.pods import api
 from ingressctl.api.refs import Kind, Raw, ref_of
-from ingressctl.plan import kinds
+from ingressctl.reconcile.resources import kinds
 
 MAX_CONCURRENCY = 32
 TRIES = 5

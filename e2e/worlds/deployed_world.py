@@ -14,8 +14,8 @@ from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.simulate import engine
@@ -90,9 +90,9 @@ class DeployedWorld:
             obj for obj in self.made.objects if ref_of(obj).kind not in isolation.IN_MEMORY_KINDS
         ]
 
-    def world(self, shared: Iterable[Raw]) -> World:
+    def world(self, shared: Iterable[Raw]) -> Snapshot:
         """Return ingressctl's snapshot of this world, including the shared Gateways."""
-        return World.of([*self.configuration, *shared, *self.stored])
+        return Snapshot.of([*self.configuration, *shared, *self.stored])
 
     def routes(self, shared: Iterable[Raw]) -> Iterator[Raw]:
         """Yield both providers' routes, and net-istio's routes for Knative Services."""
@@ -138,8 +138,8 @@ class DeployedWorld:
         return [host for spec in bound for host in spec["hosts"]]
 
 
-def _build_knative_routes(world: World) -> Iterator[Raw]:
-    reads = Reads(world, Settings(), providers=PROVIDERS)
+def _build_knative_routes(world: Snapshot) -> Iterator[Raw]:
+    reads = Reader(world, Settings(), providers=PROVIDERS)
     for service in world.list(KNATIVE_SERVICE):
         route = traffic.build_route(service, reads=reads)
         if route is not None:

@@ -1,4 +1,4 @@
-"""Typed constants for the compatibility switches, which `core.differences` describes."""
+"""Typed constants for the compatibility switches, which `core.compat.differences` describes."""
 
 from __future__ import annotations
 

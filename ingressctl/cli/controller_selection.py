@@ -6,12 +6,12 @@ from collections.abc import Iterable, Mapping
 
 from ingressctl.cli import ingress_classes, suggestions, xds_options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import Kind
-from ingressctl.plan import rbac
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry as source_registry
 
 DEFAULT_PROVIDERS = ("istio", "ingress", "gateway_api")
@@ -51,10 +51,10 @@ def _check_watchable(provider: Provider) -> None:
 
 def select_sources(text: str, settings: Settings, *, knative: bool) -> Mapping[Kind, Reconcile]:
     """Return the sources that --controllers enables, and Serving's. Raises CommandError."""
-    serving = engine.SERVING if "serving" in settings.write else {}
-    available = ingress_classes.drop_disabled(engine.SOURCES, settings)
+    serving = pipeline.SERVING if "serving" in settings.write else {}
+    available = ingress_classes.drop_disabled(pipeline.SOURCES, settings)
     if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:
-        available |= engine.SECOND_HOPS  # no KIngress routes the Knative Services
+        available |= pipeline.SECOND_HOPS  # no KIngress routes the Knative Services
     enabled = _parse_controllers(text, set(map(_get_controller_name, available)))
     if not (enabled or serving):
         raise CommandError.of("--controllers disables every controller", "enable at least one kind")
@@ -79,4 +79,4 @@ def _get_controller_name(kind: Kind) -> str:
     """Return a kind's name for --controllers. The kinds of one feature share its name."""
     if feature := source_registry.OPTIONAL.get(kind):
         return feature.partition(":")[0]
-    return f"knative{kind[1]}".lower() if kind in engine.SECOND_HOPS else kind[1].lower()
+    return f"knative{kind[1]}".lower() if kind in pipeline.SECOND_HOPS else kind[1].lower()

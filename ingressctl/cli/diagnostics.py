@@ -13,7 +13,7 @@ from ingressctl.cli import exit_status, options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.outcome import Fault, Finding, Origin
+from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.plan.checks import finding_report, ignored_settings, inputs
 from ingressctl.plan.manifests import loader
 from ingressctl.plan.routing.effective_state import EffectiveState
@@ -93,7 +93,7 @@ def _find_field_origin(origin: Origin, path: str, context: CommandContext) -> Or
 
 
 def report_errors(
-    errors: Iterable[tuple[Ref, Fault]],
+    errors: Iterable[tuple[Ref, ReconcileFailure]],
     findings: Iterable[Finding],
     context: CommandContext,
     printer: Printer,

@@ -12,10 +12,10 @@ from ingressctl.api.refs import Kind
 from ingressctl.cli import suggestions
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry
 
 FLAG = "--knative-ingress-class"

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 import typer
 
 from ingressctl.cli import suggestions
-from ingressctl.plan import kind_names
+from ingressctl.reconcile.resources import kind_names
 
 TIMEOUT_SECONDS = 2.0
 

@@ -8,12 +8,13 @@ from pathlib import Path
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
 from ingressctl.core.model import Route
-from ingressctl.core.ports import Emission, Provider, Verdict
+from ingressctl.core.provider import Provider, ProviderOutput, Readiness
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table
-from ingressctl.core.world import Reads
-from ingressctl.plan import kinds, registry
 from ingressctl.providers.template import definition
 from ingressctl.providers.template.definition import TemplateSet
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.resources import kinds
 
 
 def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
@@ -61,18 +62,18 @@ class LazyTemplateProvider:
     def _provider(self) -> Provider:
         return _load(self._template_set)
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Render routes into the provider's objects."""
         return self._provider.emit(routes, reads=reads)
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Merge the output for several owners."""
         return self._provider.merge(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Parse the provider's objects into a route table."""
         return self._provider.read(objects, reads=reads)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Report whether a route is ready."""
         return self._provider.readiness(route, reads=reads)

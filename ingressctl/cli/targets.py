@@ -11,10 +11,10 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import Resource
-from ingressctl.core.world import World
-from ingressctl.plan import kind_names
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.reconcile.resources import kind_names
 
 
 class NotFoundError(CommandError):
@@ -70,7 +70,7 @@ def reconcile_and_find(
     return find_object(target, context, state.world, namespace=namespace), state, failed
 
 
-def find_object(text: str, context: CommandContext, world: World, *, namespace: str) -> Raw:
+def find_object(text: str, context: CommandContext, world: Snapshot, *, namespace: str) -> Raw:
     """Return the object named by KIND/NAME. Raises CommandError.
 
     Offline and without `namespace`, a unique name matches in any namespace.
@@ -92,7 +92,7 @@ def find_object(text: str, context: CommandContext, world: World, *, namespace: 
         raise _build_ambiguous_error(text, found)
     if not found:
         error = _build_not_found_error(kinds, name, lookup_namespace, context, world)
-        raise NotFoundError(error, has_candidates=any(world.holds(one.identity) for one in kinds))
+        raise NotFoundError(error, has_candidates=any(world.has_any(one.identity) for one in kinds))
     return found[0]
 
 
@@ -132,7 +132,7 @@ def _build_not_found_error(
     name: str,
     lookup_namespace: str,
     context: CommandContext,
-    world: World,
+    world: Snapshot,
 ) -> CommandError:
     """Explain a missing object: RBAC, a missing CRD, the wrong namespace or a typo."""
     first = kinds[0]

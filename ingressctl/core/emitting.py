@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 
 
 def frame(api_version: str, kind: str, route: Route, *, name: str = "") -> dict[str, Any]:

@@ -14,7 +14,7 @@ from ingressctl.core.finding_codes import (
     traffic,
 )
 from ingressctl.core.finding_codes.definition import FindingDefinition
-from ingressctl.core.outcome import Finding, Level
+from ingressctl.core.results.outcome import Finding, Level
 
 
 def _index_by_code(*rows: FindingDefinition) -> dict[str, FindingDefinition]:

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from ingressctl.core import emitting
 from ingressctl.core.model import (
-    Entry,
     External,
     Filter,
-    Group,
+    GatewayRef,
+    HostGroup,
     Match,
     RewriteHost,
     RewritePath,
@@ -19,8 +19,8 @@ from ingressctl.core.model import (
     Rule,
     SetHeaders,
 )
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Capability
+from ingressctl.core.provider import Capability
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import Value, replace
 
 REQUEST_HEADERS = "the request headers"
@@ -40,7 +40,7 @@ class Limits(Value, frozen=True):
         """Return whether the provider has the capability."""
         return capability in self.capabilities
 
-    def enters(self, entry: Entry) -> bool:
+    def enters(self, entry: GatewayRef) -> bool:
         """Return whether the provider can attach routes to this gateway or mesh."""
         if entry.kind == "mesh" and not self.can("mesh"):
             return self.mesh_ports and bool(entry.port)
@@ -87,7 +87,7 @@ def _lower_public_access(route: Route, limits: Limits, lost: dict[str, None]) ->
     return route
 
 
-def _lower_group(group: Group, limits: Limits, lost: dict[str, None]) -> Group:
+def _lower_group(group: HostGroup, limits: Limits, lost: dict[str, None]) -> HostGroup:
     hosts = group.hosts
     if not limits.can("wildcard-host"):
         hosts = tuple(host for host in hosts if host.kind != "wildcard")

@@ -4,8 +4,8 @@ All values are immutable and provider-neutral. A `Route` is the desired routing 
 one name. Rules are grouped by host and the first match wins, as in VirtualService and Envoy. A
 provider with different precedence (Gateway API) must preserve the winner or report a finding.
 
-`core.route_record` stores these values in clusters, so fields keep their names and new ones need a
-default. The members of a union are tagged with their class name for that purpose.
+`core.status.route_record` stores these values in clusters, so fields keep their names and new ones
+need a default. The members of a union are tagged with their class name for that purpose.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ingressctl.core.values import Value, replace
 F = TypeVar("F")
 
 HostKind = Literal["exact", "wildcard", "short"]
-Reach = Literal["public", "local"]
+Visibility = Literal["public", "local"]
 Origin = Literal["template", "url", "internal", "tag", "alias", "additional", "shared", "former"]
 Role = Literal["stable", "canary", "tag", "transformer", "explainer", "revision", "gateway"]
 PathKind = Literal["exact", "prefix", "regex"]
@@ -40,11 +40,11 @@ class Host(Value, frozen=True):
 
     name: str
     kind: HostKind = "exact"
-    reach: Reach = "public"
+    reach: Visibility = "public"
     origin: Origin = "template"
 
 
-class Entry(Value, frozen=True):
+class GatewayRef(Value, frozen=True):
     """A traffic entry point: a Gateway (``namespace/name``), the mesh or an ingress class.
 
     `port` and `listener` select part of a Gateway. 0 and "" select all listeners.
@@ -54,10 +54,10 @@ class Entry(Value, frozen=True):
     name: str = ""
     listener: str = ""
     port: int = 0
-    reach: Reach = "public"
+    reach: Visibility = "public"
 
 
-MESH = Entry("mesh", "mesh", reach="local")
+MESH = GatewayRef("mesh", "mesh", reach="local")
 
 
 class PathMatch(Value, frozen=True):
@@ -145,7 +145,7 @@ class External(Value, frozen=True, tag=True):
 Target = Service | External
 
 
-class Split(Value, frozen=True):
+class WeightedBackend(Value, frozen=True):
     """One backend of a rule.
 
     `weight` is a percentage, or None for a single unweighted backend. `headers` are set on requests
@@ -182,13 +182,13 @@ class Rule(Value, frozen=True):
     """
 
     name: str
-    splits: tuple[Split, ...]
+    splits: tuple[WeightedBackend, ...]
     matches: tuple[Match, ...] = ANY
     filters: tuple[Filter, ...] = ()
     timeout: str = ""
     retries: Retries | None = None
     reason: str = ""
-    mirrors: tuple[Split, ...] = ()
+    mirrors: tuple[WeightedBackend, ...] = ()
     """Backends that get a copy of `weight` percent of the requests. Their responses are dropped."""
     pinned: bool = False
     """Whether the rule bypasses a canary split and has one backend, chosen by tag or cookie."""
@@ -206,7 +206,7 @@ class Rule(Value, frozen=True):
         return None
 
 
-class Group(Value, frozen=True):
+class HostGroup(Value, frozen=True):
     """Rules that share the same hosts and gateways.
 
     `suffix` keeps names unique for providers that emit one object per group. A `dead` group is
@@ -214,7 +214,7 @@ class Group(Value, frozen=True):
     """
 
     hosts: tuple[Host, ...]
-    entries: tuple[Entry, ...]
+    entries: tuple[GatewayRef, ...]
     rules: tuple[Rule, ...]
     suffix: str = ""
     dead: bool = False
@@ -261,7 +261,7 @@ class Route(Value, frozen=True):
 
     ref: Ref
     owner: Owner
-    groups: tuple[Group, ...]
+    groups: tuple[HostGroup, ...]
     labels: Pairs = ()
     annotations: Pairs = ()
     tls: tuple[Tls, ...] = ()
@@ -288,6 +288,6 @@ class Route(Value, frozen=True):
             )
         )
 
-    def with_groups(self, groups: tuple[Group, ...]) -> Route:
+    def with_groups(self, groups: tuple[HostGroup, ...]) -> Route:
         """Return a copy with the given groups, or this route if they are unchanged."""
         return self if groups == self.groups else replace(self, groups=groups)

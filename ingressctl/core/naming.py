@@ -14,11 +14,11 @@ _MAPS = frozenset({"Annotations", "Labels"})
 _PATH_STRINGS = frozenset({"Name", "Namespace"})
 
 
-class NameFault(ValueError):
+class InvalidNameError(ValueError):
     """A name, host or template is invalid. The message is shown to users."""
 
 
-class PathFault(NameFault):
+class PathFault(InvalidNameError):
     """A pathTemplate does not render a valid path."""
 
 
@@ -32,7 +32,7 @@ def render_host(
     labels: Mapping[str, str],
     name_missing_keys: bool,
 ) -> str:
-    """Render a domainTemplate and check that the result is an FQDN. Raises NameFault.
+    """Render a domainTemplate and check that the result is an FQDN. Raises InvalidNameError.
 
     With `name_missing_keys`, the error names the missing label or annotation instead of reporting
     ``<no value>`` as invalid.
@@ -51,11 +51,11 @@ def render_host(
         return host
     missing = gotemplate.find_missing_keys(template, values) if name_missing_keys else ()
     if missing:
-        raise NameFault(
+        raise InvalidNameError(
             f"domainTemplate {template!r} needs {', '.join(missing)}, which {name} lacks: "
             "set it or change the template"
         )
-    raise NameFault(_format_invalid_host(host, template, problem))
+    raise InvalidNameError(_format_invalid_host(host, template, problem))
 
 
 @lru_cache(maxsize=256)
@@ -75,7 +75,7 @@ def _render_host_cached(template: str, name: str, namespace: str, domain: str) -
     }
     host, problem = _render_and_validate(template, values)
     if problem:
-        raise NameFault(_format_invalid_host(host, template, problem))
+        raise InvalidNameError(_format_invalid_host(host, template, problem))
     return host
 
 
@@ -83,7 +83,7 @@ def _render_and_validate(template: str, values: Mapping[str, gotemplate.Value]) 
     try:
         host = gotemplate.parse(template, _STRINGS, _MAPS).render(values)
     except gotemplate.TemplateError as error:
-        raise NameFault(f"error rendering the domain template: {error}") from None
+        raise InvalidNameError(f"error rendering the domain template: {error}") from None
     return host, dns.fqdn_fault(host)
 
 

@@ -7,7 +7,7 @@ from typing import Literal
 
 from ingressctl.api.formats.selectors import EVERYTHING, Selector
 from ingressctl.api.refs import Ref
-from ingressctl.core.differences import BETTER, Compat
+from ingressctl.core.compat.differences import BETTER, Compat
 
 Assume = Literal["ready", "observed"]
 Part = Literal["routes", "workloads", "serving"]

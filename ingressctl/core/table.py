@@ -17,7 +17,6 @@ from typing import Literal
 
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
-from ingressctl.core.cors import ANY_ORIGIN
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -27,9 +26,10 @@ from ingressctl.core.model import (
     RewriteHost,
     RewritePath,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.cors import ANY_ORIGIN
 
 NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""
@@ -108,10 +108,10 @@ class TableMatch:
 
 
 @dataclass(frozen=True, slots=True)
-class Refused:
+class InvalidBackend:
     """An invalid backend. The gateway returns `status` for its share of requests."""
 
-    split: Split
+    split: WeightedBackend
     status: int
     reason: str
     is_bad_reference: bool = False
@@ -129,15 +129,15 @@ class TableRule:
     source: Ref
     name: str
     matches: tuple[TableMatch, ...]
-    splits: tuple[Split, ...]
+    splits: tuple[WeightedBackend, ...]
     filters: tuple[Filter, ...] = ()
     timeout: str = ""
     retries: int | None = None
     direct_status: int = 0
-    refused: tuple[Refused, ...] = ()
+    refused: tuple[InvalidBackend, ...] = ()
     note: str = ""
     """A user-facing note about parts of the object that are not evaluated."""
-    mirrors: tuple[tuple[Split, float], ...] = ()
+    mirrors: tuple[tuple[WeightedBackend, float], ...] = ()
     """Each backend that gets copies of requests, with the fraction that is copied."""
     backend_filters: tuple[tuple[Filter, ...], ...] = ()
     """The additional filters of each of `splits`. Empty if no backend has any."""
@@ -156,7 +156,7 @@ class TableRule:
             return redirect.status
         return self.direct_status or (0 if self.shares() else NO_BACKEND)
 
-    def shares(self) -> tuple[tuple[Split, float], ...]:
+    def shares(self) -> tuple[tuple[WeightedBackend, float], ...]:
         """Return each backend, including invalid ones, with its fraction of the traffic."""
         splits = (*self.splits, *(item.split for item in self.refused))
         if len(splits) == 1 and splits[0].weight is None:
@@ -182,7 +182,7 @@ class VirtualHost:
     scheme: Literal["", "http", "https"] = ""
     listener: str = ""
 
-    def hears(self, request: Request) -> bool:
+    def matches_listener(self, request: Request) -> bool:
         """Return whether the request's port and scheme match the listener."""
         if not request.port or not self.ports:
             return True
@@ -190,7 +190,7 @@ class VirtualHost:
 
     def admits(self, pattern: str, request: Request) -> bool:
         """Check the listener and wildcard depth for a request that matches `pattern`."""
-        if not self.hears(request):
+        if not self.matches_listener(request):
             return False
         if not self.one_label or not pattern.startswith("*."):
             return True
@@ -198,7 +198,7 @@ class VirtualHost:
 
 
 @dataclass(frozen=True, slots=True)
-class Refusal:
+class RejectedRoute:
     """An object, or part of one, that a gateway rejects, with a user-facing reason."""
 
     source: Ref
@@ -208,7 +208,7 @@ class Refusal:
 
 
 @dataclass(frozen=True, slots=True)
-class Loss:
+class SkippedRule:
     """A rule that was not selected, with the reason."""
 
     source: Ref
@@ -232,7 +232,7 @@ class Hop:
     host: str
     path: str
     headers: Mapping[str, str]
-    losers: tuple[Loss, ...] = ()
+    losers: tuple[SkippedRule, ...] = ()
     location: str = ""
     """The Location header, if the rule redirects."""
     backend_hops: tuple[Hop, ...] = ()
@@ -251,7 +251,7 @@ class NoRoute:
 
     entry: str
     status: int
-    losers: tuple[Loss, ...]
+    losers: tuple[SkippedRule, ...]
     virtual_host: str = ""
 
 
@@ -266,7 +266,7 @@ class Table:
 
     provider: str
     hosts: tuple[VirtualHost, ...]
-    refusals: tuple[Refusal, ...] = ()
+    refusals: tuple[RejectedRoute, ...] = ()
     findings: tuple[Finding, ...] = ()
     known: tuple[str, ...] = ()
     any_spelling: bool = False
@@ -286,7 +286,7 @@ class Table:
         bound = (entry for virtual_host in self.hosts for entry in virtual_host.entries)
         return tuple(dict.fromkeys((*bound, *self.known)))
 
-    def answer(self, request: Request) -> Hop | NoRoute:
+    def match(self, request: Request) -> Hop | NoRoute:
         """Return the rule that handles `request` at its gateway, or why there is none.
 
         The most specific host is selected (exact, longest wildcard, ``*``), then its first matching
@@ -302,14 +302,14 @@ class Table:
             )
         pattern, virtual_host = candidates[0]
         hidden = _list_shadowed_rules(pattern, candidates[1:])
-        losers: list[Loss] = []
+        losers: list[SkippedRule] = []
         for index, rule in enumerate(virtual_host.rules):
             found = _evaluate_rule(rule, request, pattern)
-            if isinstance(found, Loss):
+            if isinstance(found, SkippedRule):
                 losers.append(found)
                 continue
             later = virtual_host.rules[index + 1 :]
-            losers += [Loss(late.source, late.name, "comes later") for late in later]
+            losers += [SkippedRule(late.source, late.name, "comes later") for late in later]
             return replace(found, losers=(*losers, *hidden, *self._list_rejections(request)))
         return NoRoute(
             request.entry, 404, (*losers, *hidden, *self._list_rejections(request)), pattern
@@ -344,7 +344,7 @@ class Table:
         canonical = bare.removesuffix(".localhost") or bare
         return iter(dict.fromkeys((host, *patterns(canonical))))
 
-    def _iter_listener_mismatches(self, request: Request) -> Iterator[Loss]:
+    def _iter_listener_mismatches(self, request: Request) -> Iterator[SkippedRule]:
         """Yield the objects that serve the host only on other listeners of the gateway."""
         for _, virtual_host in self.candidates(replace(request, port=0)):
             ports = " and ".join(map(str, virtual_host.ports))
@@ -354,11 +354,11 @@ class Table:
                 f"the request is {request.scheme} on port {request.port}"
             )
             sources = dict.fromkeys(rule.source for rule in virtual_host.rules)
-            yield from (Loss(source, "", reason) for source in sources)
+            yield from (SkippedRule(source, "", reason) for source in sources)
 
-    def _list_rejections(self, request: Request) -> tuple[Loss, ...]:
+    def _list_rejections(self, request: Request) -> tuple[SkippedRule, ...]:
         return tuple(
-            Loss(refusal.source, "", refusal.reason)
+            SkippedRule(refusal.source, "", refusal.reason)
             for refusal in self.refusals
             if refusal.entry in ("", request.entry)
             and any(host_matches(host, request.bare_host) for host in refusal.hosts)
@@ -385,7 +385,7 @@ def host_matches(pattern: str, host: str) -> bool:
     return pattern == host
 
 
-def _evaluate_rule(rule: TableRule, request: Request, pattern: str) -> Hop | Loss:
+def _evaluate_rule(rule: TableRule, request: Request, pattern: str) -> Hop | SkippedRule:
     """Return the resulting hop if the rule matches, otherwise the reason it does not."""
     reasons: dict[str, None] = {}
     broken = False
@@ -397,7 +397,7 @@ def _evaluate_rule(rule: TableRule, request: Request, pattern: str) -> Hop | Los
         except re2.PatternError as error:
             reason, broken = str(error), True
         reasons[reason] = None
-    return Loss(rule.source, rule.name, "; ".join(reasons), broken)
+    return SkippedRule(rule.source, rule.name, "; ".join(reasons), broken)
 
 
 def _apply_cors(rule: TableRule, request: Request) -> TableRule:
@@ -494,13 +494,15 @@ def header_matches(header: HeaderMatch, value: str | None) -> bool:
     return re2.full_match(header.value, value)
 
 
-def _list_shadowed_rules(pattern: str, candidates: Iterable[tuple[str, VirtualHost]]) -> list[Loss]:
+def _list_shadowed_rules(
+    pattern: str, candidates: Iterable[tuple[str, VirtualHost]]
+) -> list[SkippedRule]:
     """Return the rules hidden by a more specific host.
 
     The same host on another port does not count as hidden.
     """
     return [
-        Loss(rule.source, rule.name, f"its host {other} is less specific than {pattern}")
+        SkippedRule(rule.source, rule.name, f"its host {other} is less specific than {pattern}")
         for other, virtual_host in candidates
         if other != pattern
         for rule in virtual_host.rules

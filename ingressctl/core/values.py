@@ -6,12 +6,23 @@ msgspec Structs are constructed, compared and hashed in C. Reconciling 10,000 se
 
 from __future__ import annotations
 
+from typing import Any, TypeVar
+
 import msgspec
+
+from ingressctl._deprecation import get_current_member
+
+S = TypeVar("S", bound=msgspec.Struct)
 
 
 class Value(msgspec.Struct, frozen=True, gc=False):
     """An immutable value. It is not tracked by the GC, so it must not form cycles."""
 
 
-replace = msgspec.structs.replace
-"""Return a copy of a value with the given fields changed."""
+def replace(value: S, /, **changes: Any) -> S:
+    """Return a copy of a value with the given fields changed. Released field names work too."""
+    try:
+        return msgspec.structs.replace(value, **changes)
+    except TypeError:
+        current = {get_current_member(type(value), name): new for name, new in changes.items()}
+        return msgspec.structs.replace(value, **current)

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Traits, get_traits
+from ingressctl.core.provider import Traits, get_traits
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import backends, gateways, runner
 from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile import registry
 from ingressctl.sources.kserve.checks import gateway_settings, renames
 from ingressctl.sources.kserve.checks.context import KServeContext, extend_context
 
@@ -34,7 +34,7 @@ UNSET_DESCRIPTIONS = {
 
 
 def build_check_context(
-    simulation: Simulation, *, base: World, settings: Settings
+    simulation: Simulation, *, base: Snapshot, settings: Settings
 ) -> KServeContext:
     """Build a context that both the generic checks and the KServe checks accept."""
     return extend_context(runner.build_context(simulation, base=base, settings=settings))

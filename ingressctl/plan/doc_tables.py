@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from ingressctl.core import differences, findings
-from ingressctl.core.difference_tables.difference import Difference
-from ingressctl.core.ports import EVERYTHING, EXTENDED, Provider
+from ingressctl.core import findings
+from ingressctl.core.compat import differences
+from ingressctl.core.compat.difference_tables.difference import Difference
+from ingressctl.core.provider import EVERYTHING, EXTENDED, Provider
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 CAPABILITIES: Mapping[str, str] = {
     "weights": "canary weights",

@@ -1,1 +1,1 @@
-"""Implementations of `core.ports.Provider`, one package per type of gateway."""
+"""Implementations of `core.provider.Provider`, one package per type of gateway."""

@@ -1,4 +1,4 @@
-# RBAC rules, generated from ingressctl/plan/rbac.py by `make chart`. Do not edit.
+# RBAC rules, generated from ingressctl/reconcile/resources/rbac.py by `make chart`. Do not edit.
 # templates/rbac renders a role or a block of rules only if the features in `when` are enabled.
 roles:
 - name: base

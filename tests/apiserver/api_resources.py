@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
-from ingressctl.plan import kinds
+from ingressctl.reconcile.resources import kinds
 
 GroupResource = tuple[str, str]
 """(group, plural)"""

@@ -18,8 +18,7 @@ from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.settings import Settings
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
 
 TIMEOUT_SECONDS = 30.0
 """Polling timeout, long enough for a heavily loaded machine."""
@@ -34,7 +33,7 @@ def build_config(*providers: str, **changes: Any) -> ManagerConfig:
     defaults = ManagerConfig(
         settings=Settings(write=frozenset({"routes", "workloads"})),
         providers={name: registry.load_providers()[name] for name in names},
-        sources=engine.SOURCES,
+        sources=pipeline.SOURCES,
         options=ControllerOptions(settle=0.05, workers=8),
         knative=False,
         lease_namespace="kserve",

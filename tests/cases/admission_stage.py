@@ -12,10 +12,10 @@ from dataclasses import dataclass, field
 import yaml
 
 from ingressctl.api import admission
-from ingressctl.api.admission import Differs, Refusal
+from ingressctl.api.admission import Differs, FieldError
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from tests.cases import comparison
 from tests.cases.case_loader import CaseRun
 
@@ -31,7 +31,7 @@ class AdmissionState:
     """The stored objects, and the errors of the rejected ones."""
 
     stored: dict[Ref, Raw] = field(default_factory=dict)
-    refused: dict[Ref, tuple[Refusal, ...]] = field(default_factory=dict)
+    refused: dict[Ref, tuple[FieldError, ...]] = field(default_factory=dict)
 
     @property
     def messages(self) -> list[str]:
@@ -39,7 +39,7 @@ class AdmissionState:
 
 
 def get_switch_predicate(run: CaseRun) -> Differs:
-    return Compat.parse(run.compat).differs
+    return Compat.parse(run.compat).is_enabled
 
 
 def admit(

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from ingressctl.api.switches import Switch
-from ingressctl.core import differences
+from ingressctl.core.compat import differences
 
 SUITES_FOLDER = Path(__file__).parent / "suites"
 BETTER = Path(__file__).parent / "better"

@@ -13,9 +13,9 @@ from datetime import UTC, datetime
 import orjson
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 
@@ -25,20 +25,20 @@ NOW = datetime(2026, 1, 1, tzinfo=UTC)
 def main() -> None:
     payload = orjson.loads(sys.stdin.buffer.read())
     settings = Settings(compat=Compat.parse(payload["compat"]))
-    world = World.of(payload["objects"])
+    world = Snapshot.of(payload["objects"])
     knative = payload["knative"]
     rendered = _render_knative(world, settings, knative) if knative else _render(world, settings)
     sys.stdout.buffer.write(orjson.dumps(sorted(rendered, key=ref_of)))
 
 
-def _render(world: World, settings: Settings) -> Sequence[Raw]:
+def _render(world: Snapshot, settings: Settings) -> Sequence[Raw]:
     sources = {("serving.kserve.io", "InferenceService"): kserve.reconcile_routes}
     after = engine.run(world, settings, now=NOW, sources=sources)
     desired = {ref_of(obj) for step in after.steps for obj in step.emission.objects}
     return [obj for obj in after.world if ref_of(obj) in desired]
 
 
-def _render_knative(world: World, settings: Settings, options: Raw) -> Sequence[Raw]:
+def _render_knative(world: Snapshot, settings: Settings, options: Raw) -> Sequence[Raw]:
     from tests.cases import field_state  # noqa: PLC0415
     from tests.cases.knative import field  # noqa: PLC0415
 

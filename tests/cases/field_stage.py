@@ -22,9 +22,9 @@ import orjson
 import yaml
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from tests.cases import (
     checks,
     comparison,
@@ -92,7 +92,7 @@ def _evaluate_provider(run: CaseRun, block: Mapping[str, Any], settings: Setting
     needs = run.case.get("needs") or ()
     workloads = asserts or "workloads" in needs or "error" in run.expect  # any step may fail
     settle = functools.partial(field_state.converge, workloads=workloads)
-    world = World.of(load_input(run, block))
+    world = Snapshot.of(load_input(run, block))
     excerpt = (
         Excerpt(knative_field.select_observed(world), knative_field.omits_claims(run.case))
         if "knative" in needs
@@ -152,7 +152,7 @@ def _run_steps(block: Mapping[str, Any], state: State, settle: Any) -> list[str]
     if block.get("start", "input") == "empty":
         maps = [obj for obj in state.before if obj.get("kind") == "ConfigMap"]
         excerpt = state.excerpt and replace(state.excerpt, observed=frozenset())
-        state = settle("empty", World.of(maps), state.settings, excerpt)
+        state = settle("empty", Snapshot.of(maps), state.settings, excerpt)
     elif block.get("start", "input") != "input":
         failures.append(f"start: {block['start']!r} is neither input nor empty")
     for number, entry in enumerate(block.get("steps") or ()):

@@ -19,14 +19,14 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import values
 from ingressctl.core.kinds import KNATIVE_INGRESS
-from ingressctl.core.outcome import Outcome
 from ingressctl.core.passes import weights
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import comparison, select_stage
@@ -58,8 +58,8 @@ class State:
 
     name: str
     settings: Settings
-    before: World
-    after: World
+    before: Snapshot
+    after: Snapshot
     cascade: engine.Simulation
     faults: list[str] = field(default_factory=list)
     events: list[str] = field(default_factory=list)
@@ -90,7 +90,7 @@ class State:
 
     def list_proxy_tables(self) -> tuple[Table, ...]:
         """Return the route tables of KIngresses that only a proxy serves."""
-        if not self.after.holds(KNATIVE_INGRESS):
+        if not self.after.has_any(KNATIVE_INGRESS):
             return ()
         return proxy_routes.build_tables(self.cascade, self.settings, registry.load_providers())
 
@@ -118,7 +118,7 @@ class State:
 
 def converge(
     name: str,
-    world: World,
+    world: Snapshot,
     settings: Settings,
     excerpt: Excerpt | None = None,
     *,
@@ -129,7 +129,7 @@ def converge(
     sources = {
         ISVC: reconcile_with_workloads if workloads else kserve.reconcile_routes,
         GRAPH: graph.reconcile,
-        KNATIVE_INGRESS: engine.SOURCES[KNATIVE_INGRESS],
+        KNATIVE_INGRESS: pipeline.SOURCES[KNATIVE_INGRESS],
     }
     if computes_status:
         sources[ISVC] = reconcile_fully
@@ -140,7 +140,7 @@ def converge(
         world = excerpt.complete(world, settings)
     start = time.process_time()
     before = world
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     state = State(
         name, settings, before, world, engine.Simulation(world, (), 0, world), excerpt=excerpt
     )
@@ -148,7 +148,7 @@ def converge(
         if excerpt:
             world = knative_field.report_certificates(world)
             state.settings = settings = knative_field.assume_infrastructure(world, settings)
-        passed: dict[Ref, engine.ReconcileResult] = {}
+        passed: dict[Ref, pipeline.ReconcileResult] = {}
         after = engine.run_one_pass(
             world, settings, now=_now(number), sources=sources, steps=passed
         )
@@ -173,7 +173,7 @@ def _now(number: int) -> datetime:
     return datetime.fromisoformat(f"2026-01-01T00:00:{number:02d}+00:00")
 
 
-def _list_writes(before: World, after: World) -> list[Ref]:
+def _list_writes(before: Snapshot, after: Snapshot) -> list[Ref]:
     """List the writes of a pass, counting spec and status separately."""
     old = {ref_of(obj): obj for obj in before}
     new = {ref_of(obj): obj for obj in after}
@@ -192,18 +192,18 @@ def _without_status(obj: Raw) -> dict[str, Any]:
     return {key: value for key, value in obj.items() if key != "status"}
 
 
-def _list_warning_events(steps: Iterable[engine.ReconcileResult]) -> list[str]:
+def _list_warning_events(steps: Iterable[pipeline.ReconcileResult]) -> list[str]:
     return [
         str(step.ref) for step in steps for event in step.outcome.events if event.type == "Warning"
     ]
 
 
-def reconcile_fully(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile_fully(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Reconcile a service's workloads, status and routes."""
     return kserve.reconcile(obj, reads=reads.over(_load_runtimes()), now=now)
 
 
-def reconcile_with_workloads(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile_with_workloads(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Reconcile routes from the stored status and add the service's workloads."""
     routes = kserve.reconcile_routes(obj, reads=reads, now=now)
     full = reconcile_fully(obj, reads=reads, now=now)
@@ -220,7 +220,7 @@ def _load_runtimes() -> tuple[Raw, ...]:
     return (*comparison.parse_documents(RUNTIMES.read_text()), select_stage.KNATIVE_AUTOSCALER)
 
 
-def apply_changes(world: World, entry: Mapping[str, Any], *, keep_status: bool) -> World:
+def apply_changes(world: Snapshot, entry: Mapping[str, Any], *, keep_status: bool) -> Snapshot:
     """Return the snapshot after `apply`, `observe` and `delete`, in that order."""
     unknown = set(entry) - FIELDS
     if unknown:
@@ -236,7 +236,7 @@ def apply_changes(world: World, entry: Mapping[str, Any], *, keep_status: bool) 
     return world.overlay((), without=deleted) if deleted else world
 
 
-def _apply_objects(world: World, objects: Iterable[Raw], *, keep_status: bool) -> World:
+def _apply_objects(world: Snapshot, objects: Iterable[Raw], *, keep_status: bool) -> Snapshot:
     new = []
     for obj in objects:
         stored = world.get(ref_of(obj)) or {}
@@ -250,7 +250,7 @@ def _apply_objects(world: World, objects: Iterable[Raw], *, keep_status: bool) -
     return world.overlay(new)
 
 
-def _find_ref(world: World, text: str) -> Ref:
+def _find_ref(world: Snapshot, text: str) -> Ref:
     found = [ref_of(obj) for obj in world if str(ref_of(obj)) == text]
     if not found:
         raise ValueError(f"no object {text} to delete")

@@ -13,10 +13,11 @@ from ingressctl.api.admission import Operation, schema
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from tests.cases import comparison
 from tests.cases.admission_stage import get_switch_predicate
@@ -40,26 +41,26 @@ def validate(run: CaseRun) -> Result:
     (obj,) = comparison.parse_documents(run.case["input"])
     if run.case["level"] == "schema":
         refused = schema.parse(InferenceGraph, obj)[1]
-        return Result(World.of([]), [refusal.message for refusal in refused])
+        return Result(Snapshot.of([]), [refusal.message for refusal in refused])
     differs, operation = get_switch_predicate(run), OPERATIONS[run.case["operation"]]
     refused = admission.validate(obj, operation=operation, config={}, differs=differs)
     admitted = admission.admit(obj, operation=operation, config={}, differs=differs)
     warnings = [warning.message for warning in admitted.warnings]
-    return Result(World.of([]), [refusal.message for refusal in refused], warnings=warnings)
+    return Result(Snapshot.of([]), [refusal.message for refusal in refused], warnings=warnings)
 
 
 def render(run: CaseRun) -> Result:
     """Reconcile the last document and check that a second pass writes nothing."""
     objects = comparison.parse_documents(run.case["input"])
     settings = _build_settings(run)
-    world = World.of(objects)
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    world = Snapshot.of(objects)
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     sources = {inferencegraphs.KIND: graph.reconcile}
     after = engine.run_one_pass(world, settings, now=NOW, sources=sources, steps=steps)
-    again: dict[Ref, engine.ReconcileResult] = {}
+    again: dict[Ref, pipeline.ReconcileResult] = {}
     as_before = after.overlay([objects[-1]])
     engine.run_one_pass(as_before, settings, now=NOW, sources=sources, steps=again)
-    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    rewritten = [str(ref) for ref, step in again.items() if not step.changes.is_empty]
     assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return Result(
         after,
@@ -144,6 +145,6 @@ def evaluate(run: CaseRun, result: Result) -> list[str]:
         if not found or found[0].type != expected["type"]:
             failures.append(f"no event {expected}; got {events}")
     if run.expect.get("retry") and "error" not in run.expect:
-        waits = any(step.outcome.again is not None for step in result.steps)
+        waits = any(step.outcome.requeue_after is not None for step in result.steps)
         failures += [] if waits else ["the reconcile is not retried"]
     return failures

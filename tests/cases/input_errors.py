@@ -5,7 +5,7 @@ from __future__ import annotations
 from ingressctl.api.refs import Raw
 from ingressctl.core import findings as table
 from ingressctl.plan.checks import runner
-from ingressctl.plan.simulate import admission_review
+from ingressctl.reconcile.admission import admission_review
 from tests.cases import field_state
 from tests.cases.field_state import State
 

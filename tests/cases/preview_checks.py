@@ -10,12 +10,12 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.preview import sample_requests
-from ingressctl.plan.simulate import admission_review
+from ingressctl.reconcile.admission import admission_review
 from tests.cases import xds
 from tests.cases.field_state import State
 

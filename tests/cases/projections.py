@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.world import Kind, World
+from ingressctl.core.snapshot import Kind, Snapshot
 from tests.cases.case_loader import CaseRun
 
 VIRTUAL_SERVICE: Kind = ("networking.istio.io", "VirtualService")
@@ -24,7 +24,7 @@ def is_alias(obj: Raw) -> bool:
     return ref_of(obj)[:2] == SERVICE and (obj.get("spec") or {}).get("type") == "ExternalName"
 
 
-def project_reconcile_stage(run: CaseRun, world: World, expected: Iterable[Raw]) -> list[Raw]:
+def project_reconcile_stage(run: CaseRun, world: Snapshot, expected: Iterable[Raw]) -> list[Raw]:
     """Return only the kinds that the case's suite covers."""
     kinds = {ref_of(obj)[:2] for obj in expected}
     if run.suite == "ksvc-traffic":
@@ -36,7 +36,7 @@ def project_reconcile_stage(run: CaseRun, world: World, expected: Iterable[Raw])
     return [obj for obj in world if ref_of(obj)[:2] in ROUTING or is_alias(obj)]
 
 
-def project_select_stage(world: World) -> list[Raw]:
+def project_select_stage(world: Snapshot) -> list[Raw]:
     """Return the reduced objects, omitting kinds that have no projection."""
     views = {
         SERVICE: _select_service,

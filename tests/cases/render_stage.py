@@ -15,9 +15,9 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, ref_of
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source import scaling
 from ingressctl.core.source.pod_mutation import PodMutation
-from ingressctl.core.world import World
 from ingressctl.sources.kserve.pods import mutator
 from tests.cases import comparison, select_stage, server_defaults
 from tests.cases.case_loader import CaseRun
@@ -76,7 +76,7 @@ def _add_recorded_config(text: str) -> str:
     return "\n---\n".join(map(json.dumps, documents))
 
 
-def _list_pods(world: World) -> Iterator[Raw]:
+def _list_pods(world: Snapshot) -> Iterator[Raw]:
     for obj in (*world.list(DEPLOYMENT), *world.list(KNATIVE_SERVICE)):
         template, ref = server_defaults.apply_defaults(obj)["spec"]["template"], ref_of(obj)
         metadata = {
@@ -88,7 +88,7 @@ def _list_pods(world: World) -> Iterator[Raw]:
         yield {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
 
 
-def mutate_pod(pod: Raw, world: World, settings: Settings) -> PodMutation:
+def mutate_pod(pod: Raw, world: Snapshot, settings: Settings) -> PodMutation:
     """Run the mutator as the webhook does, fetching what it needs from the snapshot."""
     fetched: dict[Ref, Raw | None] = {}
     while (result := mutator.mutate(pod, world=world, settings=settings, fetched=fetched)).needs:

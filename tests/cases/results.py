@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline
 
 
 @dataclass
@@ -17,9 +17,9 @@ class Result:
     InferenceService after admission.
     """
 
-    world: World
+    world: Snapshot
     faults: list[str] = field(default_factory=list)
-    steps: tuple[engine.ReconcileResult, ...] = ()
+    steps: tuple[pipeline.ReconcileResult, ...] = ()
     objects: list[Raw] | None = None
     stored: Raw | None = None
     pods: list[Raw] = field(default_factory=list)

@@ -14,8 +14,9 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Kind, World
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import admission_stage, comparison
 from tests.cases.case_loader import CaseRun
@@ -37,7 +38,7 @@ KNATIVE_AUTOSCALER = {
 
 def run_case(run: CaseRun, settings: Settings) -> Result:
     """Apply the input, the edits by hand and then each update, converging after each."""
-    cluster = _Cluster(run, settings, World.of([KNATIVE_AUTOSCALER]))
+    cluster = _Cluster(run, settings, Snapshot.of([KNATIVE_AUTOSCALER]))
     objects = comparison.parse_documents(run.case["input"])
     if run.case.get("shipped"):
         objects[1:1] = comparison.parse_documents(SHIPPED.read_text())
@@ -58,9 +59,9 @@ class _Cluster:
 
     run: CaseRun
     settings: Settings
-    world: World
+    world: Snapshot
     faults: list[str] = field(default_factory=list)
-    steps: dict[Ref, engine.ReconcileResult] = field(default_factory=dict)
+    steps: dict[Ref, pipeline.ReconcileResult] = field(default_factory=dict)
     created: int = 0
 
     def put(self, obj: dict[str, Any]) -> None:
@@ -123,7 +124,7 @@ def _apply_merge_patch(target: Any, patch: Any) -> Any:
     return {key: value for key, value in {**target, **merged}.items() if value is not None}
 
 
-def mark_ready(world: World) -> Iterable[Raw]:
+def mark_ready(world: Snapshot) -> Iterable[Raw]:
     """Yield ready copies of Deployments and Knative Services that have no status."""
     for obj in world.list(("apps", "Deployment")):
         if "status" not in obj:

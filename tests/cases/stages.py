@@ -9,10 +9,11 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.world import Kind, World
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import admission_stage, comparison, graph_stage, render_stage, select_stage
 from tests.cases.case_loader import CaseRun
@@ -87,30 +88,30 @@ def run_routes(run: CaseRun) -> Result:
     """Reconcile routes only, and check that a second pass changes nothing."""
     settings = settings_of(run)
     objects = shuffle_objects(adopt(comparison.parse_documents(run.case["input"])), run)
-    world = World.of(objects)
+    world = Snapshot.of(objects)
     sources = {ISVC: kserve.reconcile_routes}
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     after = engine.run_one_pass(world, settings, now=NOW, sources=sources, steps=steps)
     result = Result(after, [error.message for step in steps.values() for error in step.errors])
     result.steps = tuple(steps.values())
-    again: dict[Ref, engine.ReconcileResult] = {}
+    again: dict[Ref, pipeline.ReconcileResult] = {}
     engine.run_one_pass(after, settings, now=NOW, sources=sources, steps=again)
-    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    rewritten = [str(ref) for ref, step in again.items() if not step.changes.is_empty]
     assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return result
 
 
 def run_validate(run: CaseRun) -> Result:
-    return Result(World.of([]), admission_stage.validate(run))
+    return Result(Snapshot.of([]), admission_stage.validate(run))
 
 
 def run_default(run: CaseRun) -> Result:
-    return Result(World.of([]), objects=admission_stage.default(run))
+    return Result(Snapshot.of([]), objects=admission_stage.default(run))
 
 
 def run_admit_runtime(run: CaseRun) -> Result:
     after = admission_stage.admit(comparison.parse_documents(run.case["input"]), run=run)
-    return Result(World.of(list(after.stored.values())), after.messages)
+    return Result(Snapshot.of(list(after.stored.values())), after.messages)
 
 
 def run_select(run: CaseRun) -> Result:
@@ -135,15 +136,15 @@ def run_status(run: CaseRun) -> Result:
 
 def _run_pass(run: CaseRun, objects: list[dict[str, Any]], source: engine.Reconcile) -> Result:
     settings = replace(settings_of(run), write=EVERYTHING)
-    world = World.of(objects)
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    world = Snapshot.of(objects)
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     after = engine.run_one_pass(world, settings, now=NOW, sources={ISVC: source}, steps=steps)
     result = Result(after, [error.message for step in steps.values() for error in step.errors])
     result.steps = tuple(steps.values())
-    again: dict[Ref, engine.ReconcileResult] = {}
+    again: dict[Ref, pipeline.ReconcileResult] = {}
     as_before = after.overlay(world.list(ISVC))
     engine.run_one_pass(as_before, settings, now=NOW, sources={ISVC: source}, steps=again)
-    rewritten = [str(ref) for ref, step in again.items() if not step.settlement.is_empty]
+    rewritten = [str(ref) for ref, step in again.items() if not step.changes.is_empty]
     assert not rewritten, f"a second reconcile is not a no-op for {rewritten}"
     return result
 
@@ -162,7 +163,7 @@ STAGES: Mapping[str, Callable[[CaseRun], Result]] = {
 }
 
 
-def routing_objects(world: World) -> list[Raw]:
+def routing_objects(world: Snapshot) -> list[Raw]:
     """VirtualServices, Ingresses, HTTPRoutes and ExternalName Services."""
     return [
         obj
@@ -175,7 +176,7 @@ def routing_objects(world: World) -> list[Raw]:
     ]
 
 
-def services(world: World) -> list[Raw]:
+def services(world: Snapshot) -> list[Raw]:
     return list(world.list(ISVC))
 
 

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from tests.cases import comparison, field_state, input_errors
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import case_client, field, stage
@@ -19,7 +19,7 @@ from tests.unit.sources.kserve.inferencegraph.builders import config, graph, ser
 def test_the_errors_of_a_graph_are_its_own() -> None:
     """The service that the graph calls is not required to report an error."""
     broken = graph({"serviceName": "iris"}, {"nodeName": "nowhere"})
-    world = World.of([config(), service("iris"), broken])
+    world = Snapshot.of([config(), service("iris"), broken])
     state = field_state.converge(
         "input", world, Settings(compat=Compat.parse("kserve,+F74")), workloads=True
     )

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from tests.cases import comparison, traffic
 
-WORLD = World.of(
+WORLD = Snapshot.of(
     comparison.parse_documents("""
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -112,7 +112,7 @@ spec:
   selector: {istio: ingressgateway}
   servers: [{hosts: ['*'], tls: {mode: SIMPLE}, port: {number: 443, protocol: HTTPS}}]
 """)
-    world = World.of((*WORLD, *gateway))
+    world = Snapshot.of((*WORLD, *gateway))
     entry = {"via": "gateway edge/public", "request": SPLIT, "expect": {"status": 200}}
     assert traffic.evaluate([entry], world, Settings()) == []
     other = {**entry, "request": {**SPLIT, "host": "x.example.com"}}

@@ -13,14 +13,14 @@ from typing import Any, Literal
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import HTTP_PROXY
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, Request, Table
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Attempt, Branch, iter_leaves
 from ingressctl.providers.contour import config as contour_config
+from ingressctl.reconcile import registry
 from ingressctl.sources.knative import gateways
 
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
@@ -41,7 +41,7 @@ TOLERANCE = 0.005
 
 def evaluate(
     block: Iterable[Mapping[str, Any]],
-    world: World,
+    world: Snapshot,
     settings: Settings,
     *,
     providers: tuple[str, ...] = (),
@@ -59,7 +59,7 @@ def evaluate(
         if unknown:
             raise ValueError(f"traffic has unknown keys: {sorted(unknown)}")
         request = parse_request(entry["request"])
-        via = _resolve_gateway(entry["via"], Reads(world, settings, providers=selected))
+        via = _resolve_gateway(entry["via"], Reader(world, settings, providers=selected))
         variants = (
             replace(request, scheme=scheme, port=port)
             for scheme, port in _list_listeners(via, world)
@@ -93,7 +93,7 @@ def _check_conditions(entry: Mapping[str, Any], attempts: tuple[Attempt, ...]) -
             yield f"{limit.where} times out after {limit.text}"
 
 
-def _list_listeners(via: str, world: World) -> list[tuple[Literal["http", "https"], int]]:
+def _list_listeners(via: str, world: Snapshot) -> list[tuple[Literal["http", "https"], int]]:
     """Return the scheme and port of each listener, plus default HTTP and HTTPS."""
     _, _, name = via.partition(" ")
     namespace, _, name = name.rpartition("/")
@@ -116,7 +116,7 @@ def _select_providers(names: tuple[str, ...]) -> Mapping[str, Provider]:
     return {name: every[name] for name in names} if names else every
 
 
-def _resolve_gateway(text: str, reads: Reads) -> str:
+def _resolve_gateway(text: str, reads: Reader) -> str:
     if text == "external":
         return _find_public_gateway(reads)
     if text.partition(" ")[0] not in ("gateway", "ingress"):
@@ -124,9 +124,9 @@ def _resolve_gateway(text: str, reads: Reads) -> str:
     return text
 
 
-def _find_public_gateway(reads: Reads) -> str:
+def _find_public_gateway(reads: Reader) -> str:
     """Return the public entry point of the class that the KIngresses use, or of the default one."""
-    if reads.holds(HTTP_PROXY):
+    if reads.has_any(HTTP_PROXY):
         return f"ingress {contour_config.load(reads).public.ingress_class}"
     return f"gateway {gateways.find_in_use(reads).public[-1][0]}"
 

@@ -12,14 +12,15 @@ from typing import Any
 from google.protobuf import json_format
 
 from ingressctl.core.model import Route
-from ingressctl.core.world import World
-from ingressctl.providers.envoy import config_dump, names, service_discovery, snapshot
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.providers.envoy import config_dump, names, snapshot
+from ingressctl.providers.envoy.upstream import service_discovery
 
 NamedResource = tuple[str, tuple[str, ...], Any]
 """Kind, the names that select it, and the JSON."""
 
 
-def resources(routes: Iterable[Route], world: World) -> Iterator[NamedResource]:
+def resources(routes: Iterable[Route], world: Snapshot) -> Iterator[NamedResource]:
     """Yield every selectable resource generated for these routes."""
     encoded = snapshot.build_resources(
         routes, facts=service_discovery.EndpointSliceResolver.of(world)

@@ -13,7 +13,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import yaml
 
-from ingressctl.plan import kind_names
+from ingressctl.reconcile.resources import kind_names
 
 CUT, HOLD = "cut", "hold"
 """Watch script markers: drop the connection, or keep it open and idle."""

@@ -8,9 +8,8 @@ import pytest
 import yaml
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.admission import registration
-from ingressctl.plan.simulate import admission_review
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile.admission import admission_review, registration
 from ingressctl.sources import registry
 from ingressctl.sources.knative import admission
 from tests.cli.cli_runner import run
@@ -41,7 +40,7 @@ def config(name, data):
 
 
 def review(obj, *others, old=None):
-    return admission_review.review(obj, old=old, world=World.of(others), settings=Settings())
+    return admission_review.review(obj, old=old, world=Snapshot.of(others), settings=Settings())
 
 
 def rejected_paths(obj, *others, old=None):

@@ -12,8 +12,9 @@ import pytest
 import yaml
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import admission_review, engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.admission import admission_review
 from tests.cli.cli_runner import run
 
 EXAMPLE = Path(__file__).parents[2] / "examples/knative-service.yaml"
@@ -104,12 +105,12 @@ def deploy():
     """Return the objects of a cluster that runs the example."""
     settings = Settings(assume="ready", write=frozenset(("routes", "serving")))
     service = admission_review.review(
-        yaml.safe_load(HELLO), old=None, world=World({}), settings=settings
+        yaml.safe_load(HELLO), old=None, world=Snapshot({}), settings=settings
     ).stored
-    world = World.of([{**service, "metadata": {**service["metadata"], "generation": 1}}])
+    world = Snapshot.of([{**service, "metadata": {**service["metadata"], "generation": 1}}])
     for _ in range(2):  # the second run copies the UIDs into labels
         simulated = engine.run(world, settings, now=datetime.now(UTC)).world
-        world = World.of(map(with_uids, json.loads(json.dumps(list(simulated)))))
+        world = Snapshot.of(map(with_uids, json.loads(json.dumps(list(simulated)))))
     return list(world)
 
 

@@ -7,7 +7,7 @@ import pytest
 from ingressctl.cli import xds_options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cluster.controller.manager_config import list_watches
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica
 from tests.envoy import fleet

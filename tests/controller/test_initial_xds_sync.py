@@ -13,11 +13,11 @@ import pytest
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.controller.manager_config import ManagerConfig
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
@@ -34,7 +34,7 @@ class Listener:
         self.hosts: dict[Ref, set[str]] = {}
         self.at_first: dict[Ref, tuple[Route, ...]] | None = None
 
-    def start(self, world: World, wake: Callable[[Ref], None]) -> None:
+    def start(self, world: Snapshot, wake: Callable[[Ref], None]) -> None:
         """Nothing is looked at."""
 
     def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
@@ -50,10 +50,10 @@ class Listener:
         """Nothing has endpoints."""
 
     def set_routes(
-        self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
+        self, owner: Ref, routes: tuple[Route, ...], keep: PrunePolicy, *, hosts: Iterable[str]
     ) -> None:
         self.hosts[owner] = set(hosts)
-        kept = (route for route in self.routes.get(owner, ()) if keep.holds(route.ref))
+        kept = (route for route in self.routes.get(owner, ()) if keep.retains(route.ref))
         self.routes[owner] = routes or tuple(kept)
 
     def forget(self, owner: Ref) -> None:
@@ -130,7 +130,7 @@ async def test_whoever_cannot_be_reconciled_at_the_start_is_told_of_by_its_hosts
             server.put(builders.service("iris"))
             url = await eventually("told", lambda: _url(server))
         if is_defect:
-            monkeypatch.setitem(engine.SOURCES, kinds.INFERENCE_SERVICE, _defect)
+            monkeypatch.setitem(pipeline.SOURCES, kinds.INFERENCE_SERVICE, _defect)
         else:
             server.put(builders.service("iris") | {"spec": {"predictor": {"model": "none"}}})
         async with running_replica(kubeconfig, envoy(), listener):

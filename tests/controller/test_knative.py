@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.plan.simulate import sync_and_prune
+from ingressctl.reconcile.diff import sync_and_prune
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer

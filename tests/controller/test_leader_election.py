@@ -11,7 +11,7 @@ import pytest
 
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (
     FAST,

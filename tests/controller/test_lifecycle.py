@@ -17,9 +17,9 @@ from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cluster.controller import status_delay
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
-from ingressctl.core.outcome import Outcome
-from ingressctl.core.world import Reads
-from ingressctl.plan.simulate import engine
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.reconcile import pipeline
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer, too_many_requests
@@ -220,9 +220,9 @@ async def test_in_bulk_work_what_a_gateway_says_of_two_routes_is_one_look(
     names = [f"model-{number}" for number in range(3)]
     looks: Counter[str] = Counter()
 
-    def counted(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    def counted(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
         looks[obj["metadata"]["name"]] += 1
-        return engine.SOURCES[KIND](obj, reads=reads, now=now)
+        return pipeline.SOURCES[KIND](obj, reads=reads, now=now)
 
     async with fake_controllers.run(server), running_replica(kubeconfig):
         server.put(*map(builders.service, names))

@@ -16,9 +16,9 @@ from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
 from ingressctl.cluster.telemetry import logs
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
-from ingressctl.plan import rbac
-from ingressctl.plan.guard import baseline
-from ingressctl.plan.guard.approval import APPROVAL
+from ingressctl.reconcile.guard import baseline
+from ingressctl.reconcile.guard.approval import APPROVAL
+from ingressctl.reconcile.resources import rbac
 from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica

@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
-from ingressctl.core.conditions import Conditions
+from ingressctl.core.status.conditions import Conditions
 from ingressctl.sources.kserve.inferenceservice import readiness
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.differences import BETTER
+from ingressctl.core.compat.differences import BETTER
 from ingressctl.plan.simulate import engine
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica

@@ -9,8 +9,8 @@ import pytest
 import pytest_asyncio
 
 from ingressctl.api.refs import ref_of
-from ingressctl.core import route_record
-from ingressctl.plan import rbac
+from ingressctl.core.status import route_record
+from ingressctl.reconcile.resources import rbac
 from tests import tls
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually

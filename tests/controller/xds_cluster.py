@@ -13,12 +13,12 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller import last_valid_store
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
-from ingressctl.core import route_record
 from ingressctl.core.settings import Settings
-from ingressctl.plan import rbac
+from ingressctl.core.status import route_record
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.options import DEFAULTS
 from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.controller.test_foreign_objects import ROUTER

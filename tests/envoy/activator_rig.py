@@ -19,7 +19,10 @@ from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.serving.activator import sidecar, stats_stream
 from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
 from ingressctl.dataplane.activator.in_cluster.service import ActivatorService, ServiceSettings
-from ingressctl.providers.envoy.activator_bootstrap import BootstrapOptions, build_bootstrap
+from ingressctl.providers.envoy.activation.activator_bootstrap import (
+    BootstrapOptions,
+    build_bootstrap,
+)
 from ingressctl.proxy.local.envoy import create_socket_directory, find_binary
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.apiserver.server import ApiServer

@@ -10,7 +10,7 @@ from collections import Counter
 
 from aiohttp import web
 
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from tests.envoy import route_builders
 
 HOST = "m.ns.example.com"

@@ -14,10 +14,10 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cluster.pki import authority
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.settings import Settings
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local import bootstrap, envoy
 from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
 
@@ -58,7 +58,7 @@ class Replica:
 
     def set_routes(self, *routes: Route) -> None:
         for route in routes:
-            self.proxies.set_routes(route.owner.ref, (route,), Keep(), hosts=())
+            self.proxies.set_routes(route.owner.ref, (route,), PrunePolicy(), hosts=())
 
     async def serve(self) -> None:
         """Start the server and wait until it is ready."""

@@ -1,12 +1,12 @@
 """Builders for KIngresses of Kourier's class, and a shortcut to the envoy provider's adapter."""
 
 from ingressctl.api.knative import ingresses
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.providers import envoy
-from ingressctl.providers.envoy.service_discovery import ENDPOINT_SLICE
+from ingressctl.providers.envoy.upstream.service_discovery import ENDPOINT_SLICE
 
 HOST = "app.example.com"
 LOCAL_HOST = "app.ns.svc.cluster.local"
@@ -57,7 +57,7 @@ def alias(name, target, port=80):
 def translate(obj, objects, compat="better"):
     """Translate a KIngress in a cluster that has exactly these objects."""
     settings = Settings(Compat.parse(compat), listed=frozenset({SECRET, ENDPOINT_SLICE}))
-    reads = Reads(World.of(objects), settings, providers={})
+    reads = Reader(Snapshot.of(objects), settings, providers={})
     return envoy.provider.knative.translate(
         ingresses.parse(obj), reads=reads, has_passed=lambda *_: True
     )

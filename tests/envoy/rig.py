@@ -12,9 +12,10 @@ from yarl import URL
 
 from ingressctl.core.model import External, Route, Service
 from ingressctl.core.table import Table
-from ingressctl.providers.envoy import routes, snapshot, table_reader
+from ingressctl.providers.envoy import snapshot
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.routing import routes, table_reader
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.local.gateway import LocalGateway
 from ingressctl.proxy.xds.resource_store import Nack

@@ -7,19 +7,19 @@ from typing import Any
 from ingressctl.api.refs import Owner, Ref
 from ingressctl.core.model import (
     ANY,
-    Entry,
-    Group,
+    GatewayRef,
     Host,
+    HostGroup,
     Match,
     PathMatch,
     Route,
     Rule,
     Service,
-    Split,
+    WeightedBackend,
 )
 
-PUBLIC = Entry("gateway", "kserve/kserve-ingress-gateway")
-LOCAL = Entry("gateway", "knative-serving/knative-local-gateway", reach="local")
+PUBLIC = GatewayRef("gateway", "kserve/kserve-ingress-gateway")
+LOCAL = GatewayRef("gateway", "knative-serving/knative-local-gateway", reach="local")
 
 
 def owner(name: str, namespace: str = "ns", created: str = "") -> Owner:
@@ -27,22 +27,22 @@ def owner(name: str, namespace: str = "ns", created: str = "") -> Owner:
     return Owner(ref, "", "serving.kserve.io/v1beta1", created)
 
 
-def route(name: str, *groups: Group, namespace: str = "ns", created: str = "") -> Route:
+def route(name: str, *groups: HostGroup, namespace: str = "ns", created: str = "") -> Route:
     of = owner(name, namespace, created)
     return Route(ref=of.ref, owner=of, groups=groups)
 
 
-def group(hosts: str | tuple[str, ...], *rules: Rule, entry: Entry = PUBLIC) -> Group:
+def group(hosts: str | tuple[str, ...], *rules: Rule, entry: GatewayRef = PUBLIC) -> HostGroup:
     texts = (hosts,) if isinstance(hosts, str) else hosts
     found = tuple(Host(text, "wildcard" if "*" in text else "exact", entry.reach) for text in texts)
-    return Group(found, (entry,), rules)
+    return HostGroup(found, (entry,), rules)
 
 
-def split(name: str, weight: int | None = None, port: int = 80, **more: Any) -> Split:
-    return Split(Service("ns", name), port, weight, **more)
+def split(name: str, weight: int | None = None, port: int = 80, **more: Any) -> WeightedBackend:
+    return WeightedBackend(Service("ns", name), port, weight, **more)
 
 
-def rule(name: str, *splits: Split, **more: Any) -> Rule:
+def rule(name: str, *splits: WeightedBackend, **more: Any) -> Rule:
     return Rule(name, splits, **more)
 
 

@@ -11,7 +11,7 @@ import pytest
 from aiohttp import web
 
 from ingressctl.core.serving.activator.stats_stream import Report, Stat
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (
     LOOPBACK,

@@ -12,16 +12,16 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import NoRoute, Request, Table
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Attempt, Branch
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.routing import gateway_topology, proxy_routes
+from ingressctl.reconcile import registry
 from tests import worlds
 from tests.envoy.rig import Rig
 
@@ -31,7 +31,7 @@ NOW = datetime(2026, 1, 2, tzinfo=UTC)
 
 def routes_of(made: worlds.GeneratedCluster) -> proxy_routes.ServedRoutes:
     documents = [Document(obj, Origin("world.yaml")) for obj in made.objects]
-    laid = overlay.build(World.of(()), documents, namespace="default", is_explicit=True)
+    laid = overlay.build(Snapshot.of(()), documents, namespace="default", is_explicit=True)
     return proxy_routes.compute_routes(
         laid, Settings(), now=NOW, providers=registry.load_providers()
     )
@@ -42,7 +42,7 @@ def requests_of(
 ) -> Iterator[Request]:
     """Half of the requests as the world has them, half for hosts that are surely served."""
     choose = random.Random(f"hosts of {made.seed}")
-    private = gateway_topology.discover(Reads(served.world, Settings(), providers={})).private
+    private = gateway_topology.discover(Reader(served.world, Settings(), providers={})).private
     public = [
         host for item in table.hosts if not private & set(item.entries) for host in item.hosts
     ]

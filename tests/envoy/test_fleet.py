@@ -13,7 +13,7 @@ import grpc
 import pytest
 from envoy.service.discovery.v3 import discovery_pb2
 
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.xds.server import METHOD, SERVICE
 from tests.envoy import route_builders
@@ -254,7 +254,7 @@ async def test_another_replica_takes_over_without_a_dropped_request(
             await client.answers("gone", 404)
 
 
-UNKNOWN = Keep(everything=True)
+UNKNOWN = PrunePolicy(everything=True)
 ONE_HOST = ("one.example.com",)
 
 
@@ -298,8 +298,10 @@ async def test_what_a_successor_cannot_know_stays_as_it_is(
         await client.answers("later")
         assert await client.service("one") == await client.service("other")
         async with client.steadily("one"):
-            replica.proxies.set_routes(one, (route("one", "other"),), Keep(), hosts=())
-            replica.proxies.set_routes(route_builders.owner("later").ref, (), Keep(), hosts=())
+            replica.proxies.set_routes(one, (route("one", "other"),), PrunePolicy(), hosts=())
+            replica.proxies.set_routes(
+                route_builders.owner("later").ref, (), PrunePolicy(), hosts=()
+            )
             await client.answers("later", 404)
             await wait_until(lambda: not replica.proxies.is_draining(one, target))
         assert await client.get("one") == 200
@@ -334,7 +336,7 @@ async def test_of_whoever_is_gone_nothing_is_inherited(
 async def test_whoever_asks_to_be_hidden_inherits_nothing_public(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
-    hidden = Keep(everything=True, hidden=True)
+    hidden = PrunePolicy(everything=True, remove_public=True)
     async with inherited(stubs, client, gateway_port, ports) as replica:
         replica.proxies.set_routes(route_builders.owner("one").ref, (), hidden, hosts=ONE_HOST)
         await client.answers("one", 404)
@@ -345,7 +347,7 @@ async def test_routes_that_were_known_once_are_not_left_for_their_hosts(
 ) -> None:
     async with inherited(stubs, client, gateway_port, ports) as replica:
         one = route_builders.owner("one").ref
-        replica.proxies.set_routes(one, (), Keep(), hosts=())
+        replica.proxies.set_routes(one, (), PrunePolicy(), hosts=())
         replica.proxies.set_routes(one, (), UNKNOWN, hosts=ONE_HOST)
         await client.answers("one", 404)
 
@@ -365,7 +367,7 @@ async def test_a_target_is_held_until_its_requests_have_ended(
         assert replica.proxies.is_draining(owner, ("ns", "one"))
         slow = asyncio.create_task(client.get("one", "/slow?seconds=4"))
         await asyncio.sleep(0.3)
-        replica.proxies.set_routes(owner, (route("one", "other"),), Keep(), hosts=())
+        replica.proxies.set_routes(owner, (route("one", "other"),), PrunePolicy(), hosts=())
         assert replica.proxies.has_unacked_routes(owner)
         await wait_until(
             lambda: owner in replica.woken or not replica.proxies.has_unacked_routes(owner)
@@ -435,7 +437,7 @@ async def test_a_target_is_held_for_requests_at_envoys_of_other_replicas(
         slow = asyncio.create_task(client.get("one", "/slow?seconds=4"))
         await asyncio.sleep(0.3)
         for replica in (leader, other):
-            replica.proxies.set_routes(owner, (route("one", "other"),), Keep(), hosts=())
+            replica.proxies.set_routes(owner, (route("one", "other"),), PrunePolicy(), hosts=())
         await wait_until(lambda: not leader.proxies.has_unacked_routes(owner))
         leader.woken.clear()
         assert leader.proxies.is_draining(owner, target)

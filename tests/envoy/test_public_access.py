@@ -26,7 +26,7 @@ async def send(rig, table, host, path="/v1?x=1", method="GET", headers=None):
         method, rig.base + path, headers={"Host": host, **headers}, allow_redirects=False
     ) as response:
         is_forwarded = bool(await response.read())
-    hop = table.answer(Request(method, host, path, headers, entry=build.PUBLIC.name))
+    hop = table.match(Request(method, host, path, headers, entry=build.PUBLIC.name))
     assert hop.rule.status == (0 if is_forwarded else response.status)
     assert hop.location == response.headers.get("Location", "")
     return response
@@ -49,7 +49,7 @@ async def test_plain_http_is_redirected_except_for_acme(rig):
     assert (await send(rig, table, "shared.org", "/b/v1")).status == 200
     assert (await rig.get("/", "m.org", **{"X-Forwarded-Proto": "https"}))[0] == 308
     secure = Request("GET", "m.org", "/", entry=build.PUBLIC.name, scheme="https")
-    assert table.answer(secure).rule.name == "to-m"
+    assert table.match(secure).rule.name == "to-m"
 
 
 async def test_a_trusted_load_balancer_may_terminate_tls():

@@ -52,7 +52,7 @@ async def test_matches_take_what_the_table_says(rig: Rig) -> None:
         for method, path, headers in asked:
             small = {name.lower(): value for name, value in headers.items()}
             request = Request(method, host, path, small, route_builders.PUBLIC.name)
-            wanted = 200 if isinstance(table.answer(request), Hop) else 404
+            wanted = 200 if isinstance(table.match(request), Hop) else 404
             said = f"{match} asked with {method} {path} {headers}"
             assert (await rig.ask(method, path, host, headers))[0] == wanted, said
 
@@ -86,7 +86,7 @@ async def test_rewrites_make_what_the_model_says(rig: Rig, number: int) -> None:
     table = await rig.serve(route_builders.route("m", route_builders.group(HOST, rule)))
     for path in PATHS:
         request = Request("GET", HOST, path, {}, route_builders.PUBLIC.name)
-        answer = table.answer(request)
+        answer = table.match(request)
         status, seen = await rig.get(path, HOST)
         assert status == (200 if isinstance(answer, Hop) else 404), path
         if isinstance(answer, Hop):

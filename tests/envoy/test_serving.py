@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.model import External, RewriteHost, Split
+from ingressctl.core.model import External, RewriteHost, WeightedBackend
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 
@@ -66,7 +66,7 @@ async def test_wildcards_take_what_no_exact_host_takes(rig: Rig) -> None:
 async def test_a_hop_through_the_local_gateway_is_served(rig: Rig) -> None:
     """Knative mode: the Host is rewritten and the local gateway's own rules decide."""
     inner = "m-predictor.ns.svc.cluster.local"
-    hop = Split(
+    hop = WeightedBackend(
         External("knative-local-gateway.istio-system.svc.cluster.local", route_builders.LOCAL.name),
         80,
     )

@@ -11,7 +11,15 @@ import grpc
 import pytest
 from aiohttp import web
 
-from ingressctl.core.model import External, HeaderMatch, Match, Redirect, RewriteHost, Route, Split
+from ingressctl.core.model import (
+    External,
+    HeaderMatch,
+    Match,
+    Redirect,
+    RewriteHost,
+    Route,
+    WeightedBackend,
+)
 from tests.envoy import backends, route_builders
 from tests.envoy.rig import Rig
 
@@ -30,7 +38,7 @@ def through_hop(port: int = 80) -> tuple[Route, ...]:
     gateway = External(
         "knative-local-gateway.istio-system.svc.cluster.local", route_builders.LOCAL.name
     )
-    first = route_builders.rule("hop", Split(gateway, 80), filters=(RewriteHost(INNER),))
+    first = route_builders.rule("hop", WeightedBackend(gateway, 80), filters=(RewriteHost(INNER),))
     second = route_builders.rule("to-m", route_builders.split("m", port=port))
     return (
         route_builders.route("m", route_builders.group(HOST, first)),

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from ingressctl.core.model import HeaderMatch, Match, PathMatch, RewritePath
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, host_matches
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.traffic import comparison
 from ingressctl.plan.traffic.routing_state import RoutingState
 from tests.envoy.route_builders import LOCAL, PUBLIC, group, route, rule, split
@@ -57,7 +57,7 @@ def sample_request(rng):
 async def serve(rig, routes):
     table = await rig.serve(*routes)
     assert not rig.refusals
-    return RoutingState((table,), Reads(World.of(()), Settings(), providers={}))
+    return RoutingState((table,), Reader(Snapshot.of(()), Settings(), providers={}))
 
 
 async def send(rig, requests):

@@ -17,14 +17,15 @@ import pytest
 import yaml
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import loader, overlay
-from ingressctl.providers.envoy import config_dump, table_reader
+from ingressctl.providers.envoy import config_dump
+from ingressctl.providers.envoy.routing import table_reader
 from ingressctl.proxy.local import backends
 from ingressctl.proxy.local.backend_manager import LoadedInput
 from ingressctl.proxy.local.envoy import EnvoyError
 from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
+from ingressctl.reconcile import registry
 from tests import worlds
 from tests.ports import allocate_port
 
@@ -88,7 +89,9 @@ class Running:
         parsed = loader.parse(self.path.read_bytes(), str(self.path))
         if parsed.errors:
             raise InvalidInputError(tuple(InputProblem(str(fault)) for fault in parsed.errors))
-        laid = overlay.build(World.of(()), parsed.documents, namespace="default", is_explicit=True)
+        laid = overlay.build(
+            Snapshot.of(()), parsed.documents, namespace="default", is_explicit=True
+        )
         return LoadedInput(laid, self.settings, registry.load_providers())
 
     async def get(self, host: str) -> tuple[int, dict[str, object]]:
@@ -396,7 +399,7 @@ def test_a_random_world_can_be_dumped() -> None:
     """The dump holds every table, and reading it back gives the same routes."""
     made = worlds.generate(SEED)
     documents = [loader.Document(obj, overlay.Origin("w")) for obj in made.objects]
-    laid = overlay.build(World.of(()), documents, namespace="default", is_explicit=True)
+    laid = overlay.build(Snapshot.of(()), documents, namespace="default", is_explicit=True)
     given = LoadedInput(laid, Settings(provider="envoy"), registry.load_providers())
     up = UpRunner(UpOptions(lambda: given, port=1), lambda _: None, lambda _: None, lambda _: [])
     resources = up.build_resources(up.load_routes())

@@ -6,12 +6,12 @@ from pathlib import Path
 import yaml
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.proxy.local import echo_servers
+from ingressctl.reconcile import registry
 from tests import variants
 from tests.envoy.test_explain_accuracy import NOW
 
@@ -24,7 +24,7 @@ async def serve(rig, objects, **options):
         Settings(provider="envoy", assume="ready", **options),
         registry.load_providers(),
     )
-    overlaid = overlay.build(World.of(objects), (), namespace="default", is_explicit=True)
+    overlaid = overlay.build(Snapshot.of(objects), (), namespace="default", is_explicit=True)
     served = proxy_routes.compute_routes(overlaid, settings, now=NOW, providers=providers)
     assert not served.errors
     table = await rig.serve(*(route for owned in served.routes.values() for route in owned))

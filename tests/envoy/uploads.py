@@ -6,8 +6,8 @@ import asyncio
 import contextlib
 import socket
 
-from ingressctl.core.model import External, RewriteHost, SetHeaders, Split
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.core.model import External, RewriteHost, SetHeaders, WeightedBackend
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from tests.envoy import activator_rig, route_builders
 from tests.envoy.activator_rig import LOOPBACK
 
@@ -30,7 +30,7 @@ class Backends:
 def build_routes(name, port):
     """As in Knative mode, the public host leads to the local gateway and then to the revision."""
     inner = f"{name}.ns.svc.cluster.local"
-    hop = Split(External("local-gateway", route_builders.LOCAL.name), 80)
+    hop = WeightedBackend(External("local-gateway", route_builders.LOCAL.name), 80)
     first = route_builders.rule("hop", hop, filters=(RewriteHost(inner),))
     headers = SetHeaders(tuple(activator_rig.name_revision(name).items()))
     second = route_builders.rule("to", route_builders.split(name, port=port), filters=(headers,))

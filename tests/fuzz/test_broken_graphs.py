@@ -18,9 +18,9 @@ from ingressctl.api import admission
 from ingressctl.api.admission import graphs
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.schemas import unknown_fields
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.kserve.inferencegraph import graph_json, targets
 from tests.fuzz.test_broken_objects import JSON, broken, paths
 from tests.unit.sources.kserve.inferencegraph import builders
@@ -80,7 +80,7 @@ WHOLE: dict[str, Any] = {
     "responseHeaders": ["X-Trace-.*"],
     "maxRequestBytes": 1000,
 }
-WORLD = World.of(
+WORLD = Snapshot.of(
     [
         builders.config(),
         builders.service("iris"),
@@ -108,7 +108,7 @@ def test_the_whole_graph_is_admitted() -> None:
     """So what is broken are graphs that would run."""
     obj = builders.graph()
     obj["spec"] = copy.deepcopy(WHOLE)
-    admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.differs)
+    admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.is_enabled)
     assert admitted.refusals == ()
     assert list(unknown_fields.find(obj)) == []
 
@@ -124,24 +124,24 @@ def test_any_graph_is_judged(obj: dict[str, Any], compat: Compat) -> None:
             old=old,
             operation="create" if old is None else "update",
             config={},
-            differs=compat.differs,
+            differs=compat.is_enabled,
             peers=peers,
         )
         assert all(item.path and item.message and item.remedy for item in refused)
-    admission.admit(obj, operation="create", config={}, differs=compat.differs, peers=peers)
+    admission.admit(obj, operation="create", config={}, differs=compat.is_enabled, peers=peers)
     list(unknown_fields.find(obj))
 
 
 @given(broken_graphs())
 @MANY
 def test_a_router_starts_with_what_admission_accepts(obj: dict[str, Any]) -> None:
-    admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.differs)
+    admitted = admission.admit(obj, operation="create", config={}, differs=BETTER.is_enabled)
     if admitted.refusals or "Infinity" in json.dumps(obj):  # which no API server can say
         return
     spec = inferencegraphs.parse_spec(obj["spec"])
-    reads = Reads(WORLD, Settings(), providers={})
+    reads = Reader(WORLD, Settings(), providers={})
     resolved = targets.resolve("team-a", spec, reads).spec
     text = graph_json.serialize(resolved, None)
     again = inferencegraphs.parse_spec(json.loads(text))
-    assert graphs.validate_for_router(again, differs=BETTER.differs) == ()
+    assert graphs.validate_for_router(again, differs=BETTER.is_enabled) == ()
     assert json.loads(graph_json.serialize(again, None)) == json.loads(text)

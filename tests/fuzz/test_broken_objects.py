@@ -19,9 +19,9 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from ingressctl.api.schemas import shapes
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests.cases import case_loader, comparison
 
@@ -109,7 +109,7 @@ def broken_worlds(draw: st.DrawFn) -> list[dict[str, Any]]:
 def test_a_cascade_never_raises(
     provider: str, objects: list[dict[str, Any]], chosen: Settings
 ) -> None:
-    engine.run(World.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
+    engine.run(Snapshot.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
 
 
 def test_every_recorded_object_has_the_shape_of_its_kind() -> None:

@@ -14,8 +14,8 @@ import pytest
 
 from ingressctl.api.schemas import shapes
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.explain import tracer
 from tests.cases import comparison
 from tests.fuzz.test_broken_objects import paths
@@ -212,7 +212,7 @@ def variants(obj: dict[str, Any]) -> Iterator[dict[str, Any]]:
 @pytest.mark.parametrize("position", range(len(OBJECTS)), ids=lambda place: OBJECTS[place]["kind"])
 def test_a_broken_object_is_refused_or_explained(position: int) -> None:
     for number, made in enumerate(variants(OBJECTS[position])):
-        world = World.of([*OBJECTS[:position], made, *OBJECTS[position + 1 :]])
+        world = Snapshot.of([*OBJECTS[:position], made, *OBJECTS[position + 1 :]])
         host = HOSTS[number % len(HOSTS)]
         found = tracer.explain(Request("GET", host, "/x", {"a": "b"}), world, Settings())
         assert tracer.render_text(found, trace=True).startswith("GET http://")

@@ -16,7 +16,7 @@ from typing import Any
 
 from ingressctl.api.formats import gjson
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import (
     DropConnectionError,
     Request,
@@ -150,7 +150,7 @@ def graph_is_admitted(graph: dict[str, Any]) -> bool:
     from ingressctl.api.admission import graphs  # noqa: PLC0415 - only a failure asks
 
     spec = inferencegraphs.parse_spec(graph)
-    return not graphs.validate_for_router(spec, differs=Compat.parse("better").differs)
+    return not graphs.validate_for_router(spec, differs=Compat.parse("better").is_enabled)
 
 
 async def test_every_request_through_every_graph_is_answered() -> None:

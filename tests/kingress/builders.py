@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.knative import ingresses
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 
 NAMESPACE = "team-a"
 GATEWAY_NAMESPACE = "istio-system"

@@ -14,8 +14,8 @@ from aiohttp import web
 from ingressctl.api.knative import ingresses
 from ingressctl.cluster.controller import pod_prober, reconcile_loop, reconcile_reporter
 from ingressctl.core.settings import Settings
-from ingressctl.plan import cache_filter
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import cache_filter
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
 from tests.kingress import builders
@@ -32,7 +32,7 @@ def configure(*classes, **settings):
         "istio",
         "gateway_api",
         settings=Settings(ingress_classes=enabled, **settings),
-        sources={ingresses.KIND: engine.SOURCES[ingresses.KIND]},
+        sources={ingresses.KIND: pipeline.SOURCES[ingresses.KIND]},
         knative=True,
     )
 

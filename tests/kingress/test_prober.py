@@ -3,7 +3,7 @@
 import asyncio
 
 from ingressctl.cluster.controller import pod_prober, probe_client
-from ingressctl.core.probes import ProbeRequest, ProbeResult
+from ingressctl.core.results.probes import ProbeRequest, ProbeResult
 
 
 async def test_a_burst_is_probed_at_once_and_retried_slowly(monkeypatch):

@@ -10,11 +10,12 @@ import pytest
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller.pod_prober import PodProber
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.apply import planner
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.writes import planner
 from tests.kingress import builders
 from tests.kingress.builders import get_ready, kingress, local_rule, rule, split
 from tests.tls import Authority
@@ -26,11 +27,13 @@ PUBLIC = "knative-serving/knative-ingress-gateway"
 
 def simulate(*objects, compat="better", assume="ready", now=NOW):
     settings = Settings(Compat.parse(compat), assume=assume)
-    return engine.run(World.of(objects), settings, now=now).world
+    return engine.run(Snapshot.of(objects), settings, now=now).world
 
 
 def plan(obj, world, context):
-    result = engine.reconcile_one(obj, engine.SOURCES[ingresses.KIND], world, Settings(), now=NOW)
+    result = pipeline.reconcile_one(
+        obj, pipeline.SOURCES[ingresses.KIND], world, Settings(), now=NOW
+    )
     return planner.build_plan(obj, result, world, Settings(), kinds=(), context=context, now=NOW)
 
 
@@ -165,13 +168,13 @@ def test_a_long_child_name_is_a_distinct_dns_label(parent, suffix):
 def test_envoy_keeps_its_routes_while_the_next_class_is_not_ready():
     world = edit(simulate(kingress(ingress_class="kourier")), kingress())
     world.probes = PodProber(print)
-    reconcile = engine.SOURCES[ingresses.KIND]
+    reconcile = pipeline.SOURCES[ingresses.KIND]
     old, new = (
-        engine.reconcile_one(obj, reconcile, snapshot, Settings(), now=NOW).outcome
+        pipeline.reconcile_one(obj, reconcile, snapshot, Settings(), now=NOW).outcome
         for obj, snapshot in (
-            (kingress(ingress_class="kourier"), World.of(())),
+            (kingress(ingress_class="kourier"), Snapshot.of(())),
             (world.get(ref_of(kingress())), world),
         )
     )
     assert old.routes
-    assert new.keep.among(old.routes, new.routes) == old.routes
+    assert new.keep.merge(old.routes, new.routes) == old.routes

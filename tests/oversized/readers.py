@@ -10,11 +10,12 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import cache_filter, registry
-from ingressctl.plan.admission import decisions
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import decisions
+from ingressctl.reconcile.resources import cache_filter
 from ingressctl.sources import registry as source_registry
 from tests.cli import cli_runner
 from tests.oversized.generator import CONTEXT
@@ -27,20 +28,22 @@ SOURCES = {source.resource.identity: source.reconcile for source in source_regis
 def admit(objects: list[Raw], old: Raw | None = None) -> decisions.Decision:
     """Run both webhooks on the first object."""
     obj, *others = objects
-    world = World.of((*CONTEXT, *others))
-    reads = Reads(world, SETTINGS, providers=registry.load_providers())
+    world = Snapshot.of((*CONTEXT, *others))
+    reads = Reader(world, SETTINGS, providers=registry.load_providers())
     stored = decisions.apply_defaults(obj, old, reads)
     json.dumps(list(json_patch.diff(obj, stored)))
     return decisions.review_object(stored, old, reads)
 
 
-def reconcile(objects: list[Raw], provider: str, world: World | None = None) -> engine.Simulation:
+def reconcile(
+    objects: list[Raw], provider: str, world: Snapshot | None = None
+) -> engine.Simulation:
     """Cache objects that no webhook has seen, and reconcile them and all their descendants."""
     settings = replace(SETTINGS, provider=provider)
     filtered = (cache_filter.filter_object(obj, None, settings).obj for obj in objects)
     cached = [_as_stored(obj) for obj in filtered if obj is not None]
     ObjectStore(settings).apply_changes((ref_of(obj), obj) for obj in cached)
-    world = (world or World.of(CONTEXT)).overlay(cached)
+    world = (world or Snapshot.of(CONTEXT)).overlay(cached)
     return engine.run(world, settings, now=NOW, sources=SOURCES)
 
 

@@ -11,8 +11,9 @@ import pytest
 
 from ingressctl.api import limits
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import conditions, findings
-from ingressctl.plan.admission import registration
+from ingressctl.core import findings
+from ingressctl.core.status import conditions
+from ingressctl.reconcile.admission import registration
 from ingressctl.sources import registry
 from tests.oversized import combinations, generator, readers
 from tests.oversized.generator import SEEDS, put
@@ -47,7 +48,7 @@ def assert_fails_and_keeps_everything(seed, objects, field):
     assert conditions.get_status(step.status, "Ready") == "False"
     assert json.dumps(field)[1:-1] in json.dumps(step.status)
     assert not step.outcome.children
-    assert not step.settlement.deleted
+    assert not step.changes.deleted
     assert step.outcome.keep.everything or not step.outcome.route_kinds
     for obj in before:
         if ref_of(obj) != ref_of(objects[0]):

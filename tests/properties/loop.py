@@ -14,11 +14,10 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Lookup
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Lookup
-from ingressctl.plan import registry
-from ingressctl.plan.apply import planner
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.writes import planner
 
 START = datetime(2026, 1, 1, tzinfo=UTC)
 MAX_RECONCILES = 2000
@@ -38,7 +37,7 @@ class Loop:
     """A simulated cluster and controller that dequeues objects in random order."""
 
     def __init__(self, settings: Settings, objects: Iterable[Raw], choose: Random) -> None:
-        self.picture = ObjectStore(settings, engine.CLAIMANTS)
+        self.picture = ObjectStore(settings, pipeline.CLAIMANTS)
         self._settings = settings
         self._rng = choose
         self._queue: list[Ref] = []
@@ -87,7 +86,7 @@ class Loop:
 
     def _change(self, ref: Ref, obj: Raw | None) -> None:
         touched = self.picture.apply_changes([(ref, obj)])
-        if ref[:2] in engine.SOURCES:
+        if ref[:2] in pipeline.SOURCES:
             touched.add(ref)
         for dependent in sorted(dependent for dependent in touched if isinstance(dependent, Ref)):
             if dependent not in self._queue:
@@ -98,9 +97,9 @@ class Loop:
         if obj is None:
             self.picture.forget(ref)
             return
-        step = engine.reconcile_one(
+        step = pipeline.reconcile_one(
             obj,
-            engine.SOURCES[ref[:2]],
+            pipeline.SOURCES[ref[:2]],
             self.picture,
             self._settings,
             now=START,

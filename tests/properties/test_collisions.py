@@ -17,8 +17,8 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
+from ingressctl.core.status import conditions
 from tests.properties import loop
 from tests.properties.loop import Loop
 

@@ -17,13 +17,12 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core.differences import BETTER, Compat
+from ingressctl.core.compat.differences import BETTER, Compat
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Lookup, Snapshot
 from ingressctl.core.store.dependencies import DependencyTracker
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Lookup, World
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
 from tests import worlds
 
 NOW = datetime(2026, 8, 21, 12, tzinfo=UTC)
@@ -35,7 +34,7 @@ CHANGES = 12
 def test_what_a_change_touches_is_enough(seed: int) -> None:
     """Whatever changes, reconciling those who looked gives what reconciling all gives."""
     settings = _settings(seed)
-    picture = ObjectStore(settings, engine.CLAIMANTS)
+    picture = ObjectStore(settings, pipeline.CLAIMANTS)
     follower = _Follower(picture, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed, graphs=True).objects])
     for number, change in enumerate(_changes(seed, follower)):
@@ -47,7 +46,7 @@ def test_what_a_change_touches_is_enough(seed: int) -> None:
 def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
     """What is derived from a runtime, once for all services, is derived anew."""
     settings = _settings(seed)
-    picture = ObjectStore(settings, engine.CLAIMANTS)
+    picture = ObjectStore(settings, pipeline.CLAIMANTS)
     follower = _Follower(picture, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed).objects])
     runtime = picture.list(("serving.kserve.io", "ClusterServingRuntime"))[0]
@@ -60,7 +59,7 @@ def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
 def test_one_edit_wakes_one_service() -> None:
     """Enough is not all: an edit of one of many services does not wake the others."""
     settings = _settings(0)
-    picture = ObjectStore(settings, engine.CLAIMANTS)
+    picture = ObjectStore(settings, pipeline.CLAIMANTS)
     follower = _Follower(picture, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, graphs=True).objects])
     service = _services(picture)[0]
@@ -73,7 +72,7 @@ def test_one_edit_wakes_one_service() -> None:
 def test_a_key_that_nobody_read_wakes_nobody() -> None:
     """A ConfigMap's keys are told apart."""
     settings = _settings(0)
-    picture = ObjectStore(settings, engine.CLAIMANTS)
+    picture = ObjectStore(settings, pipeline.CLAIMANTS)
     follower = _Follower(picture, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, modes=("Standard",)).objects])
     ref = Ref("", "ConfigMap", "kserve", "inferenceservice-config")
@@ -114,11 +113,11 @@ class _Follower:
     def __init__(self, picture: ObjectStore, settings: Settings) -> None:
         self.picture = picture
         self.settings = settings
-        self.steps: dict[Ref, engine.ReconcileResult] = {}
+        self.steps: dict[Ref, pipeline.ReconcileResult] = {}
 
     def change(self, changes: list[tuple[Ref, Raw | None]]) -> None:
         touched = self.picture.apply_changes(changes)
-        touched |= {ref for ref, _ in changes if ref[:2] in engine.SOURCES}
+        touched |= {ref for ref, _ in changes if ref[:2] in pipeline.SOURCES}
         for ref in touched:
             assert isinstance(ref, Ref)
             obj = self.picture.get(ref)
@@ -131,20 +130,22 @@ class _Follower:
             self.steps[ref] = step
 
 
-def _brute_force(picture: ObjectStore, settings: Settings) -> Mapping[Ref, engine.ReconcileResult]:
-    world = World.of(list(picture))
+def _brute_force(
+    picture: ObjectStore, settings: Settings
+) -> Mapping[Ref, pipeline.ReconcileResult]:
+    world = Snapshot.of(list(picture))
     return {
         ref_of(obj): _step(obj, world, settings)
-        for kind in engine.SOURCES
+        for kind in pipeline.SOURCES
         for obj in world.list(kind)
     }
 
 
-def _step(obj: Raw, world: World, settings: Settings) -> engine.ReconcileResult:
+def _step(obj: Raw, world: Snapshot, settings: Settings) -> pipeline.ReconcileResult:
     kind = ref_of(obj)[:2]
-    return engine.reconcile_one(
+    return pipeline.reconcile_one(
         obj,
-        engine.SOURCES[kind],
+        pipeline.SOURCES[kind],
         world,
         settings,
         now=NOW,
@@ -251,9 +252,9 @@ def _twin(service: Raw, choose: random.Random) -> list[tuple[Ref, Raw | None]]:
     return [(ref_of(new), new)]
 
 
-def _written(step: engine.ReconcileResult) -> list[tuple[Ref, Raw | None]]:
+def _written(step: pipeline.ReconcileResult) -> list[tuple[Ref, Raw | None]]:
     """What the controller would have written for one service."""
-    settled = step.settlement
+    settled = step.changes
     new: list[tuple[Ref, Raw | None]] = [
         (ref_of(obj), obj) for obj in (*settled.created, *settled.changed)
     ]

@@ -13,11 +13,12 @@ import pytest
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
-from ingressctl.core import conditions, route_record, stored_routes
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.simulate import engine, serving_storage
+from ingressctl.reconcile import pipeline
 from tests.apiserver import builders
 from tests.controller.test_foreign_objects import graph
 from tests.controller.xds_cluster import config
@@ -45,7 +46,7 @@ OWNER_KINDS = ("InferenceService", "InferenceGraph", "Service", "DomainMapping",
 @pytest.fixture(autouse=True)
 def _record_xds_routes(monkeypatch):
     """Write route records with the status, as the controller does."""
-    reconcile_one = engine.reconcile_one
+    reconcile_one = pipeline.reconcile_one
 
     def reconcile_and_record(obj, *args, **options):
         step = reconcile_one(obj, *args, **options)
@@ -72,7 +73,7 @@ class Cluster:
             "autocreate-cluster-domain-claims": "true",
         }
         template = PREFIX + builders.INGRESS["domainTemplate"]
-        self.world = World.of(
+        self.world = Snapshot.of(
             (
                 config(domainTemplate=template, **ingress),
                 config_map("config-network", network),
@@ -122,7 +123,7 @@ class Cluster:
             host
             for obj in self.world.list(ingresses.KIND)
             for hosts in stored_routes.list_served_hosts(
-                obj, Reads(self.world, self.settings, providers={})
+                obj, Reader(self.world, self.settings, providers={})
             ).values()
             for host in hosts.difference(*(one.hosts for one in ingresses.parse_rules(obj)))
         }
@@ -283,7 +284,7 @@ def test_knative_service_without_a_kingress_competes_with_a_model(is_model_first
     for obj in (tagged("ml", "prod"), *(edits if is_model_first else reversed(edits))):
         cluster.apply(obj)
     result = engine.run(
-        cluster.world, cluster.settings, now=START, sources=engine.SOURCES | engine.SECOND_HOPS
+        cluster.world, cluster.settings, now=START, sources=pipeline.SOURCES | pipeline.SECOND_HOPS
     )
     routes = (route for step in result.steps for route in step.emission.routes)
     holders = {

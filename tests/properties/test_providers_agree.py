@@ -18,11 +18,11 @@ from hypothesis import strategies as st
 from ingressctl.api.refs import Ref, controller_of, group_of
 from ingressctl.cli import plugins
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Service, Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
 from tests import worlds
@@ -47,13 +47,13 @@ class Output:
     """What one provider made of a world, read back, and who lost something."""
 
     provider: str
-    world: World
+    world: Snapshot
     table: Table
     losing: frozenset[Ref]
 
     def ask(self, request: Request) -> Hop | NoRoute:
         entries = ENTRIES[self.provider]
-        answers = [self.table.answer(replace(request, entry=entry)) for entry in entries]
+        answers = [self.table.match(replace(request, entry=entry)) for entry in entries]
         return next((answer for answer in answers if isinstance(answer, Hop)), answers[0])
 
     def owners(self, *answers: Hop | NoRoute) -> set[Ref]:
@@ -72,7 +72,7 @@ class Output:
 def output(generated: worlds.GeneratedCluster, provider: str) -> Output:
     chosen = Settings(provider=provider, assume="ready")
     ran = engine.run(generated.world, chosen, now=NOW, providers=PROVIDERS)
-    reads = Reads(ran.world, chosen, providers=PROVIDERS)
+    reads = Reader(ran.world, chosen, providers=PROVIDERS)
     if provider == "envoy":
         carried = proxy_routes.build_tables(ran, chosen, PROVIDERS)
         table = carried[0] if carried else Table(provider, ())
@@ -113,7 +113,7 @@ def told(answer: Hop | NoRoute) -> Any:
     return (shares, answer.host, answer.path, ours, mirrors)
 
 
-def _backend(split: Split) -> tuple[str, int]:
+def _backend(split: WeightedBackend) -> tuple[str, int]:
     """The DNS name and port that a hop connects to, however the target is modelled."""
     target = split.target
     if isinstance(target, Service):

@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from ingressctl.plan import rbac
-from ingressctl.plan.guard.approval import APPROVAL
+from ingressctl.reconcile.guard.approval import APPROVAL
+from ingressctl.reconcile.resources import rbac
 from tests import tls
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually

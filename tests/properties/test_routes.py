@@ -17,11 +17,11 @@ from hypothesis import strategies as st
 from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core import values
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.model import Route, Service
 from ingressctl.core.passes import visibility, weights
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests import worlds
@@ -39,7 +39,7 @@ compats = st.sampled_from((BETTER, KSERVE))
 
 
 def run(objects: list[Raw], settings: Settings) -> engine.Simulation:
-    return engine.run(World.of(objects), settings, now=NOW, sources=SOURCES)
+    return engine.run(Snapshot.of(objects), settings, now=NOW, sources=SOURCES)
 
 
 def settings_of(provider: str, compat: Compat = BETTER) -> Settings:
@@ -50,7 +50,7 @@ def routes(after: engine.Simulation) -> Iterator[Route]:
     return (route for step in after.steps for route in step.outcome.routes)
 
 
-def routing_objects(world: World) -> dict[Ref, Raw]:
+def routing_objects(world: Snapshot) -> dict[Ref, Raw]:
     return {ref_of(obj): obj for obj in world if obj["kind"] in ROUTING}
 
 
@@ -89,7 +89,7 @@ def test_a_second_cascade_writes_nothing(seed: int, provider: str, compat: Compa
     first = run(worlds.generate(seed, graphs=True).objects, settings)
     second = run(list(first.world), settings)
     assert second.passes == 1
-    assert all(step.settlement.is_empty for step in second.steps)
+    assert all(step.changes.is_empty for step in second.steps)
 
 
 @given(seeds, providers)
@@ -188,7 +188,7 @@ def test_a_canary_gets_nothing_before_it_is_ready(seed: int) -> None:
 def test_a_pass_mends_what_a_source_gets_wrong(seed: int) -> None:
     """A local host put at a public entry is kept from it, and told."""
     objects = worlds.generate(seed, graphs=True).objects
-    reads = Reads(World.of(objects), READY, providers={})
+    reads = Reader(Snapshot.of(objects), READY, providers={})
     for route in routes(run(objects, READY)):
         public = [entry for group in route.groups for entry in group.entries]
         wrong = route.with_groups(

@@ -12,8 +12,8 @@ from aiohttp import web
 from ingressctl.cluster.autoscaler import scraper
 from ingressctl.cluster.controller import probe_client, serving_gate
 from ingressctl.cluster.controller.manager_config import list_watches
-from ingressctl.core import conditions
-from ingressctl.core.probes import ProbeResult
+from ingressctl.core.results.probes import ProbeResult
+from ingressctl.core.status import conditions
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer

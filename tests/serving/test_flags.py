@@ -11,8 +11,8 @@ from ingressctl.cli import controller_selection
 from ingressctl.core import findings
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Installation
-from ingressctl.core.world import World
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from ingressctl.sources import registry
@@ -64,7 +64,7 @@ def test_without_serving_only_the_envoy_provider_routes_knative_services():
     ],
 )
 def test_check_reports_knatives_own_pods(name, fields, is_reported):
-    world, held, now = World({}), lease(name, **fields), datetime.now(UTC)
+    world, held, now = Snapshot({}), lease(name, **fields), datetime.now(UTC)
     simulation = engine.run(world, Settings(), now=now)
     installed = Installation(knative_leases=(held,))
     found = runner.collect_findings(

@@ -4,7 +4,7 @@ import pytest
 from aiohttp import web
 
 from ingressctl.cluster.images import resolver
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 from tests.apiserver.replica import eventually
 from tests.serving.cluster import KSERVICE, config_map, is_ready, kservice
 from tests.serving.test_controller import cluster

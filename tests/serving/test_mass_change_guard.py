@@ -7,8 +7,8 @@ import re
 import pytest
 
 from ingressctl.api.knative import ingresses
-from ingressctl.plan import rbac
-from ingressctl.plan.guard.approval import APPROVAL
+from ingressctl.reconcile.guard.approval import APPROVAL
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.serving.cluster import KINGRESS, KSERVICE, config_map, kservice

@@ -10,8 +10,9 @@ import pytest
 from ingressctl.api.refs import ref_of
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import engine, exact_updates
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.diff import exact_updates
 from tests.apiserver import builders
 from tests.kingress.builders import build, istio_gateways
 from tests.serving.cluster import config_map, is_ready, kservice
@@ -23,7 +24,7 @@ BASE = (config_map("config-deployment", {"queue-sidecar-image": "queue:1"}), *is
 
 
 def simulate(*objects, world=None, settings=SETTINGS, **options):
-    result = engine.run((world or World.of(BASE)).overlay(objects), settings, now=NOW, **options)
+    result = engine.run((world or Snapshot.of(BASE)).overlay(objects), settings, now=NOW, **options)
     assert result.passes < engine.MAX_PASSES // 2
     return result.world
 

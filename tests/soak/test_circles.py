@@ -14,7 +14,7 @@ import types
 import pytest
 
 from ingressctl.api.kserve.inferencegraphs import parse_spec
-from ingressctl.core.differences import BETTER
+from ingressctl.core.compat.differences import BETTER
 from ingressctl.dataplane.http.client.http_client import HttpClient
 from ingressctl.dataplane.http.interfaces import Request, RequestHandler, UpstreamError
 from ingressctl.dataplane.router.execution import engine

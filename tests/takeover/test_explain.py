@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop, Request
-from ingressctl.core.world import World
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import iter_leaves
 from tests.cases import comparison
@@ -21,7 +21,7 @@ GATEWAY = "kserve/kserve-ingress-gateway"
 def test_every_published_url_leads_to_its_own_service() -> None:
     """Each status URL is routed to backends that exist."""
     texts = [path.read_text() for path in sorted(FOLDER.glob("*.yaml"))]
-    world = World.of(obj for text in texts for obj in comparison.parse_documents(text))
+    world = Snapshot.of(obj for text in texts for obj in comparison.parse_documents(text))
     reached = 0
     for service in world.list(("serving.kserve.io", "InferenceService")):
         status, meta = service.get("status") or {}, service["metadata"]

@@ -11,10 +11,11 @@ import pytest
 
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import owner_of, ref_of
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
 from tests.cases import case_loader, comparison, graph_stage
 
@@ -35,13 +36,13 @@ def test_what_kserve_made_stays_as_it_is(run: case_loader.CaseRun) -> None:
     for obj in made:
         obj["metadata"]["ownerReferences"] = [owner]
     settings = Settings(compat=KSERVE, write=frozenset({"routes", "workloads"}))
-    steps: dict[object, engine.ReconcileResult] = {}
+    steps: dict[object, pipeline.ReconcileResult] = {}
     engine.run_one_pass(
-        World.of([*objects, *made]),
+        Snapshot.of([*objects, *made]),
         settings,
         now=NOW,
         sources={inferencegraphs.KIND: graph.reconcile},
         steps=steps,  # type: ignore[arg-type]
     )
     (step,) = steps.values()
-    assert step.settlement.is_empty, step.settlement
+    assert step.changes.is_empty, step.changes

@@ -12,10 +12,10 @@ import yaml
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision.deployment import INPUTS_LABEL
 from tests.cases import case_loader
@@ -26,7 +26,7 @@ TIMESTAMP = re.compile(r"(?:creationTimestamp|lastTransitionTime)\W+([-\dT:]+Z)"
 
 
 class Dump(NamedTuple):
-    world: World
+    world: Snapshot
     taken: datetime
 
     def take_over(self, compat, *changed, **options):
@@ -51,7 +51,7 @@ def load(folder):
     texts = [path.read_text() for path in folder.glob("*.yaml") if path.name != "secrets.yaml"]
     objects = (obj for text in texts for obj in yaml.load(text, yaml.CSafeLoader)["items"])
     taken = max(time for text in texts for time in TIMESTAMP.findall(text))
-    return Dump(World.of(objects), datetime.fromisoformat(taken))
+    return Dump(Snapshot.of(objects), datetime.fromisoformat(taken))
 
 
 def drop_label(obj):
@@ -68,7 +68,7 @@ def dump(request):
 
 
 def test_nothing_changes_under_kserve(dump):
-    assert dump.world.holds(resources.REVISION.identity)
+    assert dump.world.has_any(resources.REVISION.identity)
     assert dump.list_changes(dump.take_over("kserve", ingress_classes=())) == []
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
-from ingressctl.core.differences import BETTER
+from ingressctl.core.compat.differences import BETTER
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from tests.apiserver import builders

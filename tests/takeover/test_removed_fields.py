@@ -7,8 +7,8 @@ import yaml
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.drift import leftovers, managed_fields
-from ingressctl.plan.apply.write_conflicts import ConflictTracker
-from ingressctl.plan.apply.write_plan import Apply
+from ingressctl.reconcile.writes.write_conflicts import ConflictTracker
+from ingressctl.reconcile.writes.write_plan import Apply
 from tests.apiserver.field_ownership import merge_patch
 from tests.cases.server_defaults import apply_defaults
 from tests.cli.cli_runner import run

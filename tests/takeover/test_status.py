@@ -11,10 +11,10 @@ import pytest
 
 from ingressctl.api.kserve.inferenceservices import KIND
 from ingressctl.api.refs import ref_of
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.cases import comparison
 from tests.takeover.test_takeover import FOLDERS, documents
@@ -35,12 +35,12 @@ def plain(status: Mapping[str, Any]) -> dict[str, Any]:
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
 def test_every_status_is_what_kserve_wrote(folder: Path) -> None:
-    world = World.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
+    world = Snapshot.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
     faults: list[str] = []
     judged = 0
     for obj in world.list(KIND):
-        step = engine.reconcile_one(obj, kserve.reconcile, world, SETTINGS, now=NOW)
-        assert not step.outcome.faults
+        step = pipeline.reconcile_one(obj, kserve.reconcile, world, SETTINGS, now=NOW)
+        assert not step.outcome.errors
         if step.outcome.status is None:
             continue  # it asked not to be updated
         judged += 1

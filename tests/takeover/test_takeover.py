@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from ingressctl.cli import plugins
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import loader, overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder
@@ -26,7 +26,7 @@ def documents(path: Path) -> Iterator[Document]:
 
 
 def preview_of(folder: Path, compat: str) -> builder.Preview:
-    base = World.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
+    base = Snapshot.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
     written = documents(folder / "inferenceservices.yaml")
     return builder.build_preview(
         overlay.build(base, written, namespace="default", is_explicit=False),

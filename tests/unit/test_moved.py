@@ -26,7 +26,8 @@ def test_every_entry_resolves():
                 value = module
                 for part in path.split("."):
                     value = getattr(value, part)
-                assert not keyword or new in inspect.signature(value).parameters, (name, old)
+                if keyword:
+                    assert {new, keyword[:-1]} & {*inspect.signature(value).parameters}, (name, old)
     """,
         "-Wignore",
     )
@@ -47,7 +48,7 @@ def test_old_names_members_and_keywords_work_with_a_warning():
     """)
     assert result.returncode == 0, result.stderr
     assert "DeprecationWarning: ingressctl.cluster.connection is deprecated" in result.stderr
-    assert "use ingressctl.core.differences.is_known" in result.stderr
+    assert "use ingressctl.core.compat.differences.is_known" in result.stderr
 
 
 def test_current_modules_import_without_a_warning():
@@ -63,3 +64,26 @@ def test_current_modules_import_without_a_warning():
         "-Werror",
     )
     assert result.returncode == 0, result.stderr
+
+
+def test_released_field_names_construct_copy_and_serialize_values():
+    result = run_python("""
+        import msgspec
+        from ingressctl.core.outcome import Keep, Outcome
+        from ingressctl.core.ports import Verdict
+        from ingressctl.core.provider import Readiness
+        from ingressctl.core.values import replace
+
+        verdict = Verdict(False, again=2.0)
+        assert verdict == Readiness(False, requeue_after=2.0) and isinstance(verdict, Verdict)
+        assert replace(verdict, again=3.0).again == 3.0
+        assert msgspec.to_builtins(verdict)["again"] == 2.0
+        assert Outcome(keep=Keep(hidden=True), answers_for="Ready").keep.remove_public
+
+        class Detailed(Verdict, frozen=True):
+            detail: str = ""
+
+        assert isinstance(Detailed(True, detail="x"), Readiness)
+    """)
+    assert result.returncode == 0, result.stderr
+    assert "Readiness.again is deprecated; use requeue_after" in result.stderr

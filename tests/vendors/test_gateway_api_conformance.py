@@ -7,8 +7,8 @@ import pytest
 
 from ingressctl.api.schemas import route_fields, unknown_fields
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.explain import model, tracer
 from tests.unit.providers.objects import objects
 from tests.vendors import go_expectations, modules
@@ -94,7 +94,7 @@ def iter_attempts(path, base, class_name):
         (gateway,) = (o for o in found if (o["kind"], o["metadata"]["name"]) == ("Gateway", name))
         request = build_request(expected["Request"], gateway)
         via = f"{gateway['metadata']['namespace']}/{name}"
-        (attempt,) = tracer.explain(request, World.of(found), Settings(), via=via).attempts
+        (attempt,) = tracer.explain(request, Snapshot.of(found), Settings(), via=via).attempts
         yield expected, attempt
 
 

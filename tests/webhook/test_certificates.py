@@ -11,7 +11,7 @@ from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.pki import authority
 from ingressctl.cluster.webhook import certificate_sources
 from ingressctl.cluster.webhook.tls import ServingCertificate
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests import tls
 from tests.apiserver import builders, replica
 from tests.webhook.harness import HOST, running_webhooks, until

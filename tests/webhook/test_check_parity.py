@@ -8,11 +8,11 @@ from ingressctl.api.refs import ref_of
 from ingressctl.core import findings
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
-from ingressctl.plan.admission import decisions
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import decisions
 from tests.unit.findings import objects
 from tests.unit.findings.examples import EXAMPLES
 from tests.unit.findings.test_findings import NOW
@@ -58,12 +58,12 @@ def test_every_error_is_denied_or_has_a_reason():
 
 @pytest.mark.parametrize(("code", "inputs"), INPUTS, ids=[code for code, _ in INPUTS])
 def test_the_webhook_denies_the_object_that_check_reports(code, inputs):
-    world = World.of(inputs)
+    world = Snapshot.of(inputs)
     simulation = engine.run(world, Settings(), now=NOW)
     reported = runner.collect_findings(simulation, base=world, settings=Settings())
     (ref,) = {item.refs[0] for item in reported if item.code == code}
     settings = Settings(write=frozenset({"routes", "serving"}))
-    reads = Reads(world, settings, providers=registry.load_providers())
+    reads = Reader(world, settings, providers=registry.load_providers())
     (obj,) = (one for one in inputs if ref_of(one) == ref)
     review = decisions.review_config_map if ref[:2] == CONFIG_MAP else decisions.review_object
     assert review(obj, None, reads).errors

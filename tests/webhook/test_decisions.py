@@ -5,11 +5,11 @@ import json
 
 import pytest
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
-from ingressctl.plan.admission import decisions
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import decisions
 from tests.apiserver import builders
 
 SKLEARN = {"sklearn": {"storageUri": "s3://models/iris"}}
@@ -22,7 +22,7 @@ def service(predictor=SKLEARN, annotations=None, **spec):
 
 def build_reads(compat="better"):
     settings = Settings(compat=Compat.parse(compat))
-    return Reads(World.of([builders.config()]), settings, providers=registry.load_providers())
+    return Reader(Snapshot.of([builders.config()]), settings, providers=registry.load_providers())
 
 
 def review(obj, old=None, compat="better"):
@@ -120,7 +120,7 @@ def config_map(**data):
 
 
 def review_config(obj, old=None):
-    return decisions.review_config_map(obj, old, Reads(World.of([]), Settings(), providers={}))
+    return decisions.review_config_map(obj, old, Reader(Snapshot.of([]), Settings(), providers={}))
 
 
 def test_a_config_map_that_the_controller_would_refuse_is_denied():

@@ -12,8 +12,8 @@ from ingressctl.cli.webhook_options import WebhookFlags, build_options
 from ingressctl.cluster.telemetry.health import ListenError
 from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.options import WebhookOptions
-from ingressctl.plan import rbac
-from ingressctl.plan.admission import decisions
+from ingressctl.reconcile.admission import decisions
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders, replica
 from tests.webhook.harness import apply_patch, build_review, running_webhooks, until
 from tools import chart

@@ -7,11 +7,11 @@ import pytest
 from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY as KNATIVE
 from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY as KSERVE
 from ingressctl.api.kserve.inferenceservices import RETIRED_VISIBILITY as RETIRED
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
-from ingressctl.plan.admission import decisions
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import decisions
 from tests.apiserver import builders
 from tests.unit.findings import objects
 from tests.unit.findings.test_findings import found
@@ -64,8 +64,8 @@ def add(obj, path, key, value):
 
 
 def review(obj, old=None, **settings):
-    world = World.of([builders.config()])
-    reads = Reads(world, Settings(write=WRITE, **settings), providers=registry.load_providers())
+    world = Snapshot.of([builders.config()])
+    reads = Reader(world, Settings(write=WRITE, **settings), providers=registry.load_providers())
     return decisions.review_object(obj, old, reads)
 
 

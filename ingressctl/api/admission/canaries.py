@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission import containers, implementations, names
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Canary, InferenceService, Predictor
 from ingressctl.api.switches import Switch
@@ -18,7 +18,7 @@ MODEL_REQUIRED = (
 )
 
 
-def validate(service: InferenceService, *, differs: Differs) -> Iterator[Refusal]:
+def validate(service: InferenceService, *, differs: Differs) -> Iterator[FieldError]:
     """Validate each canary, then the total traffic percentage."""
     canaries = service.spec.canary or []
     if not canaries:
@@ -34,18 +34,18 @@ def validate(service: InferenceService, *, differs: Differs) -> Iterator[Refusal
     yield from _validate_total_percent(canaries)
 
 
-def _validate_mode(service: InferenceService) -> Iterator[Refusal]:
+def _validate_mode(service: InferenceService) -> Iterator[FieldError]:
     if (service.metadata.annotations or {}).get(MODE_ANNOTATION) != "Standard":
-        yield Refusal(
+        yield FieldError(
             "canary is only supported in Standard deployment mode",
             "spec.canary",
             f"set the annotation {MODE_ANNOTATION} to Standard, or use canaryTrafficPercent",
         )
 
 
-def _validate_stable_predictor(stable: Predictor) -> Iterator[Refusal]:
+def _validate_stable_predictor(stable: Predictor) -> Iterator[FieldError]:
     if implementations.get_model(stable) is None:
-        yield Refusal(
+        yield FieldError(
             MODEL_REQUIRED,
             "spec.predictor",
             "set spec.predictor.model",
@@ -54,19 +54,19 @@ def _validate_stable_predictor(stable: Predictor) -> Iterator[Refusal]:
 
 def _validate_canary(
     canary: Canary, path: str, stable: Predictor, seen: set[str], differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     predictor = canary.predictor
     yield from _validate_name(predictor.name or "", path, stable, seen)
     if differs(Switch.VALIDATE_PREDICTOR_NAMES):
         yield from names.validate_predictor_name(predictor, f"{path}.predictor")
     if not 0 <= canary.trafficPercent <= 100:
-        yield Refusal(
+        yield FieldError(
             f"{path}: trafficPercent must be between 0 and 100, got {canary.trafficPercent}",
             f"{path}.trafficPercent",
             "use an integer from 0 to 100",
         )
     if implementations.count(predictor) != 1:
-        yield Refusal(
+        yield FieldError(
             f"{path}: {implementations.format_exactly_one_error('predictor')}",
             f"{path}.predictor",
             "specify exactly one model or custom container",
@@ -76,33 +76,37 @@ def _validate_canary(
     yield from _validate_scaling(predictor, f"{path}.predictor", stable)
 
 
-def _validate_name(name: str, path: str, stable: Predictor, seen: set[str]) -> Iterator[Refusal]:
+def _validate_name(name: str, path: str, stable: Predictor, seen: set[str]) -> Iterator[FieldError]:
     field_path = f"{path}.predictor.name"
     if not name:
-        yield Refusal(f"{path}: predictor.name is required", field_path, "give the canary a name")
+        yield FieldError(
+            f"{path}: predictor.name is required", field_path, "give the canary a name"
+        )
         return
     if name in seen:
         text = f'{path}: predictor.name "{name}" is duplicated'
-        yield Refusal(text, field_path, "give each canary its own name")
+        yield FieldError(text, field_path, "give each canary its own name")
     if name == stable.name:
         text = f'{path}: predictor.name "{name}" conflicts with stable predictor.name'
-        yield Refusal(text, field_path, "use a name that differs from the stable predictor's")
+        yield FieldError(text, field_path, "use a name that differs from the stable predictor's")
 
 
-def _validate_scaling(predictor: Predictor, path: str, stable: Predictor) -> Iterator[Refusal]:
+def _validate_scaling(predictor: Predictor, path: str, stable: Predictor) -> Iterator[FieldError]:
     """Require a fixed replica count that does not exceed the stable predictor's."""
     if predictor.workerSpec is not None:
-        yield Refusal(f"{path}: canary must not set workerSpec", f"{path}.workerSpec", "remove it")
+        yield FieldError(
+            f"{path}: canary must not set workerSpec", f"{path}.workerSpec", "remove it"
+        )
     for field in _AUTOSCALING_FIELDS:
         if getattr(predictor, field) not in (None, 0):
-            yield Refusal(
+            yield FieldError(
                 f"{path}: canary must not set {field}",
                 f"{path}.{field}",
                 "remove it: a canary has fixed replicas",
             )
     maximum = 1 if stable.minReplicas is None else stable.minReplicas
     if predictor.minReplicas is not None and predictor.minReplicas > maximum:
-        yield Refusal(
+        yield FieldError(
             f"{path}: canary minReplicas ({predictor.minReplicas}) must not exceed stable "
             f"minReplicas ({maximum})",
             f"{path}.minReplicas",
@@ -110,10 +114,10 @@ def _validate_scaling(predictor: Predictor, path: str, stable: Predictor) -> Ite
         )
 
 
-def _validate_total_percent(canaries: list[Canary]) -> Iterator[Refusal]:
+def _validate_total_percent(canaries: list[Canary]) -> Iterator[FieldError]:
     total = sum(canary.trafficPercent for canary in canaries)
     if total > 100:
-        yield Refusal(
+        yield FieldError(
             f"sum of canary trafficPercent values ({total}) must be <= 100",
             "spec.canary",
             "lower the percentages; the stable predictor receives the remainder",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission import implementations, storage
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.kserve.models.inferenceservices import (
     Component,
     Explainer,
@@ -19,13 +19,13 @@ BLOCKED_ENV_VAR = "PYTHONPATH"
 """Forbidden in every container, because it controls which code is loaded."""
 
 
-def validate_transformer_storage(predictor: Predictor) -> Iterator[Refusal]:
+def validate_transformer_storage(predictor: Predictor) -> Iterator[FieldError]:
     """Reject STORAGE_URI on a transformer that is collocated with the predictor."""
     for index, container in enumerate(predictor.containers or []):
         if container.name != implementations.TRANSFORMER_CONTAINER:
             continue
         if any(variable.name == storage.STORAGE_VARIABLE for variable in container.env or []):
-            yield Refusal(
+            yield FieldError(
                 "storage uri should not be specified in transformer container",
                 f"spec.predictor.containers[{index}].env",
                 "remove STORAGE_URI",
@@ -33,7 +33,7 @@ def validate_transformer_storage(predictor: Predictor) -> Iterator[Refusal]:
         return
 
 
-def validate_serving_container(predictor: Predictor, path: str) -> Iterator[Refusal]:
+def validate_serving_container(predictor: Predictor, path: str) -> Iterator[FieldError]:
     """Require one of several custom containers to be the serving container.
 
     KServe accepts such a predictor and then panics on every reconcile.
@@ -42,7 +42,7 @@ def validate_serving_container(predictor: Predictor, path: str) -> Iterator[Refu
     custom = implementations.get_model(predictor) is None
     names = [container.name for container in containers]
     if custom and len(names) > 1 and names[0] and implementations.KSERVE_CONTAINER not in names:
-        yield Refusal(
+        yield FieldError(
             f"{path} has {len(names)} containers, none of which is named "
             f"{implementations.KSERVE_CONTAINER}, so the serving container is ambiguous",
             f"{path}.containers",
@@ -51,7 +51,7 @@ def validate_serving_container(predictor: Predictor, path: str) -> Iterator[Refu
         )
 
 
-def validate_env(service: InferenceService) -> Iterator[Refusal]:
+def validate_env(service: InferenceService) -> Iterator[FieldError]:
     """Reject the blocked environment variable in any container of the service."""
     prefix = f'the InferenceService "{service.metadata.name}" is invalid: '
     for name, component in implementations.list_components(service):
@@ -62,7 +62,7 @@ def validate_env(service: InferenceService) -> Iterator[Refusal]:
             yield from validate_pod_env(component.workerSpec, prefix, f"spec.{name}.workerSpec")
 
 
-def validate_pod_env(pod: Pod, prefix: str, path: str) -> Iterator[Refusal]:
+def validate_pod_env(pod: Pod, prefix: str, path: str) -> Iterator[FieldError]:
     """Reject the blocked environment variable in a pod's containers and init containers."""
     for field, containers in (
         ("containers", pod.containers or []),
@@ -81,9 +81,9 @@ def _iter_model_containers(component: Component) -> Iterator[tuple[str, Containe
         yield "art", component.art
 
 
-def _validate_container_env(container: Container, prefix: str, path: str) -> Iterator[Refusal]:
+def _validate_container_env(container: Container, prefix: str, path: str) -> Iterator[FieldError]:
     if container.env and any(variable.name == BLOCKED_ENV_VAR for variable in container.env):
-        yield Refusal(
+        yield FieldError(
             f'{prefix}setting {BLOCKED_ENV_VAR} in container "{container.name or ""}" '
             "is not allowed for security reasons",
             f"{path}.env",

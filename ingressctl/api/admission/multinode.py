@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import gpus
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import InferenceService, Model
 from ingressctl.api.kserve.models.pods import EnvVar, WorkerSpec
@@ -20,7 +20,7 @@ _WORKER = "spec.predictor.workerSpec"
 
 def validate(
     service: InferenceService, *, differs: Differs, peers: Iterable[Raw]
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Validate the predictor if it has a workerSpec."""
     predictor = service.spec.predictor
     worker = predictor.workerSpec
@@ -39,13 +39,13 @@ def validate(
 
 def validate_worker_spec(
     worker: WorkerSpec, prefix: str, path: str, *, article: str
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Validate the workerSpec of a service or runtime.
 
     `article` reproduces a difference in wording between KServe's two messages.
     """
     if len(worker.containers or []) > 1:
-        yield Refusal(
+        yield FieldError(
             f"{prefix}setting multiple containers in workerSpec is not allowed",
             f"{path}.containers",
             "keep only one container",
@@ -56,7 +56,7 @@ def validate_worker_spec(
     )
     for go_field, field, size in sizes:
         if size is not None and size < 1:
-            yield Refusal(
+            yield FieldError(
                 f"{prefix}{article}WorkerSpec.{go_field} cannot be less than 1({size})",
                 f"{path}.{field}",
                 "use 1 or more",
@@ -65,19 +65,19 @@ def validate_worker_spec(
 
 def validate_size_env(
     variables: Iterable[EnvVar] | None, prefix: str, path: str
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Reject parallel sizes set as environment variables instead of in workerSpec."""
     names = {variable.name for variable in variables or ()}
     for name in SIZE_VARIABLES:
         if name in names:
-            yield Refusal(
+            yield FieldError(
                 f"{prefix}setting {name} in environment variables is not allowed",
                 path,
                 "set the size in workerSpec",
             )
 
 
-def _validate_model(model: Model, prefix: str, service: InferenceService) -> Iterator[Refusal]:
+def _validate_model(model: Model, prefix: str, service: InferenceService) -> Iterator[FieldError]:
     path = f"{_PREDICTOR}.model"
     annotations = service.metadata.annotations or {}
     yield from validate_size_env(model.env, prefix, f"{path}.env")
@@ -86,30 +86,30 @@ def _validate_model(model: Model, prefix: str, service: InferenceService) -> Ite
     yield from _validate_storage(model, prefix, path)
     autoscaler = annotations.get(CLASS_ANNOTATION, "")
     if autoscaler != "none":
-        yield Refusal(
+        yield FieldError(
             f"{prefix}Multinode only supports 'none' autoscaler({autoscaler})",
             f"metadata.annotations[{CLASS_ANNOTATION}]",
             f"set the annotation {CLASS_ANNOTATION} to none",
         )
 
 
-def _validate_storage(model: Model, prefix: str, path: str) -> Iterator[Refusal]:
+def _validate_storage(model: Model, prefix: str, path: str) -> Iterator[FieldError]:
     remedy = "store the model on a PVC or in an OCI image: pvc://... or oci://..."
     if model.storageUri is None:
         text = f"{prefix}StorageURI must be set for multinode enabled"
-        yield Refusal(text, f"{path}.storageUri", remedy)
+        yield FieldError(text, f"{path}.storageUri", remedy)
         return
     protocol = model.storageUri.split("://")[0]
     if protocol not in ("pvc", "oci"):
-        yield Refusal(
+        yield FieldError(
             f"{prefix}Multinode only supports 'pvc' and 'oci' Storage Protocol({protocol})",
             f"{path}.storageUri",
             remedy,
         )
 
 
-def _reject_unknown_gpu(prefix: str, path: str) -> Refusal:
-    return Refusal(
+def _reject_unknown_gpu(prefix: str, path: str) -> FieldError:
+    return FieldError(
         f"{prefix}Unknown GPU resource type. Set '{gpus.ANNOTATION}' annotation to use custom "
         "gpu resource type",
         path,
@@ -119,14 +119,14 @@ def _reject_unknown_gpu(prefix: str, path: str) -> Refusal:
 
 def _validate_runtime_has_workers(
     model: Model, service: InferenceService, peers: Iterable[Raw]
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Reject a runtime without workerSpec, which makes KServe panic on every reconcile."""
     runtime = _find_runtime(model.runtime, service.metadata.namespace or "", peers)
     if runtime is None:
         return
     spec = runtime.get("spec")
     if not isinstance(spec, Mapping) or spec.get("workerSpec") is None:
-        yield Refusal(
+        yield FieldError(
             f"workerSpec needs a runtime with workerSpec, and runtime {model.runtime} has none",
             f"{_PREDICTOR}.model.runtime",
             "choose a runtime that has workerSpec, or remove workerSpec from the predictor",

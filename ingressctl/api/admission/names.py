@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api import dns
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.kserve import derived_names
 from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.models.inferenceservices import InferenceService, Predictor
@@ -15,11 +15,11 @@ from ingressctl.api.switches import Switch
 _NAME = re.compile(r"[a-z]([-a-z0-9]*[a-z0-9])?")
 
 
-def validate_service_name(service: InferenceService) -> Iterator[Refusal]:
+def validate_service_name(service: InferenceService) -> Iterator[FieldError]:
     """Require a DNS label that starts with a letter."""
     name = service.metadata.name
     if not _NAME.fullmatch(name):
-        yield Refusal(
+        yield FieldError(
             f'the InferenceService "{name}" is invalid: a InferenceService name must consist of '
             "lower case alphanumeric characters or '-', and must start with alphabetical "
             'character. (e.g. "my-name" or "abc-123", regex used for validation is '
@@ -29,11 +29,11 @@ def validate_service_name(service: InferenceService) -> Iterator[Refusal]:
         )
 
 
-def validate_predictor_name(predictor: Predictor, path: str) -> Iterator[Refusal]:
+def validate_predictor_name(predictor: Predictor, path: str) -> Iterator[FieldError]:
     """Require a DNS label, because the name becomes part of Service and pod names."""
     problem = dns.label_fault(predictor.name) if predictor.name else ""
     if problem:
-        yield Refusal(
+        yield FieldError(
             f"{path}.name is invalid: {problem}",
             f"{path}.name",
             "use only lowercase letters, digits and hyphens",
@@ -62,10 +62,10 @@ def list_derived_names(service: InferenceService, mode: str) -> Iterator[Derived
             )
 
 
-def validate_lengths(names: Iterable[DerivedName], switch: Switch) -> Iterator[Refusal]:
+def validate_lengths(names: Iterable[DerivedName], switch: Switch) -> Iterator[FieldError]:
     """Reject a name that makes a generated name or label too long for the API server."""
     if found := derived_names.find_too_long(names):
-        yield Refusal(
+        yield FieldError(
             f"the name is too long: {found.role} {found.name} has {len(found.name)} characters; "
             f"the limit is {dns.LABEL_LIMIT}",
             "metadata.name",

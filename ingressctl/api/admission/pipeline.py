@@ -9,7 +9,7 @@ from itertools import islice
 from ingressctl.api import limits
 from ingressctl.api.admission import graphs, implementations, schema
 from ingressctl.api.admission.defaulting import default
-from ingressctl.api.admission.refusals import Differs, Operation, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError, Operation
 from ingressctl.api.admission.validation import validate
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
@@ -25,8 +25,8 @@ class Admitted:
     """The result of admission. `stored` is persisted only if there are no refusals."""
 
     stored: Raw
-    refusals: tuple[Refusal, ...]
-    warnings: tuple[Refusal, ...] = ()
+    refusals: tuple[FieldError, ...]
+    warnings: tuple[FieldError, ...] = ()
     """Problems that are reported but do not block the request."""
     warning_code: str = "IC6001"
     """The finding code of the warnings."""
@@ -54,7 +54,7 @@ def admit(
     else:
         if not differs(Switch.REPORT_MISSING_PREDICTOR) and _has_empty_predictor(new):
             reason = implementations.format_exactly_one_error("predictor")
-            return Admitted(new, (Refusal(_PANIC, "spec.predictor", reason),))
+            return Admitted(new, (FieldError(_PANIC, "spec.predictor", reason),))
         stored = default(new, config=config, differs=differs, old=old)
     errors = validate(
         stored, old=old, operation=operation, config=config, differs=differs, peers=peers
@@ -62,7 +62,7 @@ def admit(
     return Admitted(stored, errors, () if errors else _collect_warnings(stored, differs))
 
 
-def _collect_warnings(stored: Raw, differs: Differs) -> tuple[Refusal, ...]:
+def _collect_warnings(stored: Raw, differs: Differs) -> tuple[FieldError, ...]:
     if stored.get("kind") != "InferenceGraph":
         return ()
     spec = inferencegraphs.parse_lenient(stored)

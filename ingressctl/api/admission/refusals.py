@@ -15,7 +15,7 @@ Differs = Callable[[str], bool]
 
 
 @dataclass(frozen=True, slots=True)
-class Refusal:
+class FieldError:
     """A validation error with its field path and suggested fix.
 
     `message` uses the text of KServe or the API server where one exists. `path` looks like
@@ -35,7 +35,7 @@ class Refusal:
             object.__setattr__(self, "remedy", limits.shorten(self.remedy))
 
 
-def take_errors(refusals: Iterable[Refusal]) -> tuple[Refusal, ...]:
+def take_errors(refusals: Iterable[FieldError]) -> tuple[FieldError, ...]:
     """Stop validating after `MAX_FINDINGS` errors.
 
     The last error then refers to the whole spec, so that no update of the spec passes as one that
@@ -45,4 +45,4 @@ def take_errors(refusals: Iterable[Refusal]) -> tuple[Refusal, ...]:
     if len(found) <= limits.MAX_FINDINGS:
         return found
     message = f"validation stopped after {limits.MAX_FINDINGS} errors"
-    return (*found[:-1], Refusal(message, "spec", "fix these errors to see the others"))
+    return (*found[:-1], FieldError(message, "spec", "fix these errors to see the others"))

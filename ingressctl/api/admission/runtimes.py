@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.admission import containers, gpus, multinode, schema
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.models.servingruntimes import ServingRuntime, Spec, SupportedModelFormat
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -20,7 +20,7 @@ _WORKER_CONTAINER = "worker-container"
 
 def validate(
     runtime: ServingRuntime, *, kind: str, differs: Differs, peers: Iterable[Raw]
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Yield every validation error of the runtime, in KServe's order."""
     if runtime.spec.disabled:
         return
@@ -51,7 +51,7 @@ def _iter_siblings(
 
 def _validate_consistent_priorities(
     runtime: ServingRuntime, kind: str, difference: str
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Require all entries for a model format to have the priority of the first."""
     first: dict[str, int | None] = {}
     for index, entry in enumerate(runtime.spec.supportedModelFormats or []):
@@ -59,7 +59,7 @@ def _validate_consistent_priorities(
             continue
         priority = first.setdefault(entry.name, entry.priority)
         if None not in (priority, entry.priority) and priority != entry.priority:
-            yield Refusal(
+            yield FieldError(
                 f"different priorities assigned for the model format {entry.name} under the "
                 f"{kind.lower()} {runtime.metadata.name}",
                 f"spec.supportedModelFormats[{index}].priority",
@@ -70,7 +70,7 @@ def _validate_consistent_priorities(
 
 def _validate_distinct_priorities(
     new: ServingRuntime, old: ServingRuntime, kind: str
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     if old.spec.disabled or bool(new.spec.multiModel) != bool(old.spec.multiModel):
         return
     if not set(new.spec.protocolVersions or ()) & set(old.spec.protocolVersions or ()):
@@ -81,7 +81,7 @@ def _validate_distinct_priorities(
         if any(
             _has_priority_conflict(entry, other) for other in old.spec.supportedModelFormats or []
         ):
-            yield Refusal(
+            yield FieldError(
                 f"same priority assigned for the model format {entry.name} in the {names}{scope}",
                 f"spec.supportedModelFormats[{index}].priority",
                 "use a different priority; the runtime with the higher one is selected",
@@ -101,12 +101,12 @@ def _has_priority_conflict(entry: SupportedModelFormat, other: SupportedModelFor
 
 def _validate_workers(
     runtime: ServingRuntime, prefix: str, others: tuple[ServingRuntime, ...]
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     worker = runtime.spec.workerSpec
     if worker is None:
         stored = (other for other in others if other.metadata.name == runtime.metadata.name)
         if any(other.spec.workerSpec is not None for other in stored):
-            yield Refusal(
+            yield FieldError(
                 f"{prefix}removing workerSpec where it already exists is not allowed",
                 "spec.workerSpec",
                 "keep workerSpec, or create a runtime with a different name",
@@ -123,7 +123,7 @@ def _validate_workers(
             )
 
 
-def _validate_serving_container(spec: Spec, prefix: str) -> Iterator[Refusal]:
+def _validate_serving_container(spec: Spec, prefix: str) -> Iterator[FieldError]:
     for index, container in enumerate(spec.containers or []):
         if container.name != KSERVE_CONTAINER:
             continue
@@ -133,8 +133,8 @@ def _validate_serving_container(spec: Spec, prefix: str) -> Iterator[Refusal]:
             yield _reject_unknown_gpu(prefix, KSERVE_CONTAINER, path)
 
 
-def _reject_unknown_gpu(prefix: str, container: str, path: str) -> Refusal:
-    return Refusal(
+def _reject_unknown_gpu(prefix: str, container: str, path: str) -> FieldError:
+    return FieldError(
         f"{prefix}unknown GPU resource type in a container({container})",
         f"{path}.resources",
         f"correct the resource, or add it to the annotation {gpus.ANNOTATION} of spec.annotations",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService
 from ingressctl.api.switches import Switch
@@ -18,38 +18,38 @@ _HPA_METRICS = ("cpu", "memory")
 _KPA_METRICS = ("concurrency", "rps")
 
 
-def validate_autoscaler_class(service: InferenceService) -> Iterator[Refusal]:
+def validate_autoscaler_class(service: InferenceService) -> Iterator[FieldError]:
     """Reject an unknown autoscaler class."""
     service_class = (service.metadata.annotations or {}).get(CLASS_ANNOTATION)
     if service_class is not None and service_class not in _CLASSES:
-        yield Refusal(
+        yield FieldError(
             f"[{service_class}] is not a supported autoscaler class type",
             f"metadata.annotations[{CLASS_ANNOTATION}]",
             f"use one of {', '.join(_CLASSES)}",
         )
 
 
-def validate_concurrency_and_replicas(component: Component, path: str) -> Iterator[Refusal]:
+def validate_concurrency_and_replicas(component: Component, path: str) -> Iterator[FieldError]:
     """Reject negative values, and a minReplicas above maxReplicas."""
     if (component.containerConcurrency or 0) < 0:
         text = "parallelism cannot be less than 0"
-        yield Refusal(text, f"{path}.containerConcurrency", "use 0 or more")
+        yield FieldError(text, f"{path}.containerConcurrency", "use 0 or more")
     minimum = 1 if component.minReplicas is None else component.minReplicas
     maximum = component.maxReplicas or 0
     if minimum < 0:
         text = "'MinReplicas' cannot be less than 0"
-        yield Refusal(text, f"{path}.minReplicas", "use 0 or more")
+        yield FieldError(text, f"{path}.minReplicas", "use 0 or more")
     if maximum < 0:
         text = "'MaxReplicas' cannot be less than 0"
-        yield Refusal(text, f"{path}.maxReplicas", "use 0 or more; 0 means no limit")
+        yield FieldError(text, f"{path}.maxReplicas", "use 0 or more; 0 means no limit")
     elif maximum and minimum > maximum:
         text = "'MinReplicas' cannot be greater than MaxReplicas"
-        yield Refusal(text, f"{path}.maxReplicas", f"use {minimum} or more")
+        yield FieldError(text, f"{path}.maxReplicas", f"use {minimum} or more")
 
 
 def validate_metrics(
     service: InferenceService, component: Component, path: str, *, differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Require a metric that the component's autoscaler supports.
 
     The mode counts as Standard only if the annotation is exactly "Standard".
@@ -60,7 +60,7 @@ def validate_metrics(
         if autoscaler == "hpa":
             yield from _validate_hpa(component, path)
         if autoscaler == "keda" and component.scaleMetric is not None:
-            yield Refusal(
+            yield FieldError(
                 "ScaleMetric is not supported for KEDA",
                 f"{path}.scaleMetric",
                 "set the metric in autoScaling.metrics",
@@ -75,12 +75,12 @@ def validate_metrics(
 
 def _validate_effective_autoscaler(
     component: Component, path: str, service_class: str | None, differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Reject settings that KServe accepts but that no autoscaler can act on."""
     effective_class = (component.annotations or {}).get(CLASS_ANNOTATION, service_class or "hpa")
     metric = component.scaleMetric
     if effective_class == "keda" and differs(Switch.REQUIRE_KEDA_METRICS):
-        yield Refusal(
+        yield FieldError(
             "KEDA cannot scale without metrics",
             f"{path}.autoScaling",
             "add a metric to autoScaling.metrics",
@@ -89,14 +89,14 @@ def _validate_effective_autoscaler(
     if effective_class != "hpa" or not differs(Switch.VALIDATE_SCALE_METRIC):
         return
     if metric in _KPA_METRICS and service_class != "hpa":
-        yield Refusal(
+        yield FieldError(
             f"scaleMetric {metric} is not supported in Standard mode",
             f"{path}.scaleMetric",
             "use cpu or memory, or choose Knative mode",
             Switch.VALIDATE_SCALE_METRIC,
         )
     if metric == "memory" and component.scaleTarget is None:
-        yield Refusal(
+        yield FieldError(
             "scaling by memory needs a target",
             f"{path}.scaleTarget",
             "set scaleTarget to a percentage of the requested memory",
@@ -104,22 +104,22 @@ def _validate_effective_autoscaler(
         )
 
 
-def _validate_hpa(component: Component, path: str) -> Iterator[Refusal]:
+def _validate_hpa(component: Component, path: str) -> Iterator[FieldError]:
     metric, target = component.scaleMetric or "cpu", component.scaleTarget
     yield from _validate_metric_supported(metric, _HPA_METRICS, path)
     if target is None:
         return
     if (metric == "cpu" and target < 1) or target > 100:
         text = "the target utilization percentage should be a [1-100] integer"
-        yield Refusal(text, f"{path}.scaleTarget", "use a percentage from 1 to 100")
+        yield FieldError(text, f"{path}.scaleTarget", "use a percentage from 1 to 100")
     elif metric == "memory" and target < 1:
         text = "the target memory should be greater than 1 MiB"
-        yield Refusal(text, f"{path}.scaleTarget", "use 1 or more")
+        yield FieldError(text, f"{path}.scaleTarget", "use 1 or more")
 
 
-def _validate_kpa(component: Component, path: str) -> Iterator[Refusal]:
+def _validate_kpa(component: Component, path: str) -> Iterator[FieldError]:
     if component.deploymentStrategy is not None:
-        yield Refusal(
+        yield FieldError(
             "customizing deploymentStrategy is only supported for raw deployment mode",
             f"{path}.deploymentStrategy",
             f"remove it, or set the annotation {MODE_ANNOTATION} to Standard",
@@ -128,10 +128,12 @@ def _validate_kpa(component: Component, path: str) -> Iterator[Refusal]:
     yield from _validate_metric_supported(metric, _KPA_METRICS, path)
     if metric == "rps" and target is not None and target < 1:
         text = "the target for rps should be greater than 1"
-        yield Refusal(text, f"{path}.scaleTarget", "use 1 or more")
+        yield FieldError(text, f"{path}.scaleTarget", "use 1 or more")
 
 
-def _validate_metric_supported(metric: str, known: tuple[str, ...], path: str) -> Iterator[Refusal]:
+def _validate_metric_supported(
+    metric: str, known: tuple[str, ...], path: str
+) -> Iterator[FieldError]:
     if metric not in known:
         text = f"[{metric}] is not a supported metric"
-        yield Refusal(text, f"{path}.scaleMetric", f"use one of {', '.join(known)}")
+        yield FieldError(text, f"{path}.scaleMetric", f"use one of {', '.join(known)}")

@@ -13,7 +13,7 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from ingressctl.api.admission.graphs import hints
-from ingressctl.api.admission.refusals import Refusal, take_errors
+from ingressctl.api.admission.refusals import FieldError, take_errors
 from ingressctl.api.formats import pydantic_errors
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
@@ -37,7 +37,7 @@ _REMEDIES = {
 }
 
 
-def parse(model: type[M], obj: Raw) -> tuple[M | None, tuple[Refusal, ...]]:
+def parse(model: type[M], obj: Raw) -> tuple[M | None, tuple[FieldError, ...]]:
     """Return the parsed object, or None and all schema errors."""
     try:
         return model.model_validate(obj), ()
@@ -63,10 +63,10 @@ def format_field_path(parts: Iterable[int | str]) -> str:
     return path.removeprefix(".")
 
 
-def _to_refusal(detail: ErrorDetails, title: str) -> Refusal:
+def _to_refusal(detail: ErrorDetails, title: str) -> FieldError:
     path = format_field_path(detail["loc"])
     text, remedy = _describe_error(detail, path)
-    return Refusal(f"{title} is invalid: {path}: {text}", path, remedy)
+    return FieldError(f"{title} is invalid: {path}: {text}", path, remedy)
 
 
 def _describe_error(detail: ErrorDetails, path: str) -> tuple[str, str]:

@@ -14,7 +14,7 @@ from ingressctl.api.admission import (
     scaling,
     storage,
 )
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.models.inferenceservices import Component, InferenceService, Predictor
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -28,7 +28,7 @@ def validate(
     config: Mapping[str, str],
     differs: Differs,
     peers: Iterable[Raw],
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Yield every validation error of the service, in KServe's order."""
     yield from names.validate_service_name(service)
     if differs(Switch.VALIDATE_PREDICTOR_NAMES):
@@ -47,13 +47,13 @@ def validate(
     yield from canaries.validate(service, differs=differs)
 
 
-def _validate_no_container_name(predictor: Predictor) -> Iterator[Refusal]:
+def _validate_no_container_name(predictor: Predictor) -> Iterator[FieldError]:
     models = [*implementations.list_frameworks(predictor)]
     if predictor.model is not None:
         models.append(("model", predictor.model))
     for key, model in models:
         if model.name:
-            yield Refusal(
+            yield FieldError(
                 "the 'name' field is not allowed in standard predictor",
                 f"spec.predictor.{key}.name",
                 "remove it: the container's name is always kserve-container",
@@ -62,10 +62,10 @@ def _validate_no_container_name(predictor: Predictor) -> Iterator[Refusal]:
 
 def _validate_component(
     service: InferenceService, name: str, component: Component, differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     path = f"spec.{name}"
     if implementations.count(component) != 1:
-        yield Refusal(
+        yield FieldError(
             implementations.format_exactly_one_error(name),
             path,
             "specify exactly one of them",
@@ -80,10 +80,10 @@ def _validate_component(
     yield from scaling.validate_metrics(service, component, path, differs=differs)
 
 
-def _validate_timeout(component: Component, path: str) -> Iterator[Refusal]:
+def _validate_timeout(component: Component, path: str) -> Iterator[FieldError]:
     """Reject a negative timeout. KServe accepts one and then generates invalid objects."""
     if (component.timeout or 0) < 0:
-        yield Refusal(
+        yield FieldError(
             f"{path}.timeout must not be negative, got {component.timeout}",
             f"{path}.timeout",
             "use a number of seconds; 0 means no limit",
@@ -104,14 +104,16 @@ def _find_responsible_switch(component: Component) -> str:
     return Switch.REJECT_TWO_IMPLEMENTATIONS if both else ""
 
 
-def _validate_logger(component: Component, path: str) -> Iterator[Refusal]:
+def _validate_logger(component: Component, path: str) -> Iterator[FieldError]:
     if component.logger is not None and component.logger.mode not in _LOGGER_MODES:
-        yield Refusal("invalid logger type", f"{path}.logger.mode", "use all, request or response")
+        yield FieldError(
+            "invalid logger type", f"{path}.logger.mode", "use all, request or response"
+        )
 
 
 def _validate_traffic_percents(
     service: InferenceService, config: Mapping[str, str], differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Validate canaryTrafficPercent, which KServe never checks and only uses in Knative mode."""
     if not differs(Switch.VALIDATE_CANARY_PERCENT):
         return
@@ -121,7 +123,7 @@ def _validate_traffic_percents(
             continue
         path = f"spec.{name}.canaryTrafficPercent"
         if _resolve_mode(service, config) == "Standard":
-            yield Refusal(
+            yield FieldError(
                 f"{path} has no effect in Standard deployment mode: "
                 "this mode uses spec.canary instead",
                 path,
@@ -129,7 +131,7 @@ def _validate_traffic_percents(
                 Switch.VALIDATE_CANARY_PERCENT,
             )
         elif not 0 <= percent <= 100:
-            yield Refusal(
+            yield FieldError(
                 f"{path} must be between 0 and 100, got {percent}",
                 path,
                 "use an integer from 0 to 100",

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from ingressctl.api import limits
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.refs import Raw
 
 
-def find_errors(obj: Raw) -> tuple[Refusal, ...]:
+def find_errors(obj: Raw) -> tuple[FieldError, ...]:
     """Return the first limit that is exceeded. No other rule may read such an object."""
     violation = limits.find_violation(obj)
-    return (Refusal(str(violation), violation.path, limits.REMEDY),) if violation else ()
+    return (FieldError(str(violation), violation.path, limits.REMEDY),) if violation else ()

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.admission import implementations
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.kserve.models.inferenceservices import (
     Component,
     Explainer,
@@ -17,7 +17,7 @@ from ingressctl.api.kserve.models.inferenceservices import (
 STORAGE_VARIABLE = "STORAGE_URI"
 
 
-def validate(component: Component, path: str) -> Iterator[Refusal]:
+def validate(component: Component, path: str) -> Iterator[FieldError]:
     """Validate the `storageUris` of a component."""
     uris = component.storageUris
     if uris is None:
@@ -25,7 +25,7 @@ def validate(component: Component, path: str) -> Iterator[Refusal]:
     field_path = f"{path}.storageUris"
     if _get_single_uri(component) is not None:
         text = "Setting both StorageURI and StorageURIs is not supported."
-        yield Refusal(text, field_path, "keep only one of storageUri and storageUris")
+        yield FieldError(text, field_path, "keep only one of storageUri and storageUris")
     for index, uri in enumerate(uris):
         yield from _validate_uri(uri, f"{field_path}[{index}]")
     yield from _validate_mount_paths(uris, field_path)
@@ -46,10 +46,12 @@ def _get_single_uri(component: Component) -> str | None:
     return next((item.value or "" for item in variables if item.name == STORAGE_VARIABLE), None)
 
 
-def _validate_uri(storage: StorageUri, path: str) -> Iterator[Refusal]:
+def _validate_uri(storage: StorageUri, path: str) -> Iterator[FieldError]:
     mount = storage.mountPath
     if not storage.uri:
-        yield Refusal("storage URI cannot be empty", f"{path}.uri", "set uri to the model location")
+        yield FieldError(
+            "storage URI cannot be empty", f"{path}.uri", "set uri to the model location"
+        )
     if mount == "/":
         text = "storage path cannot be empty"
     elif not mount.startswith("/"):
@@ -58,10 +60,10 @@ def _validate_uri(storage: StorageUri, path: str) -> Iterator[Refusal]:
         text = f"storage path cannot contain '..' for security reasons: {mount}"
     else:
         return
-    yield Refusal(text, f"{path}.mountPath", "use an absolute path such as /mnt/models")
+    yield FieldError(text, f"{path}.mountPath", "use an absolute path such as /mnt/models")
 
 
-def _validate_mount_paths(uris: Sequence[StorageUri], path: str) -> Iterator[Refusal]:
+def _validate_mount_paths(uris: Sequence[StorageUri], path: str) -> Iterator[FieldError]:
     """Require a common parent for downloaded models and a distinct path for each PVC."""
     claims = [uri.mountPath for uri in uris if uri.uri.startswith("pvc://")]
     fetched = [uri.mountPath for uri in uris if not uri.uri.startswith("pvc://")]
@@ -69,9 +71,9 @@ def _validate_mount_paths(uris: Sequence[StorageUri], path: str) -> Iterator[Ref
         return
     if len(set(claims)) < len(claims):
         text = "PVC storage paths must be unique"
-        yield Refusal(text, path, "give each PVC its own mountPath")
+        yield FieldError(text, path, "give each PVC its own mountPath")
     if posixpath.commonpath(fetched) == "/":
-        yield Refusal(
+        yield FieldError(
             "storage paths must have a common parent directory. Current paths: "
             f"[{' '.join(fetched)}] have no common parent beyond root",
             path,

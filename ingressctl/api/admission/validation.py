@@ -11,7 +11,7 @@ import itertools
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.admission import graphs, runtimes, schema, services, updates
-from ingressctl.api.admission.refusals import Differs, Operation, Refusal, take_errors
+from ingressctl.api.admission.refusals import Differs, FieldError, Operation, take_errors
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
@@ -30,7 +30,7 @@ def validate(
     config: Mapping[str, str],
     differs: Differs,
     peers: Iterable[Raw] = (),
-) -> tuple[Refusal, ...]:
+) -> tuple[FieldError, ...]:
     """Return the reasons to reject `new`. Kinds without rules are always accepted.
 
     `old` is the stored object on update, and `config` is the data of inferenceservice-config.
@@ -52,7 +52,7 @@ def validate(
 
 def _validate_service(
     new: Raw, old: Raw | None, config: Mapping[str, str], differs: Differs, peers: Iterable[Raw]
-) -> tuple[Refusal, ...]:
+) -> tuple[FieldError, ...]:
     if old is not None and _is_terminating(new):
         return ()
     service, errors = schema.parse(InferenceService, new)
@@ -73,7 +73,9 @@ def _is_terminating(obj: Raw) -> bool:
     return isinstance(metadata, Mapping) and metadata.get("deletionTimestamp") is not None
 
 
-def _drop_preexisting(current: Iterable[Refusal], previous: Iterable[Refusal]) -> Iterator[Refusal]:
+def _drop_preexisting(
+    current: Iterable[FieldError], previous: Iterable[FieldError]
+) -> Iterator[FieldError]:
     """Drop errors from stricter-than-KServe rules that the stored object already had.
 
     An object that KServe admitted must remain updatable.
@@ -88,7 +90,7 @@ def _drop_preexisting(current: Iterable[Refusal], previous: Iterable[Refusal]) -
 
 def _validate_runtime(
     new: Raw, kind: str, differs: Differs, peers: Iterable[Raw]
-) -> tuple[Refusal, ...]:
+) -> tuple[FieldError, ...]:
     runtime, errors = schema.parse(ServingRuntime, new)
     if runtime is None:
         return errors
@@ -102,7 +104,7 @@ def _validate_graph(
     config: Mapping[str, str],
     differs: Differs,
     peers: Iterable[Raw],
-) -> tuple[Refusal, ...]:
+) -> tuple[FieldError, ...]:
     if operation == "update" and _is_terminating(new):
         return ()
     _, errors = schema.parse(InferenceGraph, new)

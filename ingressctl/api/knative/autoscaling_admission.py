@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.autoscaler_config import HPA, KPA, AutoscalerConfig
@@ -27,7 +27,7 @@ def default_pod_autoscaler(obj: Raw, config: AutoscalerConfig) -> Raw:
 
 def validate_pod_autoscaler(
     root: Node, config: AutoscalerConfig, defaults: Defaults
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Validate a PodAutoscaler."""
     yield from _validate_common(root, config)
     spec = root.get_child("spec")
@@ -42,12 +42,12 @@ def validate_pod_autoscaler(
     yield from fields.check_fields(target, _REFERENCE_FIELDS)
 
 
-def validate_metric(root: Node, config: AutoscalerConfig) -> Iterator[Refusal]:
+def validate_metric(root: Node, config: AutoscalerConfig) -> Iterator[FieldError]:
     """Validate a Metric."""
     return _validate_common(root, config)
 
 
-def _validate_common(root: Node, config: AutoscalerConfig) -> Iterator[Refusal]:
+def _validate_common(root: Node, config: AutoscalerConfig) -> Iterator[FieldError]:
     meta = root.get_child("metadata")
     yield from metadata.validate_name(meta)
     yield from metadata.validate_autoscaling_annotations(meta, config)

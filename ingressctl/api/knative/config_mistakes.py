@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import fields
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative import (
     autoscaler_config,
@@ -61,7 +61,7 @@ _SECURE_DEFAULTS_VALUES = ("enabled", "AllowRootBounded", "disabled")
 _CLASS_KEY = "pod-autoscaler-class"
 
 
-def find(name: str, data: Mapping[str, str]) -> Iterator[Refusal]:
+def find(name: str, data: Mapping[str, str]) -> Iterator[FieldError]:
     """Yield the misspelled keys and ignored values. Other keys may belong to a newer Knative."""
     known = _KEYS.get(name, ())
     is_deployment = name == deployment_config.NAME
@@ -76,7 +76,7 @@ def find(name: str, data: Mapping[str, str]) -> Iterator[Refusal]:
             yield node.refuse(key, problem, autoscaling_hints.suggest_class(value))
 
 
-def _check_flag(node: Node, key: str) -> Iterator[Refusal]:
+def _check_flag(node: Node, key: str) -> Iterator[FieldError]:
     choices = _SECURE_DEFAULTS_VALUES if key == "secure-pod-defaults" else _FLAG_VALUES
     if (value := str(node.data[key])).lower() not in map(str.lower, choices):
         message = f"the value {value!r} is ignored, so the flag keeps its default"

@@ -15,15 +15,15 @@ from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.output import describe_format, preview_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import control_annotations, findings
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
-from ingressctl.core.world import Reads
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, redaction
-from ingressctl.plan.registry import list_routing_kinds
 from ingressctl.plan.routing import effective_state
-from ingressctl.plan.simulate.sync_and_prune import is_routing
+from ingressctl.reconcile.diff.sync_and_prune import is_routing
+from ingressctl.reconcile.registry import list_routing_kinds
 from ingressctl.sources import registry
 
 
@@ -84,7 +84,7 @@ def _read_live_weights(target: Target) -> dict[str, int]:
 
 def _compute(obj: Raw, target: Target, request: Request) -> Edit:
     context = target.context
-    reads = Reads(context.overlay.world, context.settings, providers=context.providers)
+    reads = Reader(context.overlay.world, context.settings, providers=context.providers)
     edit_canaries = registry.BY_KIND[target.ref[:2]].edit_canaries
     assert edit_canaries is not None
     before = next((item.before for item in context.overlay.inputs if item.ref == target.ref), None)

@@ -18,7 +18,7 @@ from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_watch
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe.inspector import Description
 
 POLL_SECONDS = 2.0
@@ -69,7 +69,7 @@ def watch_cluster(
 ) -> None:
     """Publish a description after every change in the service's namespace."""
 
-    def handle(world: World) -> bool:
+    def handle(world: Snapshot) -> bool:
         publish(target.describe(world))
         return False
 

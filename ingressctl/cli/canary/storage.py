@@ -16,8 +16,8 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.plan import kind_names
 from ingressctl.plan.manifests import yaml_editor
+from ingressctl.reconcile.resources import kind_names
 
 FIELD_MANAGER = "ingressctl-canary"
 

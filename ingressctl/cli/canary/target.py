@@ -14,8 +14,8 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import findings
 from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Table
-from ingressctl.core.world import World
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing import effective_state
@@ -63,7 +63,7 @@ class Target:
         tags = tuple(item for item in description.tags if item.tag != "prev")
         return replace(description, tags=tags)
 
-    def describe(self, world: World, tables: tuple[Table, ...] = ()) -> Description:
+    def describe(self, world: Snapshot, tables: tuple[Table, ...] = ()) -> Description:
         """Describe the service in a snapshot. Raises CommandError."""
         obj, context = world.get(self.ref), self.context
         if obj is None:

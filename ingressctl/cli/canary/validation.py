@@ -11,10 +11,11 @@ from ingressctl.api.refs import Raw, uid_of
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import Problem
 from ingressctl.core import findings
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import rollout_state
-from ingressctl.plan.simulate import admission_review, engine
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.admission import admission_review
 
 _BUILD_FAILED, _UNSUPPORTED = "IC3001", "IC4001"
 _GROUP = "serving.kserve.io"
@@ -44,8 +45,8 @@ def predict(obj: Raw, target: Target) -> Prediction:
         return Prediction(tuple(map(_to_problem, review.rejections)))
     if not target.is_inference_service:
         return Prediction(())
-    reconcile = engine.SOURCES[target.ref[:2]]
-    result = engine.reconcile_one(
+    reconcile = pipeline.SOURCES[target.ref[:2]]
+    result = pipeline.reconcile_one(
         review.stored, reconcile, world, settings, now=context.now, providers=context.providers
     )
     progress = rollout_state.get_progress(obj, result)
@@ -61,7 +62,7 @@ def predict(obj: Raw, target: Target) -> Prediction:
     return Prediction((), failures, find_broken_canaries(obj, result.findings), warnings, progress)
 
 
-def _is_input_incomplete(target: Target, result: engine.ReconcileResult) -> bool:
+def _is_input_incomplete(target: Target, result: pipeline.ReconcileResult) -> bool:
     """Return whether a build may fail only because the controller sees more objects."""
     context = target.context
     if context.on_cluster:

@@ -167,7 +167,10 @@ def command(
 
 
 def _write_envoy_config(directory: Path, max_heap_mib: int) -> None:
-    from ingressctl.providers.envoy.activator_bootstrap import BootstrapOptions, build_bootstrap
+    from ingressctl.providers.envoy.activation.activator_bootstrap import (
+        BootstrapOptions,
+        build_bootstrap,
+    )
 
     address = "::" if socket.has_dualstack_ipv6() else "0.0.0.0"
     bootstrap = build_bootstrap(BootstrapOptions(directory, address, max_heap_mib=max_heap_mib))
@@ -181,7 +184,7 @@ def _write_envoy_config(directory: Path, max_heap_mib: int) -> None:
 
 
 def _build_settings(directory: Path, server: ServerFlags) -> ServiceSettings:
-    from ingressctl.core.differences import Compat, UnknownSwitchError
+    from ingressctl.core.compat.differences import Compat, UnknownSwitchError
     from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
     from ingressctl.dataplane.activator.in_cluster.service import ServiceSettings
 
@@ -189,7 +192,7 @@ def _build_settings(directory: Path, server: ServerFlags) -> ServiceSettings:
         compat = Compat.parse(server.compat)
     except UnknownSwitchError as error:
         raise CommandError.of(f"--compat: {error}", "see version --differences") from None
-    is_least_busy = compat.differs(Switch.ACTIVATOR_LEAST_BUSY)
+    is_least_busy = compat.is_enabled(Switch.ACTIVATOR_LEAST_BUSY)
     queue = QueueSettings(server.max_requests, is_least_busy, server.request_memory_mib)
     ports = (server.health_port, server.metrics_port, server.stats_port)
     return ServiceSettings(directory, queue, server.drain_seconds, *ports)

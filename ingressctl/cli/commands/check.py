@@ -13,16 +13,16 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context, installation_reader, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Installation
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
 from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.preview import builder
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.plan.traffic import report
+from ingressctl.reconcile.resources import kinds
 
 TITLES = (
     ("introduced", "introduced by the files"),
@@ -154,7 +154,7 @@ def _should_compare(context: CommandContext) -> bool:
 
 
 def _run_checks(
-    world: World, raw: World, context: CommandContext, installed: Installation | None
+    world: Snapshot, raw: Snapshot, context: CommandContext, installed: Installation | None
 ) -> tuple[Finding, ...]:
     """Simulate and check `world`. Admission runs on `raw`, which is not yet defaulted."""
     simulation = engine.run(world, context.settings, now=context.now, providers=context.providers)

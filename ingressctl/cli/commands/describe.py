@@ -12,7 +12,7 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console, describe_format
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing import effective_state

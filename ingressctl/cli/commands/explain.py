@@ -21,8 +21,8 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
-from ingressctl.core.world import Reads, World
 from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
 from ingressctl.plan.explain import certificate_checks, graph_resolver, no_route_hints, tracer
@@ -155,7 +155,7 @@ def _print(
 
 def _run_graphs(
     explanation: tracer.Explanation,
-    world: World,
+    world: Snapshot,
     context: CommandContext,
     graph_input: explain_graph.GraphInput,
 ) -> dict[str, SimulationResult]:
@@ -200,7 +200,7 @@ def _run_graphs(
 def _trace(
     request: Request,
     via: str,
-    world: World,
+    world: Snapshot,
     context: CommandContext,
     extra_tables: tuple[Table, ...],
 ) -> tracer.Explanation:
@@ -305,7 +305,7 @@ def _drop_unrelated_errors(
     """Ignore the errors of KIngresses that have no host of any hop of the request."""
     requests = (hop.request for attempt in explanation.attempts for hop in walk_hops(attempt))
     hosts = {request.bare_host for request in (explanation.request, *requests)}
-    reads = Reads(state.world, context.settings, providers=context.providers)
+    reads = Reader(state.world, context.settings, providers=context.providers)
     unrelated = {
         ref for ref, _ in state.errors if knative_ingresses.is_unrelated(ref, hosts, reads)
     }

@@ -16,7 +16,7 @@ from ingressctl.cli import suggestions
 from ingressctl.cli.commands.router import parse_header_patterns
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output.console import sanitize
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.table import Request
 from ingressctl.dataplane.http import interfaces
 from ingressctl.dataplane.router import simulator

@@ -21,14 +21,15 @@ from ingressctl.cli.output.console import Printer, wrap_in_list
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.cli.output.progress import Progress
 from ingressctl.core.kinds import Resource
-from ingressctl.core.world import Kind, Reads
-from ingressctl.plan import kind_names, registry
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.plan.describe import route_rows, tag_routes
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.explain import no_route_hints
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.resources import kind_names
 
 ROUTES = "routes"
 """A pseudo-kind that selects the routes of every provider."""
@@ -215,7 +216,7 @@ class _Query:
         )
         self.context = context
         self.state = state
-        self.reads = Reads(state.world, context.settings, providers=context.providers)
+        self.reads = Reader(state.world, context.settings, providers=context.providers)
         self.selector = selector
         self.lists_all_routes = not requested_kinds
         self.namespace = namespace

@@ -16,7 +16,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.output.diagrams import dot, graphs, mermaid, objects, svg, tree
 from ingressctl.cli.output.diagrams.model import Diagram
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import owner_chain
 
 OutputFormat = Literal["tree", "dot", "mermaid", "svg"]
@@ -79,7 +79,7 @@ def command(
         )
 
 
-def _draw_steps(obj: Raw, world: World) -> Diagram:
+def _draw_steps(obj: Raw, world: Snapshot) -> Diagram:
     """Draw an InferenceGraph and the graphs that it calls."""
     ref = ref_of(obj)
     specs = {}

@@ -12,7 +12,7 @@ from ingressctl.cli.output import console, preview_format, traffic_format
 from ingressctl.cli.output.progress import Progress
 from ingressctl.cli.output.route_map import content, page
 from ingressctl.core import lowering
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import builder, redaction
 from ingressctl.plan.preview.builder import Preview

@@ -15,7 +15,7 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import provider_output
 from ingressctl.plan.preview.provider_output import HostDifference, RenderResult

@@ -18,7 +18,7 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import ERROR, CommandError, Problem
 
 if TYPE_CHECKING:
-    from ingressctl.core.differences import Compat
+    from ingressctl.core.compat.differences import Compat
     from ingressctl.dataplane.router.runtime.worker_process import RouterOptions
 
 
@@ -165,7 +165,7 @@ def _build_config(graph: GraphFlags, process: ServerFlags) -> RouterOptions:
         file=Path(graph.graph_file) if graph.graph_file else None,
         max_request_bytes=process.max_request_bytes,
         max_in_flight=process.max_in_flight,
-        drain_seconds=(20.0 if compat.differs(Switch.ROUTER_SHORTER_DRAIN) else 30.0)
+        drain_seconds=(20.0 if compat.is_enabled(Switch.ROUTER_SHORTER_DRAIN) else 30.0)
         if drain is None
         else drain,
         access_log=process.access_log,
@@ -186,7 +186,7 @@ def parse_header_patterns(text: str | None, compat: Compat) -> list[str] | None:
 
 
 def _parse_compat(text: str) -> Compat:
-    from ingressctl.core.differences import Compat, UnknownSwitchError
+    from ingressctl.core.compat.differences import Compat, UnknownSwitchError
 
     try:
         return Compat.parse(text)

@@ -11,7 +11,7 @@ import typer
 from ingressctl import __version__
 from ingressctl.cli import options
 from ingressctl.cli.output import console
-from ingressctl.core import differences
+from ingressctl.core.compat import differences
 
 
 @options.command

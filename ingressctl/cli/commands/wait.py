@@ -13,11 +13,11 @@ from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_reader, cluster_watch, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.world import World
-from ingressctl.plan import kind_names
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing import effective_state
+from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry
 
 _ROLLOUT_KINDS = tuple(kind for kind, source in registry.BY_KIND.items() if source.edit_canaries)
@@ -151,7 +151,7 @@ class _Waiter:
             self._ref, self._context, base, self._printer, self._handle_update, seconds=remaining
         )
 
-    def _handle_update(self, world: World) -> bool:
+    def _handle_update(self, world: Snapshot) -> bool:
         """Evaluate a new snapshot. Return whether the wait is done."""
         obj = world.get(self._ref)
         if obj is None:
@@ -162,7 +162,7 @@ class _Waiter:
             self._evaluate(obj, world)
         return self.is_done
 
-    def _evaluate(self, obj: Raw, world: World) -> None:
+    def _evaluate(self, obj: Raw, world: Snapshot) -> None:
         context = self._context
         description = inspector.describe(
             obj,

@@ -15,13 +15,13 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.serving import resources as serving
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Kind, World
-from ingressctl.plan import kind_names, kinds
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.reconcile.resources import kind_names, kinds
 from ingressctl.sources import registry
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ class BaseSnapshot:
     serve, and `forbidden` those that the user may not read.
     """
 
-    world: World
+    world: Snapshot
     namespace: str = ""
     absent: frozenset[Kind] = frozenset()
     is_directory: bool = False
@@ -92,7 +92,7 @@ def read(
     queries = (*build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
     result = list_objects(queries, base, namespace)
     report_forbidden(result.refused, printer, are_required="serving" in settings.write)
-    world = World.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
+    world = Snapshot.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
         world,
         result.namespace,

@@ -10,9 +10,9 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.core.source import scaling
-from ingressctl.core.world import Kind, World
-from ingressctl.plan import kind_names
+from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry
 
 WATCHED_KINDS: frozenset[Kind] = frozenset(
@@ -35,7 +35,7 @@ def watch(
     context: CommandContext,
     base: options.BaselineFlags,
     printer: Printer,
-    handle: Callable[[World], bool],
+    handle: Callable[[Snapshot], bool],
     *,
     seconds: float,
 ) -> None:

@@ -27,19 +27,19 @@ from ingressctl.cli.inputs import (
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.differences import Compat, UnknownSwitchError
+from ingressctl.core.compat.differences import Compat, UnknownSwitchError
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Origin
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Assume, Part, Settings
-from ingressctl.core.world import Kind, World
-from ingressctl.plan import kinds
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
+from ingressctl.reconcile.resources import kinds
 
 CONFIG_MAPS: Kind = ("", "ConfigMap")
 CONFIG_MAP = config_location.CONFIG_MAP
@@ -442,7 +442,7 @@ def load_base(
     cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
     against = base.against or _choose_default_base(base, printer)
     if against == "none":
-        return BaseSnapshot(World({}), is_empty=True)
+        return BaseSnapshot(Snapshot({}), is_empty=True)
     if against == "cluster":
         return cluster_reader.read(
             base, settings, printer, namespace=namespace, with_descendants=with_descendants
@@ -462,7 +462,7 @@ def _build_file_base(
         is_explicit=bool(namespace),
     )
     found = ((item.obj, item.origin) for item in documents)
-    world = World.of(cluster_reader.skip_malformed(found, printer))
+    world = Snapshot.of(cluster_reader.skip_malformed(found, printer))
     return BaseSnapshot(world, is_directory=True), notices
 
 

@@ -12,7 +12,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import manifest_files
 from ingressctl.cli.inputs.git_repository import Commit, Entry
 from ingressctl.cli.inputs.manifest_files import LoadedManifests
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests.loader import Diagnostic
 
 PREFIX = "git:"

@@ -12,6 +12,7 @@ from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.core.source.installation import (
     Access,
     Installation,
@@ -19,16 +20,15 @@ from ingressctl.core.source.installation import (
     get_service_ref,
 )
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.core.world import Kind, World
-from ingressctl.plan import kinds
 from ingressctl.plan.checks.installation import can_block_models
 from ingressctl.plan.installation import access, controllers
+from ingressctl.reconcile.resources import kinds
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from ingressctl.cluster.client.lister import ListResult
-    from ingressctl.core.ports import Provider
+    from ingressctl.core.provider import Provider
 
 WEBHOOK_CONFIGURATIONS = tuple(
     Resource("admissionregistration.k8s.io", kind, f"{kind.lower()}s", ("v1",), namespaced=False)
@@ -57,7 +57,7 @@ def use_controller_config(
 
 
 def read(
-    world: World,
+    world: Snapshot,
     base: options.BaselineFlags,
     *,
     settings: Settings,

@@ -16,9 +16,9 @@ from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan import kind_names, kinds
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
+from ingressctl.reconcile.resources import kind_names, kinds
 
 _TEMPLATES = (resources.KSERVICE.identity, resources.CONFIGURATION.identity)
 _COMPANIONS = frozenset(

@@ -18,7 +18,7 @@ from typing import BinaryIO
 
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 

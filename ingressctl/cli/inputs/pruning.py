@@ -13,12 +13,12 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer, pluralize
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 
 PruneFlag = Annotated[
     bool, typer.Option("--prune", help="Treat services that are missing from the input as deleted.")
 ]
-SERVICE_KINDS = frozenset((*engine.SOURCES, KNATIVE_SERVICE))
+SERVICE_KINDS = frozenset((*pipeline.SOURCES, KNATIVE_SERVICE))
 
 
 def handle_missing(

@@ -15,8 +15,8 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan import kinds
 from ingressctl.plan.checks import tls_listeners
+from ingressctl.reconcile.resources import kinds
 
 MAX_NAMED_READS = 50
 """Above this number of references, one list of all TLS Secrets replaces the single reads."""

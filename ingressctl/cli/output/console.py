@@ -14,9 +14,9 @@ import orjson
 from ingressctl.api.formats import terminal_text
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags
-from ingressctl.core import differences
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Finding, Level
+from ingressctl.core.compat import differences
+from ingressctl.core.results.outcome import Finding, Level
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.manifests import yaml_writer
 

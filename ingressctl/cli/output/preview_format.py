@@ -8,8 +8,8 @@ from typing import Any
 
 from ingressctl.cli.output import markdown, traffic_format
 from ingressctl.cli.output.console import Colorizer, format_finding, pluralize
-from ingressctl.core import differences
-from ingressctl.core.outcome import Finding
+from ingressctl.core.compat import differences
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import yaml_writer

@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.columns import Column
-from ingressctl.core.world import Kind
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.route_rows import NONE, UNKNOWN, RouteRow
 from ingressctl.sources import registry

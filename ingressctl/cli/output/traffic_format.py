@@ -8,11 +8,11 @@ from itertools import groupby
 from typing import Any
 
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
-from ingressctl.core.outcome import Finding
-from ingressctl.plan.simulate import engine
+from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.traffic import report
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.report import ChangeGroup
+from ingressctl.reconcile import pipeline
 
 TITLES: Mapping[ChangeKind, str] = {
     "lost": "Stops answering",
@@ -66,7 +66,7 @@ def format_summary(changes: tuple[TrafficChange, ...], paint: Colorizer) -> Iter
 
 
 def _format_group(group: ChangeGroup) -> str:
-    noun = "service" if all(ref[:2] in engine.SOURCES for ref in group.owners) else "object"
+    noun = "service" if all(ref[:2] in pipeline.SOURCES for ref in group.owners) else "object"
     owners = pluralize(len(group.owners), noun) if group.owners[1:] else group.owners[0]
     urls = pluralize(len({item.subject for item in group.changes}), "URL")
     return f"{owners}: {group.detail or urls}"

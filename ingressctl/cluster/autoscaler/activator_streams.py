@@ -14,7 +14,7 @@ from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.activator import stats_stream
 from ingressctl.core.serving.activator.stats_stream import Report
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 LOG = logging.getLogger("ingressctl.autoscaler")
 
@@ -97,7 +97,7 @@ class ActivatorStreams:
                 self._on_report(address, report)
 
 
-def list_activators(world: World, service: str) -> dict[str, bool]:
+def list_activators(world: Snapshot, service: str) -> dict[str, bool]:
     """Return the address of each pod of the Service, and whether it is serving.
 
     A dual-stack pod is listed once, preferably with IPv4, or its load would count twice.

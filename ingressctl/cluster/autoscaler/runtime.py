@@ -24,7 +24,7 @@ from ingressctl.core.serving import resources
 from ingressctl.core.serving.activator import stats_stream
 from ingressctl.core.serving.activator.stats_stream import Report
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 DISCOVERY_SECONDS = 0.25
 """The interval at which the cache is checked for new activators."""
@@ -38,7 +38,7 @@ class AutoscalerRuntime:
 
     def __init__(
         self,
-        world: World,
+        world: Snapshot,
         settings: Settings,
         *,
         requeue: Callable[[Ref], None],

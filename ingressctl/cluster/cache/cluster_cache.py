@@ -16,16 +16,15 @@ from ingressctl.api.formats import selectors
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
 from ingressctl.cluster.workqueue import Priority
-from ingressctl.core import withheld_secrets
 from ingressctl.core.kinds import SECRET, Resource
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.store import serialization
+from ingressctl.core.snapshot import Claimant
+from ingressctl.core.store import serialization, withheld_secrets
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.core.store.serialization import SerializedObject, StoreItem
-from ingressctl.core.world import Claimant
-from ingressctl.plan import cache_filter
+from ingressctl.reconcile.resources import cache_filter
 
 _UNSYNCED_STATES = ("starting", "failing")
 

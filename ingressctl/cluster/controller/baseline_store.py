@@ -13,8 +13,8 @@ import msgspec
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient
-from ingressctl.plan import rbac
-from ingressctl.plan.guard.baseline import Baseline
+from ingressctl.reconcile.guard.baseline import Baseline
+from ingressctl.reconcile.resources import rbac
 
 LOG = logging.getLogger("ingressctl.guard")
 

@@ -11,9 +11,9 @@ from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.settings import Settings
-from ingressctl.plan import cache_filter
+from ingressctl.reconcile.resources import cache_filter
 
 LOG = logging.getLogger("ingressctl.run")
 

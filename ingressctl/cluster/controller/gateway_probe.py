@@ -15,8 +15,8 @@ from dataclasses import dataclass
 import aiohttp
 
 from ingressctl.api.refs import Ref
-from ingressctl.plan.apply import gateway_probes
-from ingressctl.plan.apply.gateway_probes import GatewayProbe, ProbeResult
+from ingressctl.reconcile.writes import gateway_probes
+from ingressctl.reconcile.writes.gateway_probes import GatewayProbe, ProbeResult
 
 TIMEOUT_SECONDS = 2.0
 SUCCESS_THRESHOLD = 3

@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
-from ingressctl.core.outcome import Event
-from ingressctl.plan.guard.approval import APPROVAL, format_command
+from ingressctl.core.results.outcome import Event
+from ingressctl.reconcile.guard.approval import APPROVAL, format_command
 
 LOG = logging.getLogger("ingressctl.guard")
 

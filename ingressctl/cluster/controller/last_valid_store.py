@@ -19,7 +19,7 @@ from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient, TransportError
-from ingressctl.plan import cache_filter, rbac
+from ingressctl.reconcile.resources import cache_filter, rbac
 
 LOG = logging.getLogger("ingressctl.xds")
 

@@ -40,7 +40,7 @@ from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
 from ingressctl.cluster.webhook.service import AdmissionService
 from ingressctl.cluster.webhook.thread import AdmissionThread
-from ingressctl.plan import cache_filter, rbac
+from ingressctl.reconcile.resources import cache_filter, rbac
 
 if TYPE_CHECKING:
     from ingressctl.cluster.pki.rotation import CertificateRotator

@@ -14,12 +14,12 @@ from ingressctl.cluster.controller.route_publisher import RouteSink
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionConfig
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, KNATIVE_SERVICE, POD, SECRET, Resource
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import World
-from ingressctl.plan import kinds, rbac
-from ingressctl.plan.admission import registration
+from ingressctl.reconcile.admission import registration
+from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.sources import registry
 
 
@@ -31,7 +31,7 @@ class RouteServer(RouteSink, Protocol):
         """The reason why proxies are not served yet, or "" once they are."""
         ...
 
-    def start(self, world: World, wake: Callable[[Ref], None]) -> None:
+    def start(self, world: Snapshot, wake: Callable[[Ref], None]) -> None:
         """Attach the cluster snapshot and the callback that requeues waiting owners."""
         ...
 

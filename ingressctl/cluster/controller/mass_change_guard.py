@@ -22,16 +22,21 @@ from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.serving.resources import ROUTE
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
-from ingressctl.plan import cache_filter, kinds
-from ingressctl.plan.guard.approval import APPROVAL
-from ingressctl.plan.guard.baseline import Baseline, RoutingInputs, list_config_maps, read_inputs
-from ingressctl.plan.guard.protection import Protector
-from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.guard.approval import APPROVAL
+from ingressctl.reconcile.guard.baseline import (
+    Baseline,
+    RoutingInputs,
+    list_config_maps,
+    read_inputs,
+)
+from ingressctl.reconcile.guard.protection import Protector
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.resources import cache_filter, kinds
 
 LOG = logging.getLogger("ingressctl.guard")
 
@@ -286,8 +291,8 @@ class MassChangeGuard:
 
     def _find_service(self, ref: Ref) -> Ref:
         """Count a Route or Knative Service as the service or graph that owns it."""
-        stored = None if ref[:2] in engine.SOURCES else self._cache.store.get_serialized(ref)
+        stored = None if ref[:2] in pipeline.SOURCES else self._cache.store.get_serialized(ref)
         owner = stored.controller if stored else None
-        if owner and ref[:2] == ROUTE.identity and owner[:2] in engine.SECOND_HOPS:
+        if owner and ref[:2] == ROUTE.identity and owner[:2] in pipeline.SECOND_HOPS:
             return self._find_service(owner)
-        return owner if owner and owner[:2] in engine.SOURCES else ref
+        return owner if owner and owner[:2] in pipeline.SOURCES else ref

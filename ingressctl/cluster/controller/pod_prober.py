@@ -14,7 +14,7 @@ from weakref import WeakValueDictionary
 
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.controller import probe_client
-from ingressctl.core.probes import ProbeRequest, ProbeResult, ProbeResults
+from ingressctl.core.results.probes import ProbeRequest, ProbeResult, ProbeResults
 
 MIN_INTERVAL, MAX_INTERVAL = 0.02, 5.0
 INTERVAL_SHARE = 0.25

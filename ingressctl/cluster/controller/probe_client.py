@@ -16,7 +16,7 @@ from http import HTTPStatus
 from urllib.parse import quote
 
 from ingressctl.api.knative.ingresses import HASH_HEADER, HASH_OVERRIDE
-from ingressctl.core.probes import ProbeRequest, ProbeResult
+from ingressctl.core.results.probes import ProbeRequest, ProbeResult
 
 TIMEOUT_SECONDS = 2.0
 

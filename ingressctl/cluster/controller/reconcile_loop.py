@@ -38,16 +38,16 @@ from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.workqueue import Priority, WorkQueue
-from ingressctl.core import conditions, route_status
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Lookup
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import Lookup
-from ingressctl.plan import cache_filter, registry
-from ingressctl.plan.apply import gateway_probes, planner, propagation, served_hosts
-from ingressctl.plan.apply.write_conflicts import ConflictTracker
-from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.core.status import conditions, route_status
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.resources import cache_filter
+from ingressctl.reconcile.writes import gateway_probes, planner, propagation, served_hosts
+from ingressctl.reconcile.writes.write_conflicts import ConflictTracker
 from ingressctl.sources import registry as source_registry
 
 WORKERS = 32
@@ -114,7 +114,7 @@ class Controller:
         self._status_delay = StatusDelay()
         self.cache = ClusterCache(
             settings,
-            claimants=engine.CLAIMANTS,
+            claimants=pipeline.CLAIMANTS,
             sources=sources,
             enqueue=self._enqueue,
             observer=observer,
@@ -284,7 +284,7 @@ class Controller:
         try:
             result = self._run_reconciler(ref, obj, self._sources[ref.group, ref.kind])
         except Exception:
-            result = self._run_reconciler(ref, obj, engine.reconcile_after_crash)
+            result = self._run_reconciler(ref, obj, pipeline.reconcile_after_crash)
             if not result.errors:
                 await self._write(ref, obj, result)
                 raise
@@ -342,13 +342,13 @@ class Controller:
             return plan
         context, now = self._build_apply_context(result), self._now()
         delay = propagation.compute_delay(
-            obj, result, self.cache.store, context, now, routed=plan.routed
+            obj, result, self.cache.store, context, now, routed=plan.writes_routes
         )
         return self._rollouts.advance(obj, result, plan, delay=delay, now=now)
 
     def _should_defer_status(self, ref: Ref, plan: planner.WritePlan) -> bool:
         """Return whether to hold back the status while gateways process a bulk update."""
-        waits = plan.passing and (plan.routed or ref in self._status_delay)
+        waits = plan.is_transient and (plan.writes_routes or ref in self._status_delay)
         if waits and self.queue.is_bulk(ref):
             return self._status_delay.defer(ref)
         self._status_delay.forget(ref)
@@ -360,7 +360,7 @@ class Controller:
         Proxies drop whatever their first response omits, even if only RBAC is hiding it.
         """
         complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
-        is_waiting = self._lacks_config() and any(map(self.cache.store.holds, self._kserve_kinds))
+        is_waiting = self._lacks_config() and any(map(self.cache.store.has_any, self._kserve_kinds))
         return complete and not (self.cache.misconfigured or is_waiting)
 
     def _lacks_config(self) -> bool:
@@ -374,7 +374,7 @@ class Controller:
     def _run_reconciler(self, ref: Ref, obj: Raw, reconcile: Reconcile) -> ReconcileResult:
         """Run a reconciler and record the objects it read as dependencies."""
         cache, began = self.cache, time.thread_time()
-        result = engine.reconcile_one(
+        result = pipeline.reconcile_one(
             obj,
             reconcile,
             cache.store,
@@ -389,9 +389,9 @@ class Controller:
 
     def _probe(self, result: ReconcileResult, plan: planner.WritePlan) -> None:
         """Probe gateways only while the owner is waiting to become Ready for the first time."""
-        if plan.held:
+        if plan.delays_ready:
             requests = gateway_probes.list_probes(result, self.cache.store, self._options.probes)
-            self._prober.watch(result.ref, requests, restart=plan.routed)
+            self._prober.watch(result.ref, requests, restart=plan.writes_routes)
         else:
             self._prober.forget(result.ref)
 
@@ -430,8 +430,8 @@ class Controller:
         self.queue.reset_backoff(ref)
         if ref in self._status_delay:
             self.queue.add_after(ref, self._status_delay.get_remaining(ref))
-        if plan.again is not None:
-            self.queue.add_after(ref, plan.again)
+        if plan.requeue_after is not None:
+            self.queue.add_after(ref, plan.requeue_after)
         conflict_delays = [
             dict(item.args)["seconds"] for item in all_findings if item.code == "IC7102"
         ]
@@ -462,5 +462,5 @@ class Controller:
 
 
 def _is_ready(status: Mapping[str, object], result: ReconcileResult) -> bool:
-    kind = result.outcome.answers_for
+    kind = result.outcome.ready_condition
     return not kind or conditions.get_status(status, kind) == "True"

@@ -20,9 +20,9 @@ from ingressctl.cluster.controller.writer import REJECTION_REASONS, StaleWriteEr
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
-from ingressctl.core.outcome import Event, Finding
-from ingressctl.plan.apply.planner import WritePlan
-from ingressctl.plan.apply.write_conflicts import digest
+from ingressctl.core.results.outcome import Event, Finding
+from ingressctl.reconcile.writes.planner import WritePlan
+from ingressctl.reconcile.writes.write_conflicts import digest
 
 LOG = logging.getLogger("ingressctl.controller")
 
@@ -158,7 +158,7 @@ class ReconcileReporter:
         found: tuple[Finding, ...],
     ) -> None:
         """Report a completed reconcile, its Events and any new findings."""
-        self.count_result(ref, "requeue_after" if plan.again is not None else "success")
+        self.count_result(ref, "requeue_after" if plan.requeue_after is not None else "success")
         if write_result.writes:
             self._metrics.writes.labels(_get_controller_name(ref)).inc(write_result.writes)
         for event in plan.events:

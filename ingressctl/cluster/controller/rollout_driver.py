@@ -15,10 +15,10 @@ from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.values import replace
-from ingressctl.plan.apply import rollout_steps, rollout_writes
-from ingressctl.plan.apply.planner import WritePlan
-from ingressctl.plan.apply.rollout_steps import GateCheck, GateResult
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes import rollout_steps, rollout_writes
+from ingressctl.reconcile.writes.planner import WritePlan
+from ingressctl.reconcile.writes.rollout_steps import GateCheck, GateResult
 
 QUERY_TIMEOUT_SECONDS = 10.0
 MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE = 32, 8
@@ -59,8 +59,10 @@ class RolloutDriver:
             task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
             self._checks[ref] = _PendingCheck(state, task)
         remaining = (decision.due - now).total_seconds() if decision.due else None
-        again = min(filter(None, (plan.again, delay, remaining)), default=None)
-        return replace(rollout_writes.add_progress(plan, obj, decision.progress), again=again)
+        again = min(filter(None, (plan.requeue_after, delay, remaining)), default=None)
+        return replace(
+            rollout_writes.add_progress(plan, obj, decision.progress), requeue_after=again
+        )
 
     def forget(self, ref: Ref) -> None:
         """Cancel an object's gate check and discard its result."""

@@ -12,11 +12,11 @@ from collections.abc import Callable, Iterable
 from typing import Protocol
 
 from ingressctl.api.refs import Raw, Ref, uid_of
-from ingressctl.core import route_record
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Keep
-from ingressctl.plan.simulate import retained_routes
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.core.results.outcome import PrunePolicy
+from ingressctl.core.status import route_record
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.retention import retained_routes
 
 POLL_SECONDS = 0.1
 """Polling interval while the initial sync is blocked."""
@@ -26,7 +26,7 @@ class RouteSink(Protocol):
     """A server that delivers routes directly to proxies, such as the built-in xDS server."""
 
     def set_routes(
-        self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
+        self, owner: Ref, routes: tuple[Route, ...], keep: PrunePolicy, *, hosts: Iterable[str]
     ) -> None:
         """Replace the owner's routes, retaining the previous ones that `keep` selects.
 
@@ -110,10 +110,10 @@ class RoutePublisher:
                 self._sink.forget(result.ref)
             self._uids[result.ref] = uid
             keep = retained_routes.select_keep(obj, result.outcome)
-            if keep.holds_any and route_record.read(obj) is not None:
+            if keep.retains_any and route_record.read(obj) is not None:
                 # The result has the recorded routes, which may be newer than this replica's.
-                keep = Keep(hidden=keep.hidden)
-            hosts = self._hosts(obj) if keep.holds_any or keep.hidden else ()
+                keep = PrunePolicy(remove_public=keep.remove_public)
+            hosts = self._hosts(obj) if keep.retains_any or keep.remove_public else ()
             self._sink.set_routes(result.ref, result.emission.routes, keep, hosts=hosts)
             self.mark_reconciled(result.ref)
 
@@ -133,7 +133,7 @@ class RoutePublisher:
         """Return (namespace, name) of stale objects that may still receive requests."""
         if self._sink is None:
             return frozenset()
-        services = ((ref.namespace, ref.name) for ref in result.settlement.deleted)
+        services = ((ref.namespace, ref.name) for ref in result.changes.deleted)
         return frozenset(
             service for service in services if self._sink.is_draining(result.ref, service)
         )

@@ -18,9 +18,9 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.withheld_secrets import is_withheld
-from ingressctl.plan import kinds
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.core.store.withheld_secrets import is_withheld
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.resources import kinds
 
 LOG = logging.getLogger("ingressctl.run")
 

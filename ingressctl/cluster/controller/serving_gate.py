@@ -14,9 +14,9 @@ from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core import findings
-from ingressctl.core.outcome import Event, Finding
-from ingressctl.plan import kinds
+from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.plan.installation import knative_leases
+from ingressctl.reconcile.resources import kinds
 
 LOG = logging.getLogger("ingressctl.run")
 

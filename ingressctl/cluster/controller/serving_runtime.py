@@ -14,7 +14,7 @@ from ingressctl.cluster.images.resolver import DigestResolver
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.workqueue import Priority, WorkQueue
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 
 
 class ServingRuntime:

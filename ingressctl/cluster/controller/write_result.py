@@ -9,9 +9,10 @@ from typing import Any
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import conditions, findings, route_status
-from ingressctl.core.outcome import Finding
-from ingressctl.plan.apply.write_plan import WritePlan
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.status import conditions, route_status
+from ingressctl.reconcile.writes.write_plan import WritePlan
 
 REJECTION_REASONS = {
     "IC5101": "ObjectNotOwned",
@@ -49,7 +50,7 @@ def select_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
 def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
     """Return the planned status, marked as not ready if any write was rejected."""
     status, stored = plan.status, obj.get("status") or {}
-    if not (result.refused and (plan.answers_for or plan.report_rejection)):
+    if not (result.refused and (plan.ready_condition or plan.report_rejection)):
         return status
     causes = [
         finding
@@ -61,7 +62,7 @@ def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
     else:
         new_status = conditions.mark_false(
             status if status is not None else stored,
-            plan.answers_for,
+            plan.ready_condition,
             reason=REJECTION_REASONS[causes[0].code],
             message="; ".join(map(findings.format_message, causes)),
         )

@@ -24,20 +24,20 @@ from ingressctl.cluster.controller.write_result import REJECTION_REASONS as REJE
 from ingressctl.cluster.controller.write_result import WriteResult as WriteResult  # noqa: PLC0414 - re-export
 from ingressctl.cluster.controller.write_result import select_status
 from ingressctl.core.drift import leftovers, managed_fields
-from ingressctl.core.outcome import Patch
+from ingressctl.core.results.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 from ingressctl.core.values import replace
-from ingressctl.plan import kinds, rbac
-from ingressctl.plan.apply.safe_pruning import Delete
-from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
-from ingressctl.plan.apply.write_conflicts import (
+from ingressctl.reconcile.diff import sync_and_prune, workload_updates
+from ingressctl.reconcile.resources import kinds, rbac
+from ingressctl.reconcile.writes.safe_pruning import Delete
+from ingressctl.reconcile.writes.status_conflicts import StatusConflictTracker
+from ingressctl.reconcile.writes.write_conflicts import (
     ConflictTracker,
     WriteAction,
     build_cleanup_patch,
 )
-from ingressctl.plan.apply.write_plan import Apply, Edit, WritePlan
-from ingressctl.plan.simulate import sync_and_prune, workload_updates
+from ingressctl.reconcile.writes.write_plan import Apply, Edit, WritePlan
 
 MAX_CONCURRENT_WRITES = 32
 """API Priority and Fairness gives one client about this many seats."""
@@ -119,7 +119,7 @@ class PlanWriter:
             applies = (partial(self._apply, apply, owner_of(obj), result) for apply in stage)
             await run_all((*patches, *applies))
             patches = []
-            if plan.routed:  # routes must not move to ports that were not written
+            if plan.writes_routes:  # routes must not move to ports that were not written
                 result.refused += result.skipped_ports
             if result.refused:
                 break

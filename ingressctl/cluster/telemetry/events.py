@@ -17,7 +17,7 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
 
 QUEUE_SIZE = 2000
 DEDUP_CACHE_SIZE = 20000

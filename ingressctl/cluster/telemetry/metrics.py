@@ -15,7 +15,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.cluster.workqueue import WorkQueue
 from ingressctl.core import findings
 from ingressctl.core.model import Route, Service
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 
 _DURATION_BUCKETS = (
     0.0005,

@@ -9,8 +9,8 @@ from typing import Any, cast
 from prometheus_client import Histogram
 
 from ingressctl.core.model import Route
-from ingressctl.core.ports import Emission, Provider
-from ingressctl.core.world import Reads
+from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.snapshot import Reader
 
 
 def instrument_providers(
@@ -35,7 +35,7 @@ class _TimedProvider:
     def __getattr__(self, name: str) -> Any:
         return getattr(self._provider, name)
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Call the provider's `emit` and record its duration."""
         began = time.perf_counter()
         try:

@@ -10,7 +10,7 @@ from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 from ingressctl.cluster.pki import authority
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 LOG = logging.getLogger("ingressctl.webhook")
 

@@ -16,7 +16,7 @@ from ingressctl.cluster.pki import authority, rotation
 from ingressctl.cluster.webhook.ca_bundle import CaBundleWriter
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
 from ingressctl.cluster.webhook.tls import ServingCertificate
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 LOG = logging.getLogger("ingressctl.webhook")
 

@@ -10,12 +10,12 @@ from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.core import findings
 from ingressctl.core.kinds import CONFIG_MAP
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
-from ingressctl.core.world import Reads
-from ingressctl.plan import cache_filter
-from ingressctl.plan.admission import decisions, registration
+from ingressctl.reconcile.admission import decisions, registration
+from ingressctl.reconcile.resources import cache_filter
 
 MAX_LISTED_FINDINGS = 10
 
@@ -58,9 +58,9 @@ class ResourceWebhooks:
             return AdmissionResponse(warnings=(warning,))
         return _to_response(decisions.review_object(obj, old, self._read_cache()))
 
-    def _read_cache(self) -> Reads:
+    def _read_cache(self) -> Reader:
         self._cache.store.release_caches()
-        return Reads(self._cache.store, self._cache.settings, providers=self._providers)
+        return Reader(self._cache.store, self._cache.settings, providers=self._providers)
 
     def _is_serving(self, obj: Raw) -> bool:
         return registration.is_serving_kind(ref_of(obj)[:2], self._cache.settings)

@@ -22,8 +22,8 @@ from ingressctl.cluster.webhook.resources import ResourceWebhooks
 from ingressctl.cluster.webhook.server import Webhook, WebhookServer
 from ingressctl.cluster.webhook.tls import ServingCertificate
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Source
 

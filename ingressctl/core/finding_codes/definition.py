@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ingressctl.core.outcome import Level
+from ingressctl.core.results.outcome import Level
 
 
 @dataclass(frozen=True, slots=True)

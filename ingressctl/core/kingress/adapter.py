@@ -13,11 +13,11 @@ from typing import Protocol
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
-from ingressctl.core.probes import Scheme
-from ingressctl.core.shared_objects import SharedChanges
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.probes import Scheme
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 
 class TranslationError(Exception):
@@ -122,11 +122,11 @@ class Adapter(Protocol):
     rejects_conflicts: bool
     """Whether Knative's adapter rejects a KIngress whose host is taken, as Kourier does."""
 
-    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+    def translate(self, ingress: KIngress, *, reads: Reader, has_passed: HasPassed) -> Translation:
         """Translate a valid KIngress. Raises TranslationError or ConfigError."""
         ...
 
-    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+    def finalize(self, ingress: KIngress, *, reads: Reader) -> SharedChanges:
         """Return the changes that remove every trace of a KIngress from shared objects.
 
         The KIngress may be invalid, and its Secrets may no longer exist.
@@ -145,26 +145,26 @@ def list_adapters(providers: Mapping[str, object]) -> dict[str, Adapter]:
     return {name: adapter for name, one in providers.items() if (adapter := get_adapter(one))}
 
 
-def list_enabled(reads: Reads) -> dict[str, Adapter]:
+def list_enabled(reads: Reader) -> dict[str, Adapter]:
     """Return the adapters whose ingress class is served, by the name of their provider."""
     enabled = reads.settings.ingress_classes
     installed = list_adapters(reads.providers).items()
     return {name: one for name, one in installed if enabled is None or one.ingress_class in enabled}
 
 
-def find_provider(ingress_class: str, reads: Reads) -> str:
+def find_provider(ingress_class: str, reads: Reader) -> str:
     """Return the name of the provider that serves an ingress class, or "" if none does."""
     enabled = list_enabled(reads).items()
     return next((name for name, one in enabled if one.ingress_class == ingress_class), "")
 
 
-def read_config(name: str, reads: Reads) -> Mapping[str, str]:
+def read_config(name: str, reads: Reader) -> Mapping[str, str]:
     """Return the data of a ConfigMap in Knative's namespace, which is empty if it is missing.
 
-    The result is shared by all KIngresses. Parse it inside `Reads.derived` to share that too.
+    The result is shared by all KIngresses. Parse it inside `Reader.derived` to share that too.
     """
 
-    def read(inner: Reads) -> Mapping[str, str]:
+    def read(inner: Reader) -> Mapping[str, str]:
         obj = inner.get(Ref("", "ConfigMap", inner.settings.knative_namespace, name)) or {}
         return {key: str(value or "") for key, value in (obj.get("data") or {}).items()}
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Kind, Raw, annotations_of, labels_of, ref_of
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 
 def build_metadata(
@@ -23,7 +23,7 @@ def build_metadata(
     }
 
 
-def list_stored(ingress: KIngress, kind: Kind, reads: Reads) -> list[Raw]:
+def list_stored(ingress: KIngress, kind: Kind, reads: Reader) -> list[Raw]:
     """Return the KIngress's objects of one kind, sorted by name."""
     return sorted(
         (obj for obj in reads.owned(ingress.owner) if ref_of(obj)[:2] == kind), key=ref_of

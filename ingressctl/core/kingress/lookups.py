@@ -4,24 +4,24 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Kind, Ref
 from ingressctl.core.kingress.adapter import read_config
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 
-def is_listed(kind: Kind, reads: Reads) -> bool:
+def is_listed(kind: Kind, reads: Reader) -> bool:
     """Return whether the snapshot has every object of the kind, as the controller's cache does."""
     return reads.world.probes is not None or kind in reads.settings.listed
 
 
-def is_missing(ref: Ref, reads: Reads) -> bool:
+def is_missing(ref: Ref, reads: Reader) -> bool:
     """Return whether an object is known not to exist.
 
     Files that have no object of its kind in its namespace do not show that.
     """
     kind = ref[:2]
-    return not reads.exists(ref) and (is_listed(kind, reads) or reads.holds(kind, ref.namespace))
+    return not reads.exists(ref) and (is_listed(kind, reads) or reads.has_any(kind, ref.namespace))
 
 
-def has_internal_tls(reads: Reads) -> bool:
+def has_internal_tls(reads: Reader) -> bool:
     """Return whether config-network asks for TLS between the gateway and its backends."""
     data = read_config("config-network", reads)
     if mode := data.get("system-internal-tls"):

@@ -8,7 +8,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
 from ingressctl.core import model
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 NO_TIMEOUT = "0s"
 
@@ -16,9 +16,9 @@ NO_TIMEOUT = "0s"
 def build_route(
     ingress: KIngress,
     *,
-    public: tuple[model.Entry, ...],
-    local: tuple[model.Entry, ...],
-    reads: Reads,
+    public: tuple[model.GatewayRef, ...],
+    local: tuple[model.GatewayRef, ...],
+    reads: Reader,
 ) -> model.Route:
     """Return a route with one group per rule and one rule per path, in the same order.
 
@@ -48,7 +48,7 @@ def get_service_ref(split: ingresses.Split) -> Ref:
     return Ref("", "Service", split.service_namespace, split.service_name)
 
 
-def resolve_port(split: ingresses.Split, reads: Reads) -> int:
+def resolve_port(split: ingresses.Split, reads: Reader) -> int:
     """Return a backend's port number, or 0 if its Service has no port of that name."""
     if isinstance(split.service_port, int):
         return split.service_port
@@ -59,18 +59,18 @@ def resolve_port(split: ingresses.Split, reads: Reads) -> int:
 
 
 def _build_group(
-    rule: ingresses.Rule, number: int, entries: tuple[model.Entry, ...], reads: Reads
-) -> model.Group:
-    reach: model.Reach = "local" if rule.is_local else "public"
+    rule: ingresses.Rule, number: int, entries: tuple[model.GatewayRef, ...], reads: Reader
+) -> model.HostGroup:
+    reach: model.Visibility = "local" if rule.is_local else "public"
     hosts = tuple(
         model.Host(name, "wildcard" if name.startswith("*") else "exact", reach)
         for name in rule.hosts or ("*",)
     )
     rules = tuple(_build_rule(path, index, reads) for index, path in enumerate(rule.paths))
-    return model.Group(hosts, entries, rules, suffix=f"-{number}")
+    return model.HostGroup(hosts, entries, rules, suffix=f"-{number}")
 
 
-def _build_rule(path: ingresses.Path, index: int, reads: Reads) -> model.Rule:
+def _build_rule(path: ingresses.Path, index: int, reads: Reader) -> model.Rule:
     match = model.Match(
         model.PathMatch("prefix", path.path) if path.path else None,
         tuple(
@@ -79,7 +79,7 @@ def _build_rule(path: ingresses.Path, index: int, reads: Reads) -> model.Rule:
         ),
     )
     splits = tuple(
-        model.Split(
+        model.WeightedBackend(
             model.Service(split.service_namespace, split.service_name),
             resolve_port(split, reads),
             split.percent,

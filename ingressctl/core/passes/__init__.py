@@ -10,19 +10,19 @@ from collections.abc import Callable, Iterable
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
 from ingressctl.core.passes import ownership, tenancy, visibility, weights
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 
 Routes = tuple[Route, ...]
-Pass = Callable[[Routes, Reads], tuple[Routes, tuple[Finding, ...]]]
+Pass = Callable[[Routes, Reader], tuple[Routes, tuple[Finding, ...]]]
 
 ORDER: tuple[Pass, ...] = (tenancy.apply, ownership.apply, visibility.apply, weights.apply)
 
 _REMOVAL_REASONS = {tenancy.CODE: "HostNotAllowed", ownership.CODE: "HostInUse"}
 
 
-def apply(routes: Routes, reads: Reads) -> tuple[Routes, tuple[Finding, ...]]:
+def apply(routes: Routes, reads: Reader) -> tuple[Routes, tuple[Finding, ...]]:
     """Run all passes in order and return the resulting routes and findings."""
     found: tuple[Finding, ...] = ()
     for run_pass in ORDER:
@@ -31,7 +31,7 @@ def apply(routes: Routes, reads: Reads) -> tuple[Routes, tuple[Finding, ...]]:
     return routes, found
 
 
-def check_host(host: str, owner: Ref, reads: Reads) -> Finding | None:
+def check_host(host: str, owner: Ref, reads: Reader) -> Finding | None:
     """Return the finding for a public host that the passes would take from `owner`, or None."""
     return tenancy.check_host(host, owner, reads) or ownership.loss(host, owner, reads)
 

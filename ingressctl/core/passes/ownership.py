@@ -10,12 +10,12 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import stored_routes
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
-from ingressctl.core.model import Group, Host, Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import Host, HostGroup, Route
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Claim, Reader
+from ingressctl.core.status import stored_routes
 from ingressctl.core.values import replace
-from ingressctl.core.world import Claim, Reads
 
 CODE = "IC2101"
 
@@ -29,9 +29,11 @@ it. So does a service or graph for the hosts that its kept routes still have.
 _KNATIVE_KINDS = (KNATIVE_INGRESS, KNATIVE_SERVICE)
 
 
-def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+def apply(
+    routes: tuple[Route, ...], reads: Reader
+) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Remove the hosts that belong to another owner."""
-    if not reads.differs(Switch.EXCLUSIVE_HOSTS):
+    if not reads.is_enabled(Switch.EXCLUSIVE_HOSTS):
         return routes, ()
     if not any(
         _find_conflicting_claims(host, route, reads) for route in routes for host in route.hosts()
@@ -42,12 +44,12 @@ def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], t
     return tuple(route for route in kept if route.groups or route.alias), tuple(found)
 
 
-def loss(host: str, owner: Ref, reads: Reads) -> Finding | None:
+def loss(host: str, owner: Ref, reads: Reader) -> Finding | None:
     """Return a finding if another owner has a stronger claim on `host`.
 
     This is for hosts that another controller, such as Knative, routes for the owner.
     """
-    claims = _rank_claims(host, reads) if host and reads.differs(Switch.EXCLUSIVE_HOSTS) else ()
+    claims = _rank_claims(host, reads) if host and reads.is_enabled(Switch.EXCLUSIVE_HOSTS) else ()
     return (
         None
         if not claims or claims[0].holder == owner
@@ -55,7 +57,7 @@ def loss(host: str, owner: Ref, reads: Reads) -> Finding | None:
     )
 
 
-def _drop_lost_hosts(route: Route, reads: Reads, found: list[Finding]) -> Iterator[Group]:
+def _drop_lost_hosts(route: Route, reads: Reader, found: list[Finding]) -> Iterator[HostGroup]:
     for group in route.groups:
         lost = {
             host: claims
@@ -71,7 +73,7 @@ def _drop_lost_hosts(route: Route, reads: Reads, found: list[Finding]) -> Iterat
             yield replace(group, hosts=hosts) if lost else group
 
 
-def _find_conflicting_claims(host: Host, route: Route, reads: Reads) -> tuple[Claim, ...]:
+def _find_conflicting_claims(host: Host, route: Route, reads: Reader) -> tuple[Claim, ...]:
     """Return the claims on a public, unshared host if another owner wins it."""
     if host.reach == "local" or host.origin == "shared":
         return ()
@@ -86,16 +88,16 @@ def is_desired(claim: Claim) -> bool:
 
 def rank_across_kinds(claim: Claim) -> tuple[bool, bool, str]:
     """Sort an object that serves the host first, then the oldest. One not yet created is last."""
-    return not claim.holds, not claim.created, claim.created
+    return not claim.is_serving_host, not claim.created, claim.created
 
 
-def find_service_claim(host: str, reads: Reads) -> Claim | None:
+def find_service_claim(host: str, reads: Reader) -> Claim | None:
     """Return the strongest claim of an InferenceService or graph on a lowercase host."""
     kept = (one for one in reads.claims(SERVED + host) if one.holder[:2] not in _KNATIVE_KINDS)
     return min((*_rank_own_claims(host, reads)[:1], *kept), key=rank_across_kinds, default=None)
 
 
-def _rank_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
+def _rank_claims(host: str, reads: Reader) -> tuple[Claim, ...]:
     """Return the claims on a host, after any stronger ones that follow from stored routes."""
     claims = _rank_own_claims(host, reads)
     if not claims:
@@ -110,18 +112,18 @@ def _rank_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
     return (*stronger, *claims)
 
 
-def _can_compete(holder: Ref, service: Ref, reads: Reads) -> bool:
+def _can_compete(holder: Ref, service: Ref, reads: Reader) -> bool:
     """One of Knative's objects in the service's own namespace may be the one that serves it."""
     if holder[:2] == KNATIVE_SERVICE:
         return holder.namespace != service.namespace
     if holder[:2] != KNATIVE_INGRESS:
         return holder != service
     serves_kingresses = reads.settings.ingress_classes != frozenset()
-    is_exclusive = serves_kingresses and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)
+    is_exclusive = serves_kingresses and reads.is_enabled(Switch.KINGRESS_EXCLUSIVE_HOSTS)
     return is_exclusive and holder.namespace != service.namespace
 
 
-def _rank_own_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
+def _rank_own_claims(host: str, reads: Reader) -> tuple[Claim, ...]:
     """Return the claims on a host, starting with owners whose stored routes have it."""
     claims = reads.claims(host)
     if len(claims) < 2:
@@ -132,19 +134,19 @@ def _rank_own_claims(host: str, reads: Reads) -> tuple[Claim, ...]:
         if stored_routes.has_host(Owner(claim.holder, "", ""), host, reads)
     ]
     return (
-        *(replace(claim, holds=True) for claim in first),
+        *(replace(claim, is_serving_host=True) for claim in first),
         *(claim for claim in claims if claim not in first and _is_eligible(claim, reads)),
     )
 
 
-def _is_eligible(claim: Claim, reads: Reads) -> bool:
+def _is_eligible(claim: Claim, reads: Reader) -> bool:
     """Return whether the claim counts.
 
     An owner outside the selector may never be reconciled, so it can only claim hosts that it
     already holds.
     """
     selector = reads.settings.selector
-    if claim.holds or not selector.terms:
+    if claim.is_serving_host or not selector.terms:
         return True
     return selector.selects(labels_of(reads.get(claim.holder) or {}))
 
@@ -157,7 +159,7 @@ def _build_conflict_finding(host: str, claims: tuple[Claim, ...], owner: Ref) ->
         if first.created and (not owner_created or first.created < owner_created)
         else "first by name"
     )
-    if (first.holds or first.serves) and why != "older":
+    if (first.is_serving_host or first.serves) and why != "older":
         why = "serving it now"
     return Finding.of(
         CODE,

@@ -11,14 +11,16 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.tenants import TenantPolicy
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Host, Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 
 CODE = "IC2701"
 
 
-def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+def apply(
+    routes: tuple[Route, ...], reads: Reader
+) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Remove the public hosts that the owner's namespace may not use."""
     if not routes or find_policy(routes[0].owner.ref.namespace, reads) is None:
         return routes, ()
@@ -35,13 +37,13 @@ def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], t
     return tuple(route for route in kept if route.groups or route.alias), tuple(denied.values())
 
 
-def find_policy(namespace: str, reads: Reads) -> TenantPolicy | None:
+def find_policy(namespace: str, reads: Reader) -> TenantPolicy | None:
     """Return the first policy that lists the namespace, or None."""
     policies = reads.derived(("tenants", reads.settings.config_namespace), _load_policies)
     return next((policy for policy in policies if policy.is_for_namespace(namespace)), None)
 
 
-def check_host(host: str, owner: Ref, reads: Reads) -> Finding | None:
+def check_host(host: str, owner: Ref, reads: Reader) -> Finding | None:
     """Return a finding if the owner's namespace may not use a public host."""
     policy = find_policy(owner.namespace, reads)
     if policy is None or policy.is_host_allowed(host, owner.namespace):
@@ -50,7 +52,7 @@ def check_host(host: str, owner: Ref, reads: Reads) -> Finding | None:
     return Finding.of(CODE, owner, host=host, namespace=owner.namespace, allowed=allowed)
 
 
-def can_claim(host: str, namespace: str, reads: Reads) -> bool:
+def can_claim(host: str, namespace: str, reads: Reader) -> bool:
     """Return whether a claim counts. All do while the policies are invalid and routes are kept."""
     try:
         policy = find_policy(namespace, reads)
@@ -60,7 +62,7 @@ def can_claim(host: str, namespace: str, reads: Reads) -> bool:
 
 
 def filter_annotations(
-    annotations: Mapping[str, str], namespace: str, reads: Reads
+    annotations: Mapping[str, str], namespace: str, reads: Reader
 ) -> Mapping[str, str]:
     """Return the annotations that an object in `namespace` may copy to its routes."""
     policy = find_policy(namespace, reads)
@@ -69,7 +71,7 @@ def filter_annotations(
     return {key: value for key, value in annotations.items() if policy.is_annotation_allowed(key)}
 
 
-def _load_policies(reads: Reads) -> tuple[TenantPolicy, ...]:
+def _load_policies(reads: Reader) -> tuple[TenantPolicy, ...]:
     namespace = reads.settings.config_namespace
     return configmaps.parse_tenants(reads.config(namespace, configmaps.NAME, "ingress"))
 

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.model import Group, Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 
 
-def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+def apply(
+    routes: tuple[Route, ...], reads: Reader
+) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Restrict cluster-local hosts to local gateways and report each violation."""
     found = [
         Finding.of("IC2301", route.owner.ref, hosts=", ".join(names))
@@ -33,13 +35,13 @@ def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], t
     return kept, tuple(found)
 
 
-def _list_exposed_hosts(group: Group) -> list[str]:
+def _list_exposed_hosts(group: HostGroup) -> list[str]:
     """Return the group's cluster-local hosts if it has a public gateway."""
     local = [host.name for host in group.hosts if host.reach == "local"]
     return local if local and any(entry.reach == "public" for entry in group.entries) else []
 
 
-def _split_by_visibility(group: Group) -> Iterator[Group]:
+def _split_by_visibility(group: HostGroup) -> Iterator[HostGroup]:
     """Split a group that exposes local hosts into a local and a public group."""
     if not _list_exposed_hosts(group):
         yield group

@@ -9,13 +9,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.core.model import Route, Rule
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 
 WHOLE = 100
 
 
-def apply(routes: tuple[Route, ...], reads: Reads) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
+def apply(
+    routes: tuple[Route, ...], reads: Reader
+) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Return the routes unchanged, with a finding for each rule with invalid weights."""
     return routes, tuple(dict.fromkeys(_check_weights(routes)))
 

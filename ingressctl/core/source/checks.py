@@ -11,24 +11,24 @@ from datetime import datetime
 from typing import Any, Protocol
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.outcome import Fault, Finding, Outcome
-from ingressctl.core.ports import Emission
+from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.results.outcome import Finding, Outcome, ReconcileFailure
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.source.installation import Installation
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads, World
 
 
 class SimulationView(Protocol):
     """The snapshots of a simulation."""
 
     @property
-    def start(self) -> World:
+    def start(self) -> Snapshot:
         """The snapshot before the first pass."""
         ...
 
     @property
-    def world(self) -> World:
+    def world(self) -> Snapshot:
         """The snapshot after the last pass."""
         ...
 
@@ -47,12 +47,12 @@ class ResultView(Protocol):
         ...
 
     @property
-    def emission(self) -> Emission:
+    def emission(self) -> ProviderOutput:
         """The provider's output."""
         ...
 
     @property
-    def errors(self) -> tuple[Fault, ...]:
+    def errors(self) -> tuple[ReconcileFailure, ...]:
         """The errors that stopped the reconcile."""
         ...
 
@@ -62,9 +62,9 @@ class CheckContext:
     """A simulation and the derived data that the checks share."""
 
     simulation: SimulationView
-    base: World
+    base: Snapshot
     settings: Settings
-    reads: Reads
+    reads: Reader
     steps: Mapping[Ref, ResultView]
     owners: Mapping[Ref, Ref]
     """Maps each desired object to the source object it is generated from."""
@@ -74,7 +74,7 @@ class CheckContext:
     """The route tables parsed so far, by provider."""
 
     @property
-    def world(self) -> World:
+    def world(self) -> Snapshot:
         """The snapshot after the simulation."""
         return self.simulation.world
 

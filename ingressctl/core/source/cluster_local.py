@@ -10,7 +10,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KSERVE_VISIBILITY,
 )
 from ingressctl.api.refs import Raw
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 
 
 def has_any_local_label(labels: Mapping[str, str]) -> bool:
@@ -25,10 +25,10 @@ def is_marked_private(obj: Raw) -> bool:
     return isinstance(labels, Mapping) and has_any_local_label(labels)
 
 
-def keep_after_failure(obj: Raw, *, hides: bool) -> Keep:
+def keep_after_failure(obj: Raw, *, hides: bool) -> PrunePolicy:
     """Return the retention policy for a failed reconcile.
 
     Existing objects are kept. If `hides` is set, public routes of an owner labelled cluster-local
     are removed anyway. Both visibility labels count because the mode may be unknown.
     """
-    return Keep(everything=True, hidden=hides and is_marked_private(obj))
+    return PrunePolicy(everything=True, remove_public=hides and is_marked_private(obj))

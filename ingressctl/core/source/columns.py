@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import route_status
+from ingressctl.core.status import route_status
 
 ReadinessColumn = Literal["READY", "REASON"]
 """A built-in column that shows the readiness that `describe` reports."""

@@ -7,24 +7,24 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Protocol
 
-from ingressctl.api.admission import Admitted, Refusal
+from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Claimant, Reader, Snapshot
 from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.core.source.pod_mutation import PodMutator
-from ingressctl.core.world import Claimant, Reads, World
 
 
 class Reconcile(Protocol):
     """The pure reconcile function of a source kind."""
 
-    def __call__(self, obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    def __call__(self, obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
         """Compute the desired state for one object."""
         ...
 
@@ -33,7 +33,7 @@ class Admit(Protocol):
     """The defaulting and validation of a kind."""
 
     def __call__(
-        self, obj: Raw, *, old: Raw | None, world: World, settings: Settings
+        self, obj: Raw, *, old: Raw | None, world: Snapshot, settings: Settings
     ) -> Admitted | None:
         """Admit a create or an update of `old`. Return None if the configuration is invalid."""
         ...
@@ -66,20 +66,20 @@ class Source:
 
     claimant: Claimant | None = None
     """Computes host claims, which ensure that each host has one owner."""
-    find_current_hosts: Callable[[Raw, Reads], tuple[str, frozenset[str]]] | None = None
+    find_current_hosts: Callable[[Raw, Reader], tuple[str, frozenset[str]]] | None = None
     """Returns the host prefix for additional domains, and the hosts that must not be pruned."""
     list_served_hosts: Callable[[Raw], frozenset[str]] | None = None
     """Returns the hosts at which proxies may serve an object whose status has no URLs."""
-    recover_routes: Callable[[Raw, Reads], tuple[Route, ...]] | None = None
+    recover_routes: Callable[[Raw, Reader], tuple[Route, ...]] | None = None
     """Derives the xDS routes that an object was last served with, if they were not recorded."""
-    list_canary_services: Callable[[Raw, Reads], Collection[str]] | None = None
+    list_canary_services: Callable[[Raw, Reader], Collection[str]] | None = None
     """Returns the names of the Services that may leave a route temporarily."""
 
     admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission for `resource` and the related kinds."""
     simulated_admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission that another project's webhook performs in a cluster. It is never registered."""
-    find_spec_errors: Callable[[Raw, Reads], Iterable[Refusal]] | None = None
+    find_spec_errors: Callable[[Raw, Reader], Iterable[FieldError]] | None = None
     """Returns the errors for which `reconcile` rejects an object, so the webhook can deny it."""
     pod_mutator: PodMutator | None = None
     """Completes the pods of this source's workloads when they are created."""
@@ -91,9 +91,9 @@ class Source:
     """Checks of a simulation. A check that several sources list runs once."""
     check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
     """Checks one object as it was written."""
-    check_visibility: Callable[[Raw, Reads], Iterable[Finding]] | None = None
+    check_visibility: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Finds ineffective visibility settings, for the webhook and for Events."""
-    check_configuration: Callable[[Raw, Reads], Iterable[Finding]] | None = None
+    check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
 
     columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")

@@ -9,8 +9,8 @@ from typing import Protocol
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import Resource
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.permissions import Feature
-from ingressctl.core.world import World
 
 PODS: Feature = "pods"
 """The feature of an installation that serves the pod webhook."""
@@ -38,7 +38,7 @@ class MutatePod(Protocol):
     """A pure, idempotent function that completes a pod when it is created."""
 
     def __call__(
-        self, pod: Raw, *, world: World, settings: Settings, fetched: Fetched
+        self, pod: Raw, *, world: Snapshot, settings: Settings, fetched: Fetched
     ) -> PodMutation:
         """Mutate a copy of `pod`, whose metadata.namespace must be set."""
         ...

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.core.ports import list_route_kinds
+from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
 

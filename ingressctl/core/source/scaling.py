@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import Kind
+from ingressctl.core.snapshot import Kind
 
 HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
 SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")

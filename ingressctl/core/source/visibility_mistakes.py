@@ -18,7 +18,7 @@ from ingressctl.api.kserve.inferenceservices import (
     RETIRED_VISIBILITY,
 )
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import Value
 
 KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)

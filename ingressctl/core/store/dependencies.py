@@ -13,9 +13,9 @@ from collections.abc import Hashable, Iterable, Iterator
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.snapshot import Lookup
 from ingressctl.core.store.serialization import SerializedObject
 from ingressctl.core.values import Value
-from ingressctl.core.world import Lookup
 
 Dependent = Hashable
 """The Ref of a reconciled object, or the key of a derived value."""

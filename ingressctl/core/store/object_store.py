@@ -1,4 +1,4 @@
-"""A mutable World that tracks a cluster and changes only between reconciles.
+"""A mutable snapshot that tracks a cluster and changes only between reconciles.
 
 Each update returns the dependents to re-queue. Objects are stored as JSON bytes, which take about a
 tenth of the memory of dictionaries and a few microseconds to decode.
@@ -12,20 +12,20 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.store import serialization
-from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
-from ingressctl.core.store.label_index import LabelIndex
-from ingressctl.core.store.serialization import SerializedObject, StoreItem
-from ingressctl.core.world import (
+from ingressctl.core.snapshot import (
     Claim,
     Claimant,
     Derivations,
     Lookup,
     ObjectIndex,
-    Reads,
-    World,
+    Reader,
+    Snapshot,
     precedence,
 )
+from ingressctl.core.store import serialization
+from ingressctl.core.store.dependencies import DependencyTracker, Dependent, KindScope, ObjectChange
+from ingressctl.core.store.label_index import LabelIndex
+from ingressctl.core.store.serialization import SerializedObject, StoreItem
 
 CLAIM_BATCH_SIZE = 256
 """Number of objects whose claims are recomputed during an update.
@@ -122,7 +122,7 @@ class _TrackedDerivations(Derivations):
         self._dependencies.record(_DerivedKey(key), derivation[1])
 
 
-class ObjectStore(World):
+class ObjectStore(Snapshot):
     """The last known state of a cluster's objects, with dependencies and host claims."""
 
     __slots__ = (
@@ -319,7 +319,7 @@ class ObjectStore(World):
         """Recompute claims for objects of one kind and return the hosts that changed."""
         hosts: set[str] = set()
         for ref in tuple(refs):
-            reads = Reads(self, self._settings, providers={})
+            reads = Reader(self, self._settings, providers={})
             claims = _collect_claims(claimant, self._stored[ref], reads)
             self.dependencies.record(_ClaimsKey(ref), reads.lookups)
             hosts |= self._replace_claims(ref, claims)
@@ -348,7 +348,7 @@ class ObjectStore(World):
             self._hosts[claim.host] = others
 
 
-def _collect_claims(claimant: Claimant, obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+def _collect_claims(claimant: Claimant, obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return an object's claims, or none if the claimant fails.
 
     The object's own reconcile reports the error, and other objects are unaffected.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.server.request_parser import RequestLimits
 from ingressctl.dataplane.http.server.settings import ServerBehavior, ServerSettings, Timeouts
 
@@ -14,16 +14,16 @@ DEFAULT_BODY_BYTES = 100 * 1024 * 1024
 def from_graph(spec: Spec, compat: Compat, *, max_request_bytes: int | None) -> ServerSettings:
     """Build the settings for a graph. The spec overrides `max_request_bytes`."""
     behavior = ServerBehavior(
-        rejects_truncated_bodies=compat.differs(Switch.ROUTER_REJECT_PARTIAL_BODY),
-        responds_on_timeout=compat.differs(Switch.GRAPH_REQUEST_DEADLINE),
-        cancels_on_disconnect=compat.differs(Switch.ROUTER_CANCEL_ON_DISCONNECT),
-        only_post=compat.differs(Switch.ROUTER_POST_ONLY),
-        keeps_double_slashes=compat.differs(Switch.ROUTER_ACCEPT_DOUBLE_SLASH),
-        drops_hop_headers=compat.differs(Switch.ROUTER_DROP_HOP_BY_HOP),
+        rejects_truncated_bodies=compat.is_enabled(Switch.ROUTER_REJECT_PARTIAL_BODY),
+        responds_on_timeout=compat.is_enabled(Switch.GRAPH_REQUEST_DEADLINE),
+        cancels_on_disconnect=compat.is_enabled(Switch.ROUTER_CANCEL_ON_DISCONNECT),
+        only_post=compat.is_enabled(Switch.ROUTER_POST_ONLY),
+        keeps_double_slashes=compat.is_enabled(Switch.ROUTER_ACCEPT_DOUBLE_SLASH),
+        drops_hop_headers=compat.is_enabled(Switch.ROUTER_DROP_HOP_BY_HOP),
     )
     max_bytes = spec.maxRequestBytes or max_request_bytes or DEFAULT_BODY_BYTES
     limits = RequestLimits(
-        body_bytes=max_bytes if compat.differs(Switch.ROUTER_LIMIT_BODY_SIZE) else None
+        body_bytes=max_bytes if compat.is_enabled(Switch.ROUTER_LIMIT_BODY_SIZE) else None
     )
     return ServerSettings(
         limits, _build_timeouts(spec, deadline=behavior.responds_on_timeout), behavior

@@ -18,7 +18,7 @@ from typing import Any, Literal
 import orjson
 
 from ingressctl.api.kserve.inferencegraphs import Spec
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.client import targets
 from ingressctl.dataplane.http.interfaces import (

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.core.world import World
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
 
@@ -40,7 +40,7 @@ def _is_available(deployment: Raw) -> bool:
     return bool((deployment.get("status") or {}).get("availableReplicas"))
 
 
-def _needs_activator(service: Raw, world: World) -> bool:
+def _needs_activator(service: Raw, world: Snapshot) -> bool:
     """Return whether a route leads to the revision, and it has no pod."""
     autoscaler = world.get(Ref(*POD_AUTOSCALER.identity, *ref_of(service)[2:])) or {}
     is_routed = get_spec(autoscaler).get("reachability") != "Unreachable"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.core.kinds import HTTP_ROUTE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 
 _GRPC_ROUTE = (HTTP_ROUTE[0], "GRPCRoute")

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.plan.checks import missing_services
 

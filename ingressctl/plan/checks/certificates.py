@@ -22,14 +22,15 @@ from ingressctl.api.refs import (
     labels_of,
     ref_of,
 )
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
-from ingressctl.core.model import Entry, Route
-from ingressctl.core.outcome import Finding, Outcome
-from ingressctl.core.ports import get_traits
+from ingressctl.core.model import GatewayRef, Route
+from ingressctl.core.provider import get_traits
+from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
-from ingressctl.core.world import Reads
 from ingressctl.plan.checks import tls_listeners
 from ingressctl.plan.checks.tls_listeners import TlsListener
 
@@ -60,7 +61,7 @@ class _Coverage:
 
     def __init__(self, context: CheckContext) -> None:
         self._context = context
-        self._listeners: dict[tuple[str, Entry], tuple[TlsListener, ...] | None] = {}
+        self._listeners: dict[tuple[str, GatewayRef], tuple[TlsListener, ...] | None] = {}
         self._names: dict[Ref, tuple[str, ...] | None] = {}
         self.secret_findings: list[Finding] = []
 
@@ -78,13 +79,13 @@ class _Coverage:
                 uncovered.setdefault(entry.name or "default", set()).update(missing)
         return {gateway: sorted(hosts) for gateway, hosts in uncovered.items() if hosts}
 
-    def _list_listeners(self, provider: str, entry: Entry) -> tuple[TlsListener, ...] | None:
+    def _list_listeners(self, provider: str, entry: GatewayRef) -> tuple[TlsListener, ...] | None:
         """Return a gateway's HTTPS listeners, or None if the gateway is not in the snapshot."""
         if (provider, entry) not in self._listeners:
             self._listeners[provider, entry] = self._read_listeners(provider, entry)
         return self._listeners[provider, entry]
 
-    def _read_listeners(self, name: str, entry: Entry) -> tuple[TlsListener, ...] | None:
+    def _read_listeners(self, name: str, entry: GatewayRef) -> tuple[TlsListener, ...] | None:
         world, provider = self._context.world, self._context.reads.providers.get(name)
         if provider is not None and not provider.kinds:
             secrets = tls_listeners.list_gateway_certificates(world, self._context.settings)
@@ -148,8 +149,8 @@ class _Coverage:
         return requested
 
 
-def _list_public_hosts(route: Route) -> Mapping[Entry, list[str]]:
-    hosts: dict[Entry, list[str]] = {}
+def _list_public_hosts(route: Route) -> Mapping[GatewayRef, list[str]]:
+    hosts: dict[GatewayRef, list[str]] = {}
     for group in route.groups:
         names = [host.name for host in group.hosts if host.reach == "public" and host.name != "*"]
         for entry in group.entries:
@@ -176,18 +177,18 @@ def _select_listener(host: str, listeners: Iterable[TlsListener]) -> TlsListener
     return max(matches, key=lambda match: match[0])[1] if matches else None
 
 
-def _list_knative_hosts(outcome: Outcome, reads: Reads) -> list[str]:
+def _list_knative_hosts(outcome: Outcome, reads: Reader) -> list[str]:
     """Return the component and tag hosts that Knative serves, unless it issues certificates."""
     services = [child.body for child in outcome.children if child.ref[:2] == KNATIVE_SERVICE]
     try:
         if not services or knative_hosts.load_network_config(reads).tls:
             return []
         return [host for service in services for host in _iter_service_hosts(service, reads)]
-    except (ConfigError, naming.NameFault):  # reported by other checks
+    except (ConfigError, naming.InvalidNameError):  # reported by other checks
         return []
 
 
-def _iter_service_hosts(service: Raw, reads: Reads) -> Iterator[str]:
+def _iter_service_hosts(service: Raw, reads: Reader) -> Iterator[str]:
     ref, labels, annotations = ref_of(service), labels_of(service), annotations_of(service)
     if knative_hosts.is_local(labels, reads=reads):
         return

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Fault, Finding, Level, Origin
-from ingressctl.core.world import World
+from ingressctl.core.results.outcome import Finding, Level, Origin, ReconcileFailure
+from ingressctl.core.snapshot import Snapshot
 
 if TYPE_CHECKING:  # importing this loads every source, which `version` does not need
-    from ingressctl.plan.simulate.engine import ReconcileResult
+    from ingressctl.reconcile.pipeline import ReconcileResult
 
 ANNOTATION = "ingressctl.dev/ignore"
 LEVELS: tuple[Level, ...] = ("info", "warning", "error")
@@ -61,7 +61,7 @@ def parse_ignore(text: str) -> Suppression:
     return Suppression(code, target.lower(), f"--ignore {text}")
 
 
-def read_suppressions(world: World) -> Iterator[Suppression]:
+def read_suppressions(world: Snapshot) -> Iterator[Suppression]:
     """Yield the suppressions from each object's comma-separated annotation."""
     for obj in world:
         text = annotations_of(obj).get(ANNOTATION)
@@ -157,7 +157,7 @@ def list_failures(result: ReconcileResult) -> tuple[Finding, ...]:
     )
 
 
-def is_reported(ref: Ref, error: Fault, findings: Iterable[Finding]) -> bool:
+def is_reported(ref: Ref, error: ReconcileFailure, findings: Iterable[Finding]) -> bool:
     """Return whether an error finding already covers a reconcile error."""
     for finding in findings:
         if table.get_level(finding) != "error":

@@ -17,9 +17,9 @@ from ingressctl.core.kinds import (
     ISTIO_GATEWAY,
     VIRTUAL_SERVICE,
 )
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.core.world import Kind
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.istio import gateways as istio
 
@@ -107,7 +107,7 @@ def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
     installed = map(
         ref_of, context.world.list(GATEWAY, None, {"app.kubernetes.io/name": "ingressctl"})
     )
-    knows_classes = GATEWAY_CLASS in context.settings.listed or context.world.holds(GATEWAY_CLASS)
+    knows_classes = GATEWAY_CLASS in context.settings.listed or context.world.has_any(GATEWAY_CLASS)
     for gateway in dict.fromkeys(
         (*referenced, *(f"{ref.namespace}/{ref.name}" for ref in installed))
     ):

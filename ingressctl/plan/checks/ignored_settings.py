@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.plan.checks import runner
 from ingressctl.plan.manifests.overlay import Overlay

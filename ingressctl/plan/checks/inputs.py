@@ -11,9 +11,9 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_fields, unknown_fields
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.plan import kinds
+from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 
 

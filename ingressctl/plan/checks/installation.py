@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.source.installation import (
     Access,
@@ -16,10 +17,9 @@ from ingressctl.core.source.installation import (
     list_selected_labels,
 )
 from ingressctl.core.source.permissions import KINGRESS, SERVING
-from ingressctl.core.world import Kind
-from ingressctl.plan import kind_names, kinds, rbac
 from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.plan.installation.controllers import DEPLOYMENT
+from ingressctl.reconcile.resources import kind_names, kinds, rbac
 from ingressctl.sources import registry
 
 CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")

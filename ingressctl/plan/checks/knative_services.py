@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import World
 
 
-def is_placeholder(namespace: str, name: str, world: World) -> bool:
+def is_placeholder(namespace: str, name: str, world: Snapshot) -> bool:
     """Return whether the name is that of a Knative Service or of one of its tags."""
     parts = name.split("-")
     for index in range(len(parts)):
@@ -21,7 +21,7 @@ def is_placeholder(namespace: str, name: str, world: World) -> bool:
     return False
 
 
-def find_revision_owner(namespace: str, name: str, world: World) -> Raw | None:
+def find_revision_owner(namespace: str, name: str, world: Snapshot) -> Raw | None:
     """Return the Knative Service that a generated revision name belongs to, or None."""
     service, _, number = name.removesuffix("-private").rpartition("-")
     return world.get(Ref(*KNATIVE_SERVICE, namespace, service)) if number.isdecimal() else None

@@ -10,8 +10,8 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import get_traits, list_route_kinds
+from ingressctl.core.provider import get_traits, list_route_kinds
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
@@ -31,7 +31,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
             continue
         objects = [obj for kind in list_route_kinds(provider) for obj in context.world.list(kind)]
         if not objects or (
-            traits.check_requires and not context.world.holds(traits.check_requires)
+            traits.check_requires and not context.world.has_any(traits.check_requires)
         ):
             continue
         table = route_tables.load(name, context)

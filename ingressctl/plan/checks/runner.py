@@ -9,12 +9,11 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.source.installation import Installation
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.checks import (
     activator,
     backend_refs,
@@ -28,9 +27,10 @@ from ingressctl.plan.checks import (
     listeners,
     shadowing,
 )
-from ingressctl.plan.guard import approval
-from ingressctl.plan.simulate import admission_review
 from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.guard import approval
 from ingressctl.sources import registry as source_registry
 
 CHECKS: tuple[Check, ...] = (
@@ -52,7 +52,7 @@ CHECKS: tuple[Check, ...] = (
 def collect_findings(
     simulation: Simulation,
     *,
-    base: World,
+    base: Snapshot,
     settings: Settings,
     installed: Installation | None = None,
 ) -> tuple[Finding, ...]:
@@ -65,7 +65,7 @@ def collect_findings(
 
 
 def check_objects(
-    refs: Container[Ref], simulation: Simulation, *, base: World, settings: Settings
+    refs: Container[Ref], simulation: Simulation, *, base: Snapshot, settings: Settings
 ) -> tuple[Finding, ...]:
     """Return the check findings for `refs` and the objects generated from them."""
     owners = map_owners(simulation)
@@ -89,7 +89,10 @@ def check_deletions(
 
 
 def _run_checks(
-    simulation: Simulation, base: World, settings: Settings, installed: Installation | None = None
+    simulation: Simulation,
+    base: Snapshot,
+    settings: Settings,
+    installed: Installation | None = None,
 ) -> Iterator[Finding]:
     context = build_context(simulation, base=base, settings=settings)
     context.installation = installed
@@ -109,7 +112,7 @@ def _report_remaining_errors(
     )
 
 
-def _run_admission(base: World, settings: Settings) -> Iterator[Finding]:
+def _run_admission(base: Snapshot, settings: Settings) -> Iterator[Finding]:
     for obj in base:
         yield from admission_review.collect_findings(obj, world=base, settings=settings)
 
@@ -119,9 +122,9 @@ def get_sort_key(finding: Finding) -> tuple[str, tuple[str, ...], str, str]:
     return (finding.code, tuple(map(str, finding.refs)), finding.path, str(finding.args))
 
 
-def build_context(simulation: Simulation, *, base: World, settings: Settings) -> CheckContext:
+def build_context(simulation: Simulation, *, base: Snapshot, settings: Settings) -> CheckContext:
     """Build the check context for a simulation."""
-    reads = Reads(simulation.world, settings, providers=registry.load_providers())
+    reads = Reader(simulation.world, settings, providers=registry.load_providers())
     return CheckContext(
         simulation,
         base,

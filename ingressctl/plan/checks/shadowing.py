@@ -13,7 +13,7 @@ import orjson
 
 from ingressctl.api.refs import Raw, Ref, controller_of
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, VIRTUAL_SERVICE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 from ingressctl.core.table import Table, TableRule, VirtualHost, patterns

@@ -9,9 +9,9 @@ from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.kinds import GATEWAY, ISTIO_GATEWAY, KNATIVE_INGRESS, SECRET, SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads, World
 from ingressctl.providers.gateway_api import listeners
 from ingressctl.sources import registry
 from ingressctl.sources.kserve.common import configuration
@@ -24,19 +24,19 @@ class TlsListener(Value, frozen=True):
     secrets: tuple[Ref, ...]
 
 
-def list_listeners(gateway: Raw, world: World) -> tuple[TlsListener, ...]:
+def list_listeners(gateway: Raw, world: Snapshot) -> tuple[TlsListener, ...]:
     """Return the HTTPS listeners of an Istio or Gateway API Gateway."""
     is_istio = ref_of(gateway)[:2] == ISTIO_GATEWAY
     return tuple((_iter_istio_servers if is_istio else _iter_listeners)(gateway, world))
 
 
-def list_gateway_certificates(world: World, settings: Settings) -> tuple[Ref, ...]:
+def list_gateway_certificates(world: Snapshot, settings: Settings) -> tuple[Ref, ...]:
     """Return the Secrets of the Envoy gateway."""
     names = _load_ingress(world, settings).gatewayCertificates
     return tuple(Ref(*SECRET, *name.split("/")) for name in names)
 
 
-def iter_configured_secrets(world: World, settings: Settings) -> Iterator[Ref]:
+def iter_configured_secrets(world: Snapshot, settings: Settings) -> Iterator[Ref]:
     """Yield the Secrets of the gateways that the ingress settings select."""
     yield from list_gateway_certificates(world, settings)
     ingress = _load_ingress(world, settings)
@@ -49,7 +49,7 @@ def iter_configured_secrets(world: World, settings: Settings) -> Iterator[Ref]:
                 yield from (ref for item in list_listeners(gateway, world) for ref in item.secrets)
 
 
-def list_referenced_secrets(world: World, settings: Settings) -> set[Ref]:
+def list_referenced_secrets(world: Snapshot, settings: Settings) -> set[Ref]:
     """Return the TLS Secrets of all gateways and routes."""
     found = set(list_gateway_certificates(world, settings))
     for gateway in (*world.list(ISTIO_GATEWAY), *world.list(GATEWAY)):
@@ -68,9 +68,9 @@ def list_referenced_secrets(world: World, settings: Settings) -> set[Ref]:
     return found
 
 
-def _load_ingress(world: World, settings: Settings) -> configmaps.IngressConfig:
+def _load_ingress(world: Snapshot, settings: Settings) -> configmaps.IngressConfig:
     try:
-        return configuration.load_ingress(Reads(world, settings, providers={}))
+        return configuration.load_ingress(Reader(world, settings, providers={}))
     except configmaps.ConfigError:  # reported by the configuration check
         return configmaps.IngressConfig()
 
@@ -79,7 +79,7 @@ def _build_ref(namespace: object, name: object) -> Ref:
     return Ref(*SECRET, str(namespace), str(name))
 
 
-def _iter_listeners(gateway: Raw, world: World) -> Iterator[TlsListener]:
+def _iter_listeners(gateway: Raw, world: Snapshot) -> Iterator[TlsListener]:
     listener_sets = (
         obj
         for kind in listeners.LISTENER_SETS
@@ -99,7 +99,7 @@ def _iter_listeners(gateway: Raw, world: World) -> Iterator[TlsListener]:
         yield TlsListener((listener.hostname,), tuple(secrets))
 
 
-def _iter_istio_servers(gateway: Raw, world: World) -> Iterator[TlsListener]:
+def _iter_istio_servers(gateway: Raw, world: Snapshot) -> Iterator[TlsListener]:
     for server in get_spec(gateway).get("servers") or ():
         if str((server.get("port") or {}).get("protocol")).upper() != "HTTPS":
             continue
@@ -109,7 +109,7 @@ def _iter_istio_servers(gateway: Raw, world: World) -> Iterator[TlsListener]:
         yield TlsListener(hosts, (_build_ref(namespace, name),) if name else ())
 
 
-def _find_pod_namespace(gateway: Raw, world: World) -> str:
+def _find_pod_namespace(gateway: Raw, world: Snapshot) -> str:
     """Istio reads credentials from the namespace of the gateway's pods, not of the Gateway."""
     selector = (get_spec(gateway).get("selector") or {}).items()
     namespaces = [

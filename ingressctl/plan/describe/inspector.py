@@ -16,16 +16,14 @@ from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, ref_of
 from ingressctl.core import findings as table
-from ingressctl.core import route_status
 from ingressctl.core.control_annotations import PAUSED
-from ingressctl.core.outcome import Fault, Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.serving.resources import DOMAIN_MAPPING, KSERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import route_status
 from ingressctl.core.table import Table
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import kind_names, registry
-from ingressctl.plan.apply.safe_pruning import list_read_scopes
 from ingressctl.plan.checks import activator, runner
 from ingressctl.plan.describe import (
     load_failures,
@@ -43,11 +41,15 @@ from ingressctl.plan.describe.revision_scales import RevisionScale
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
-from ingressctl.plan.guard import approval
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.routing import proxy_routes
-from ingressctl.plan.simulate import admission_review, engine
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.guard import approval
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.resources import kind_names
+from ingressctl.reconcile.writes.safe_pruning import list_read_scopes
 from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 STATUS = "status"
@@ -72,7 +74,7 @@ class RootCause:
         return RootCause(ref, finding.code, message, table.format_help(finding))
 
     @staticmethod
-    def from_error(error: Fault, ref: Ref) -> RootCause:
+    def from_error(error: ReconcileFailure, ref: Ref) -> RootCause:
         """Convert a reconcile error."""
         return RootCause(ref, "", _prefix_path(error.path, error.message))
 
@@ -120,7 +122,7 @@ class Description:
     managers: tuple[FieldManager, ...]
     paused: str
     step: ReconcileResult | None
-    world: World
+    world: Snapshot
     tags: tuple[TagRoute, ...] = ()
     rollout: Progress | None = None
     scales: tuple[RevisionScale, ...] = ()
@@ -138,7 +140,7 @@ class Description:
 
 def describe(
     obj: Raw,
-    world: World,
+    world: Snapshot,
     settings: Settings,
     *,
     now: datetime,
@@ -167,7 +169,7 @@ def describe(
         snapshot = snapshot.overlay((route_status.mark_pending(root, result.status),))
     obj, root = (snapshot.get(ref_of(item)) or item for item in (obj, root))
     missing = (
-        result.settlement.created
+        result.changes.created
         if result and is_live and ready_state.get_state(root).is_unready
         else ()
     )
@@ -175,7 +177,7 @@ def describe(
     reported = _collect_findings(node, root, simulation, world, settings)
     if result and _has_forbidden_runtimes(result, forbidden):
         reported = tuple(item for item in reported if item.code != "IC3001")
-    reads = Reads(snapshot, settings, providers=providers)
+    reads = Reader(snapshot, settings, providers=providers)
     if result and not extra_tables and rollout_state.is_acknowledged(root, result, settings):
         # xDS routes are not stored in the cluster, so they are computed as the controller does.
         extra_tables = proxy_routes.build_tables(simulation, settings, providers)
@@ -207,7 +209,7 @@ def describe(
     )
 
 
-def _list_owner_nodes(obj: Raw, world: World) -> Iterator[OwnerNode]:
+def _list_owner_nodes(obj: Raw, world: Snapshot) -> Iterator[OwnerNode]:
     """Yield the owners, starting with the direct one."""
     for ref in owner_chain.list_owners(obj, world):
         owner = world.get(ref)
@@ -219,7 +221,7 @@ def _collect_findings(
     node: OwnerNode,
     root: Raw,
     simulation: engine.Simulation,
-    world: World,
+    world: Snapshot,
     settings: Settings,
 ) -> tuple[Finding, ...]:
     """Return the findings for the object and its descendants, except shared gateways."""
@@ -235,7 +237,7 @@ def _collect_findings(
     return tuple(sorted(dict.fromkeys((*reported, *checked, *holds)), key=runner.get_sort_key))
 
 
-def _find_template_mistakes(obj: Raw, world: World, settings: Settings) -> tuple[Finding, ...]:
+def _find_template_mistakes(obj: Raw, world: Snapshot, settings: Settings) -> tuple[Finding, ...]:
     """Return the warnings that creating a Knative object prints. A stored one is not reviewed."""
     if ref_of(obj).group != KSERVICE.group:
         return ()
@@ -256,7 +258,7 @@ def _is_shared(ref: Ref, node: OwnerNode) -> bool:
 
 
 def _list_routes(
-    node: OwnerNode, reads: Reads, extra_tables: tuple[Table, ...]
+    node: OwnerNode, reads: Reader, extra_tables: tuple[Table, ...]
 ) -> tuple[RouteRow, ...]:
     """Return the routes of the object and its descendants."""
     descendants = frozenset(item.ref for item in node.walk())

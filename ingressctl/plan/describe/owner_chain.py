@@ -22,10 +22,10 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core.serving.resources import CONFIGURATION, POD_AUTOSCALER, REVISION
-from ingressctl.core.world import Kind, World
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.ready_state import ReadyState
-from ingressctl.plan.kind_names import KNATIVE
+from ingressctl.reconcile.resources.kind_names import KNATIVE
 
 ISTIO_GATEWAY: Kind = ("networking.istio.io", "Gateway")
 GATEWAY: Kind = ("gateway.networking.k8s.io", "Gateway")
@@ -63,7 +63,7 @@ class OwnerNode:
         return self.children
 
 
-def list_owners(obj: Raw, world: World) -> tuple[Ref, ...]:
+def list_owners(obj: Raw, world: Snapshot) -> tuple[Ref, ...]:
     """Return the object's owners, from the direct owner up to the root."""
     found: list[Ref] = []
     current: Raw | None = obj
@@ -92,13 +92,13 @@ def _find_owner(obj: Raw) -> Ref | None:
     return None
 
 
-def find_root(obj: Raw, world: World) -> Raw:
+def find_root(obj: Raw, world: Snapshot) -> Raw:
     """Return the topmost owner that exists, or the object itself."""
     existing = [found for found in map(world.get, list_owners(obj, world)) if found is not None]
     return existing[-1] if existing else obj
 
 
-def build_tree(obj: Raw, world: World, *, missing: Iterable[Raw] = ()) -> OwnerNode:
+def build_tree(obj: Raw, world: Snapshot, *, missing: Iterable[Raw] = ()) -> OwnerNode:
     """Return the object's tree. `missing` lists desired objects that may not exist yet."""
     desired = {ref_of(item): item for item in missing if world.get(ref_of(item)) is None}
     return _build_node(obj, _ChildFinder(world, tuple(desired.values())), frozenset())
@@ -107,7 +107,7 @@ def build_tree(obj: Raw, world: World, *, missing: Iterable[Raw] = ()) -> OwnerN
 class _ChildFinder:
     """Finds the existing and missing children of an object."""
 
-    def __init__(self, world: World, missing: tuple[Raw, ...]) -> None:
+    def __init__(self, world: Snapshot, missing: tuple[Raw, ...]) -> None:
         self.world = world
         self.missing = missing
 
@@ -145,7 +145,7 @@ def _get_sort_key(node: OwnerNode) -> tuple[bool, str, str, str]:
     return (node.ref[:2] in (ISTIO_GATEWAY, GATEWAY, INGRESS_CLASS), node.ref.kind, *node.ref[2:])
 
 
-def _list_gateway_nodes(obj: Raw, world: World) -> Iterator[OwnerNode]:
+def _list_gateway_nodes(obj: Raw, world: Snapshot) -> Iterator[OwnerNode]:
     """Yield a route's existing gateways or IngressClass. Checks report missing ones."""
     for ref in dict.fromkeys(_list_gateway_refs(obj)):
         found = world.get(ref)

@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import route_status
 from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
-from ingressctl.core.world import Kind
+from ingressctl.core.snapshot import Kind
+from ingressctl.core.status import route_status
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.contour import status as contour_status
 from ingressctl.sources import registry

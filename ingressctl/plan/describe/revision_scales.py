@@ -8,7 +8,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.core.autoscaling.runtime import SCALE_REASON
 from ingressctl.core.serving.resources import POD_AUTOSCALER
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.routing import activator_path
@@ -25,7 +25,7 @@ class RevisionScale:
     uses_activator: bool | None
 
 
-def find(node: OwnerNode, world: World) -> tuple[RevisionScale, ...]:
+def find(node: OwnerNode, world: Snapshot) -> tuple[RevisionScale, ...]:
     """Return the scale of each revision in an object's tree that has a PodAutoscaler."""
     return tuple(
         _read(item, item.obj, world)
@@ -34,7 +34,7 @@ def find(node: OwnerNode, world: World) -> tuple[RevisionScale, ...]:
     )
 
 
-def _read(node: OwnerNode, autoscaler: Raw, world: World) -> RevisionScale:
+def _read(node: OwnerNode, autoscaler: Raw, world: Snapshot) -> RevisionScale:
     status = autoscaler.get("status") or {}
     recorded = (status.get("annotations") or {}).get(SCALE_REASON)
     return RevisionScale(

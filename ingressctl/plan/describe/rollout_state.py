@@ -7,12 +7,13 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.core import conditions, control_annotations
+from ingressctl.core import control_annotations
 from ingressctl.core.settings import Settings
+from ingressctl.core.status import conditions
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import DEPLOYMENT, KNATIVE_SERVICE, Share
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.reconcile.pipeline import ReconcileResult
 
 
 def get_progress(obj: Raw, result: ReconcileResult | None) -> Progress | None:

@@ -11,9 +11,10 @@ from dataclasses import dataclass, replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref, controller_ref
-from ingressctl.core.model import HeaderMatch, Redirect, Service, Split
+from ingressctl.core.model import HeaderMatch, Redirect, Service, WeightedBackend
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import (
-    Refusal,
+    RejectedRoute,
     Table,
     TableMatch,
     TableRule,
@@ -21,7 +22,6 @@ from ingressctl.core.table import (
     header_matches,
     pattern_fault,
 )
-from ingressctl.core.world import Reads
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing.host_tables import HostTables
@@ -61,14 +61,14 @@ class RouteRow:
         return NONE if self.weight is None else f"{self.weight * 100:g}"
 
 
-def build_tables(reads: Reads, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
+def build_tables(reads: Reader, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
     """Return all route tables of the snapshot."""
     tables = HostTables(reads, extra_tables)
     return (*tables.build_all(), *tables.build_standalone_knative())
 
 
 def list_rows(
-    route_tables: Iterable[Table], reads: Reads, *, include: Callable[[Ref], bool] = lambda _: True
+    route_tables: Iterable[Table], reads: Reader, *, include: Callable[[Ref], bool] = lambda _: True
 ) -> tuple[RouteRow, ...]:
     """Return the rows of included objects, sorted by namespace, host and rule order."""
     merged: dict[tuple[Ref, str, str, str], RouteRow] = {}
@@ -81,7 +81,7 @@ def list_rows(
 
 
 def add_tag_rows(
-    rows: tuple[RouteRow, ...], tags: Iterable[TagRoute], reads: Reads
+    rows: tuple[RouteRow, ...], tags: Iterable[TagRoute], reads: Reader
 ) -> tuple[RouteRow, ...]:
     """Add the tag hosts that Knative serves, if no routing object in the snapshot lists them."""
     hosts = {row.host for row in rows}
@@ -102,7 +102,7 @@ def add_tag_rows(
     return tuple(sorted((*rows, *added), key=lambda row: (row.source.namespace, row.host)))
 
 
-def drop_mesh_copies(rows: Iterable[RouteRow], reads: Reads) -> tuple[RouteRow, ...]:
+def drop_mesh_copies(rows: Iterable[RouteRow], reads: Reader) -> tuple[RouteRow, ...]:
     """Keep one of the rows that a KIngress has once for its gateways and once for the mesh."""
     unique: dict[RouteRow, RouteRow] = {}
     for row in rows:
@@ -132,7 +132,7 @@ def _merge_rows(first: RouteRow, other: RouteRow) -> RouteRow:
 
 
 def _list_accepted(
-    table: Table, reads: Reads, include: Callable[[Ref], bool]
+    table: Table, reads: Reader, include: Callable[[Ref], bool]
 ) -> Iterator[RouteRow]:
     for virtual_host in table.hosts:
         for rule in virtual_host.rules:
@@ -146,7 +146,7 @@ def is_knative_probe(match: TableMatch) -> bool:
 
 
 def _expand_rule(
-    provider: str, virtual_host: VirtualHost, rule: TableRule, reads: Reads
+    provider: str, virtual_host: VirtualHost, rule: TableRule, reads: Reader
 ) -> Iterator[RouteRow]:
     ready = _get_ready(rule.source, reads)
     rejected = {item.split: item for item in rule.refused}
@@ -191,7 +191,7 @@ def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[Rou
             yield from _expand_rejection(table.provider, refusal)
 
 
-def _expand_rejection(provider: str, refusal: Refusal) -> Iterator[RouteRow]:
+def _expand_rejection(provider: str, refusal: RejectedRoute) -> Iterator[RouteRow]:
     entries = (refusal.entry,) if refusal.entry else ()
     for host in refusal.hosts or ("*",):
         yield RouteRow(
@@ -199,7 +199,7 @@ def _expand_rejection(provider: str, refusal: Refusal) -> Iterator[RouteRow]:
         )
 
 
-def _get_ready(source: Ref, reads: Reads) -> str:
+def _get_ready(source: Ref, reads: Reader) -> str:
     obj = reads.get(source)
     return (ready_state.get_state(obj).status if obj is not None else "") or UNKNOWN
 
@@ -209,7 +209,7 @@ def _format_direct_response(rule: TableRule) -> str:
     return f"redirect:{redirect.status}" if redirect else f"status:{rule.status}"
 
 
-def format_backend(split: Split, source: Ref) -> str:
+def format_backend(split: WeightedBackend, source: Ref) -> str:
     """Return ``name:port``, adding the namespace if it differs from the route's."""
     target = split.target
     port = f":{split.port}" if split.port else ""

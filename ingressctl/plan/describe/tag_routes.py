@@ -11,11 +11,13 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
-from ingressctl.core.model import Group, Route, Rule, Split
+from ingressctl.core.model import HostGroup, Route, Rule, WeightedBackend
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import Reads
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
 
 MAX_SERVICES = 20
@@ -34,7 +36,7 @@ class TagRoute:
     tag: str
     host: str
     header: str
-    backend: Split
+    backend: WeightedBackend
     is_local: bool
     scheme: str
     path: str
@@ -61,14 +63,16 @@ class TagRoute:
 
 
 def find(
-    simulation: Simulation, reads: Reads, *, now: datetime, only: Container[Ref] | None = None
+    simulation: Simulation, reads: Reader, *, now: datetime, only: Container[Ref] | None = None
 ) -> tuple[TagRoute, ...]:
     """Return the tags of the reconciled objects. `reads` provides their Knative Services.
 
     A Knative Service is listed by itself only if `only` names it.
     """
-    steps = {step.ref: step for step in simulation.steps if step.ref[:2] not in engine.SECOND_HOPS}
-    standalone = (ref_of(obj) for kind in engine.SECOND_HOPS for obj in reads.world.list(kind))
+    steps = {
+        step.ref: step for step in simulation.steps if step.ref[:2] not in pipeline.SECOND_HOPS
+    }
+    standalone = (ref_of(obj) for kind in pipeline.SECOND_HOPS for obj in reads.world.list(kind))
     refs = steps if only is None else (ref for ref in (*steps, *standalone) if ref in only)
     return tuple(
         tag
@@ -78,7 +82,7 @@ def find(
     )
 
 
-def find_in_snapshot(refs: Iterable[Ref], reads: Reads, *, now: datetime) -> tuple[TagRoute, ...]:
+def find_in_snapshot(refs: Iterable[Ref], reads: Reader, *, now: datetime) -> tuple[TagRoute, ...]:
     """Reconcile those of the objects that may have tags, and return the tags."""
     only = frozenset(ref for ref in refs if _may_have_tags(ref, reads))
     if not only:
@@ -89,17 +93,17 @@ def find_in_snapshot(refs: Iterable[Ref], reads: Reads, *, now: datetime) -> tup
     return find(simulation, reads, now=now, only=only)
 
 
-def _may_have_tags(ref: Ref, reads: Reads) -> bool:
+def _may_have_tags(ref: Ref, reads: Reader) -> bool:
     obj = reads.world.get(ref) or {}
     components = (obj.get("status") or {}).get("components") or {}
-    holders = (get_spec(obj),) if ref[:2] in engine.SECOND_HOPS else components.values()
+    holders = (get_spec(obj),) if ref[:2] in pipeline.SECOND_HOPS else components.values()
     return TAG_ANNOTATION in annotations_of(obj) or any(
         target.get("tag") for item in holders for target in item.get("traffic") or ()
     )
 
 
 def _list_tags(
-    ref: Ref, result: ReconcileResult | None, simulation: Simulation, reads: Reads, now: datetime
+    ref: Ref, result: ReconcileResult | None, simulation: Simulation, reads: Reader, now: datetime
 ) -> Iterator[TagRoute]:
     obj = simulation.world.get(ref)
     if obj is None or (result and result.emission.failure):
@@ -126,21 +130,21 @@ def _list_tags(
         )
 
 
-def _list_second_hops(obj: Raw, reads: Reads, now: datetime) -> Iterator[Route]:
+def _list_second_hops(obj: Raw, reads: Reader, now: datetime) -> Iterator[Route]:
     """Yield the routes of the object and its children that are Knative Services."""
     settings = replace(reads.settings, write=reads.settings.write - {"serving"})
-    reads = Reads(reads.world, settings, providers=reads.providers)
+    reads = Reader(reads.world, settings, providers=reads.providers)
     for item in (obj, *reads.world.owned(owner_of(obj))):
-        if reconcile := engine.SECOND_HOPS.get(ref_of(item)[:2]):
+        if reconcile := pipeline.SECOND_HOPS.get(ref_of(item)[:2]):
             yield from reconcile(item, reads=reads, now=now).routes
 
 
 def _select_rules(
     routes: Iterable[Route], main_host: str
-) -> Mapping[tuple[str, str, Ref], tuple[Group, Rule]]:
+) -> Mapping[tuple[str, str, Ref], tuple[HostGroup, Rule]]:
     """Pick one rule by tag, header and source, preferring the main host and then public ones."""
 
-    def rank(group: Group) -> tuple[bool, bool, bool]:
+    def rank(group: HostGroup) -> tuple[bool, bool, bool]:
         return (
             all(host.name != main_host for host in group.hosts),
             all(host.reach == "local" for host in group.hosts),
@@ -148,7 +152,7 @@ def _select_rules(
         )
 
     groups = ((route, group) for route in routes for group in route.groups if not group.dead)
-    selected: dict[tuple[str, str, Ref], tuple[Group, Rule]] = {}
+    selected: dict[tuple[str, str, Ref], tuple[HostGroup, Rule]] = {}
     for route, group in sorted(groups, key=lambda item: rank(item[1])):
         for rule in reversed(group.rules):  # the most general rule comes last
             if rule.tag and rule.splits and group.hosts:

@@ -16,12 +16,12 @@ from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
-from ingressctl.plan.kind_names import KNATIVE
+from ingressctl.reconcile.resources.kind_names import KNATIVE
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = (KNATIVE, "Service")
@@ -75,7 +75,7 @@ class TrafficSplit:
 
 
 def find(
-    node: OwnerNode, rows: Iterable[RouteRow], world: World, progress: Progress | None = None
+    node: OwnerNode, rows: Iterable[RouteRow], world: Snapshot, progress: Progress | None = None
 ) -> tuple[TrafficSplit, ...]:
     """Return the traffic splits of an object or of the Knative Services it owns."""
     if node.obj is not None and node.ref[:2] == ingresses.KIND:
@@ -99,7 +99,7 @@ def find(
     return (TrafficSplit(node.ref, shares),)
 
 
-def _list_ingress_shares(obj: Raw, world: World) -> Iterator[Share]:
+def _list_ingress_shares(obj: Raw, world: Snapshot) -> Iterator[Share]:
     """Yield the backends of a KIngress's default path. They are served once it is Ready."""
     paths = (path for rule in ingresses.parse_rules(obj) for path in rule.paths)
     default = next((path for path in paths if not (path.path or path.headers)), ingresses.Path())
@@ -111,7 +111,10 @@ def _list_ingress_shares(obj: Raw, world: World) -> Iterator[Share]:
 
 
 def _list_standard_shares(
-    service: InferenceService, rows: tuple[RouteRow, ...], world: World, progress: Progress | None
+    service: InferenceService,
+    rows: tuple[RouteRow, ...],
+    world: Snapshot,
+    progress: Progress | None,
 ) -> Iterator[Share]:
     """Yield the shares of the stable predictor and its canaries."""
     planned = {progress.canary: progress.weight} if progress else {}
@@ -193,7 +196,7 @@ def _list_status_shares(service: InferenceService, progress: Progress | None) ->
         yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)
 
 
-def _list_revision_shares(obj: Raw, world: World) -> tuple[Share, ...]:
+def _list_revision_shares(obj: Raw, world: Snapshot) -> tuple[Share, ...]:
     """Return the traffic targets, and the newest revision if it is not ready to become one."""
     shares = tuple(_list_knative_shares(obj, world))
     newest = {"revisionName": (obj.get("status") or {}).get("latestCreatedRevisionName")}
@@ -203,7 +206,7 @@ def _list_revision_shares(obj: Raw, world: World) -> tuple[Share, ...]:
     return (*shares, _build_share(newest, 0, 0, state))
 
 
-def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:
+def _list_knative_shares(obj: Raw, world: Snapshot) -> Iterator[Share]:
     """Yield the targets in the spec, then those that appear only in the status."""
     status = obj.get("status") or {}
     served = list(status.get("traffic") or ())
@@ -227,7 +230,7 @@ def _list_knative_shares(obj: Raw, world: World) -> Iterator[Share]:
         yield _build_share({**entry, "latestRevision": False}, 0, entry.get("percent") or 0, state)
 
 
-def _find_latest_ready(obj: Raw, entry: Mapping[str, Any], world: World) -> object:
+def _find_latest_ready(obj: Raw, entry: Mapping[str, Any], world: Snapshot) -> object:
     """Return the latest ready revision of a Service, or of a Route target's Configuration."""
     name = str(entry.get("configurationName") or "")
     holder = world.get(Ref(KNATIVE, "Configuration", ref_of(obj).namespace, name)) or obj
@@ -242,7 +245,7 @@ def _is_same_target(desired: Mapping[str, Any], served: Mapping[str, Any]) -> bo
     return bool(served.get("latestRevision"))
 
 
-def _get_revision_state(obj: Raw, entry: Mapping[str, Any], world: World) -> ReadyState:
+def _get_revision_state(obj: Raw, entry: Mapping[str, Any], world: Snapshot) -> ReadyState:
     name = str(entry.get("revisionName") or "")
     found = world.get(Ref(*REVISION, ref_of(obj).namespace, name))
     return ready_state.get_state(found) if found is not None else ready_state.UNREPORTED

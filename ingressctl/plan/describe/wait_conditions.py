@@ -15,13 +15,13 @@ from dataclasses import dataclass, replace
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.refs import Ref, controller_ref, ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import kind_names
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import ready_state, rollout_state
 from ingressctl.plan.describe.inspector import DOMAIN_NOT_CLAIMED, Description, RootCause
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
-from ingressctl.plan.simulate import admission_review
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources.kserve.inferenceservice.rejection import KNATIVE_MISSING
 
 TERMINAL_REASONS = frozenset(
@@ -276,7 +276,7 @@ def _is_terminal(node: OwnerNode, description: Description) -> bool:
     return state.status == "False" and state.reason in TERMINAL_REASONS
 
 
-def _find_mentioned_refs(message: str, world: World) -> Iterator[Ref]:
+def _find_mentioned_refs(message: str, world: Snapshot) -> Iterator[Ref]:
     """Yield the objects in a status message, the only record of workload conflicts."""
     words = f" {message.replace(',', ' ')} "
     return (ref for ref in map(ref_of, world) if f" {ref} " in words)

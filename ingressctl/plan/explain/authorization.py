@@ -13,9 +13,9 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import GATEWAY
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Request
-from ingressctl.core.world import Kind, Reads
 from ingressctl.plan.explain.policy_rules import (
     HEADER_KEY,
     RequestAttributes,
@@ -38,7 +38,7 @@ Attached = list[tuple[Raw, bool | None]]
 
 
 def check_gateway(
-    gateway_name: str, request: Request, *, reads: Reads, forwarded: bool = False
+    gateway_name: str, request: Request, *, reads: Reader, forwarded: bool = False
 ) -> Iterator[Finding]:
     """Report the policies on a gateway's pods that intercept or deny the request.
 
@@ -63,7 +63,7 @@ def check_backend(
     request: Request,
     *,
     knative: bool,
-    reads: Reads,
+    reads: Reader,
     pods: Workload | None = None,
     caller: str = "",
 ) -> Iterator[Finding]:
@@ -81,7 +81,7 @@ def check_backend(
         return
     policies = _list_policies(pods, reads)
     in_mesh = labels.keys() & {"istio-injection", "istio.io/rev", "istio.io/dataplane-mode"}
-    if not in_mesh and not reads.holds(AUTHORIZATION_POLICY, namespace):
+    if not in_mesh and not reads.has_any(AUTHORIZATION_POLICY, namespace):
         policies = [(policy, None) for policy, _ in policies]
     call = replace(
         RequestAttributes.from_request(request),
@@ -93,7 +93,7 @@ def check_backend(
     yield from refused or _check_denial(policies, call)
 
 
-def find_gateway_pods(gateway_name: str, reads: Reads) -> Workload:
+def find_gateway_pods(gateway_name: str, reads: Reader) -> Workload:
     """Describe the pods of an Istio or Gateway API gateway."""
     namespace, _, name = gateway_name.partition("/")
     gateway = gateways.find(gateway_name, reads)
@@ -105,7 +105,7 @@ def find_gateway_pods(gateway_name: str, reads: Reads) -> Workload:
     return replace(pods, labels=GATEWAY_LABELS) if is_default else pods
 
 
-def _has_login(reads: Reads) -> bool:
+def _has_login(reads: Reader) -> bool:
     return any(_get_action(policy) == "CUSTOM" for policy in reads.list(AUTHORIZATION_POLICY))
 
 
@@ -113,7 +113,7 @@ def _get_action(policy: Raw) -> str:
     return str((policy.get("spec") or {}).get("action") or "ALLOW")
 
 
-def _list_policies(pods: Workload, reads: Reads, gateway_name: str = "") -> Attached:
+def _list_policies(pods: Workload, reads: Reader, gateway_name: str = "") -> Attached:
     return [
         (policy, applies)
         for policy in reads.list(AUTHORIZATION_POLICY)
@@ -164,7 +164,7 @@ def _list_requirements(policies: Attached) -> Iterator[tuple[Ref, str]]:
             yield ref_of(policy), _describe_requirements(policy.get("spec") or {})
 
 
-def _check_probes(policies: Attached, reads: Reads) -> Iterator[Finding]:
+def _check_probes(policies: Attached, reads: Reader) -> Iterator[Finding]:
     """Report the ALLOW policies if none has a rule for the activator and autoscaler."""
     knative = reads.settings.knative_namespace
     probes = (

@@ -6,22 +6,23 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop
-from ingressctl.core.world import World
 from ingressctl.plan.checks import certificates, runner
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 
 UNCOVERED_HOSTS_CODE = "IC5801"
 
 
 def check(
     explanation: Explanation,
-    world: World,
+    world: Snapshot,
     settings: Settings,
     *,
     now: datetime,
@@ -43,9 +44,9 @@ def check(
             yield Finding.of(finding.code, *finding.refs, gateway=args["gateway"], hosts=host)
 
 
-def _iter_owners(explanation: Explanation, world: World) -> Iterator[Ref]:
+def _iter_owners(explanation: Explanation, world: Snapshot) -> Iterator[Ref]:
     for attempt in explanation.attempts:
         if isinstance(attempt.answer, Hop) and (obj := world.get(attempt.answer.rule.source)):
             owner = ref_of(owner_chain.find_root(obj, world))
-            if owner[:2] in engine.SOURCES:
+            if owner[:2] in pipeline.SOURCES:
                 yield owner

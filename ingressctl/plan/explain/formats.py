@@ -7,8 +7,8 @@ from typing import Any
 
 from ingressctl.api.formats import terminal_text
 from ingressctl.core import findings
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Hop, Loss, NoRoute, Request
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.table import Hop, NoRoute, Request, SkippedRule
 from ingressctl.plan.explain import hop_timeouts
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
 from ingressctl.plan.routing import activator_path
@@ -120,7 +120,7 @@ def _format_effective_timeouts(attempt: Attempt) -> Iterator[str]:
         yield f"{INDENT}times out after {limit.text}: {limit.where}"
 
 
-def _format_skipped_rule(loss: Loss) -> str:
+def _format_skipped_rule(loss: SkippedRule) -> str:
     return f"{loss.source} {loss.rule}: {loss.reason}".replace(" :", ":")
 
 

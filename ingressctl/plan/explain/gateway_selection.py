@@ -96,13 +96,13 @@ def _has_http_route(gateway: TableGateway, request: Request) -> bool:
 
 def _has_matching_rule(gateway: TableGateway, request: Request) -> bool:
     table, entry = gateway
-    return isinstance(table.answer(replace(request, entry=entry)), Hop)
+    return isinstance(table.match(replace(request, entry=entry)), Hop)
 
 
 def _has_rejected_route(gateway: TableGateway, request: Request) -> bool:
     """Return whether a route for the host exists but the gateway did not admit it."""
     table, entry = gateway
-    answer = table.answer(replace(request, entry=entry))
+    answer = table.match(replace(request, entry=entry))
     return isinstance(answer, NoRoute) and not answer.virtual_host and bool(answer.losers)
 
 

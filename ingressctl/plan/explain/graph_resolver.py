@@ -11,13 +11,14 @@ import msgspec
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Node, Spec, Step
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import naming, route_status
+from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import route_status
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Branch, Explanation, iter_leaves
 from ingressctl.plan.routing import cluster_dns
@@ -42,7 +43,7 @@ class ResolvedGraph(Value, frozen=True):
     stopped: bool = False
 
 
-def find_reached(explanation: Explanation, world: World) -> tuple[Raw, ...]:
+def find_reached(explanation: Explanation, world: Snapshot) -> tuple[Raw, ...]:
     """Return the graphs whose routers a traced request can reach, in gateway order."""
     found: dict[Ref, Raw] = {}
     for attempt in explanation.attempts:
@@ -53,12 +54,12 @@ def find_reached(explanation: Explanation, world: World) -> tuple[Raw, ...]:
     return tuple(found.values())
 
 
-def _find_by_branch(branch: Branch | None, world: World) -> Raw | None:
+def _find_by_branch(branch: Branch | None, world: Snapshot) -> Raw | None:
     target = branch.split.target if branch is not None else None
     return find_by_service(target, world) if isinstance(target, Service) else None
 
 
-def find_by_service(service: Service, world: World) -> Raw | None:
+def find_by_service(service: Service, world: Snapshot) -> Raw | None:
     """Return the graph whose router backs a Service or a revision's Service."""
     obj = world.get(Ref("", "Service", service.namespace, service.name))
     owners = owner_chain.list_owners(obj, world) if obj is not None else ()
@@ -70,7 +71,7 @@ def find_by_service(service: Service, world: World) -> Raw | None:
     return None
 
 
-def find_by_host(host: str, world: World, settings: Settings) -> Raw | None:
+def find_by_host(host: str, world: Snapshot, settings: Settings) -> Raw | None:
     """Return the graph whose router has the given in-cluster host."""
     ref = cluster_dns.parse_service_host(host, settings.cluster_domain)
     return None if ref is None else find_by_service(Service(ref.namespace, ref.name), world)
@@ -82,14 +83,14 @@ def strip_revision(service: Service) -> Service:
 
 
 def resolve(
-    obj: Raw, world: World, settings: Settings, providers: Mapping[str, Provider]
+    obj: Raw, world: Snapshot, settings: Settings, providers: Mapping[str, Provider]
 ) -> ResolvedGraph:
     """Resolve a graph's step URLs as its reconciler would.
 
     An unresolved target gets its in-cluster DNS name. A malformed graph raises an error.
     """
     graph = view.get_view(obj, world)
-    reads = Reads(world, settings, providers=providers)
+    reads = Reader(world, settings, providers=providers)
     resolved = targets.resolve(graph.namespace, graph.spec, reads).spec
     spec = _map_spec(resolved, lambda step: _get_url_or_default(step, graph.namespace, settings))
     try:
@@ -100,7 +101,7 @@ def resolve(
 
 
 def resolve_owners(
-    owners: Iterable[Ref], world: World, settings: Settings, providers: Mapping[str, Provider]
+    owners: Iterable[Ref], world: Snapshot, settings: Settings, providers: Mapping[str, Provider]
 ) -> Mapping[Service, ResolvedGraph]:
     """Resolve the graphs among route owners, keyed by their router's Service.
 
@@ -119,7 +120,7 @@ def resolve_owners(
 _OWNERS = (KIND, KNATIVE_SERVICE)
 
 
-def find_public_host(service: Service, world: World) -> str:
+def find_public_host(service: Service, world: Snapshot) -> str:
     """Return the public host of the InferenceService or graph with that name, or ""."""
     for kind in (inferenceservices.KIND, KIND):
         obj = world.get(Ref(*kind, service.namespace, service.name))

@@ -7,13 +7,13 @@ from itertools import pairwise
 
 from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.refs import Ref
-from ingressctl.core.model import Service, Split
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import get_traits
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.provider import get_traits
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableRule
-from ingressctl.core.world import Reads
-from ingressctl.plan import registry
 from ingressctl.plan.explain.model import HopTimeout, Leaf
+from ingressctl.reconcile import registry
 
 REVISION_SECONDS = 300
 """Knative's default for spec.template.spec.timeoutSeconds (config-defaults)."""
@@ -30,7 +30,9 @@ def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
     return HopTimeout(entry, rule.timeout if duration else f"none ({rule.timeout})", duration)
 
 
-def get_revision_timeout(split: Split, service: Ref | None, reads: Reads) -> HopTimeout | None:
+def get_revision_timeout(
+    split: WeightedBackend, service: Ref | None, reads: Reader
+) -> HopTimeout | None:
     """Return a Knative revision's queue-proxy timeout, or None for other backends."""
     if split.role not in ("revision", "tag") or not isinstance(split.target, Service):
         return None

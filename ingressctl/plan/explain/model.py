@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ingressctl.core.model import Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import WeightedBackend
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request
 
 
@@ -27,7 +27,7 @@ class Branch:
     hop if the backend is a gateway.
     """
 
-    split: Split
+    split: WeightedBackend
     share: float
     backend: str
     host: str

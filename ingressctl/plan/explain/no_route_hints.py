@@ -19,16 +19,17 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import findings
-from ingressctl.core.outcome import Finding, Origin
 from ingressctl.core.passes import tenancy
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
-from ingressctl.plan.simulate import dry_run, engine, sync_and_prune
+from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.sources.kserve.checks import internal_domain
 from ingressctl.sources.kserve.inferenceservice import readiness
 
@@ -97,7 +98,7 @@ def _simulate_candidates(
 ) -> engine.Simulation:
     """Reconcile the inputs and the objects that the host resembles, unless there are too many."""
     applied, _ = dry_run.apply(overlaid, settings)
-    stored = (ref_of(obj) for kind in engine.SOURCES for obj in applied.world.list(kind))
+    stored = (ref_of(obj) for kind in pipeline.SOURCES for obj in applied.world.list(kind))
     similar = (ref for ref in stored if _is_likely_host(request.bare_host, ref))
     only = frozenset((*(item.ref for item in applied.inputs), *similar))
     if len(only) > MAX_SERVICES:
@@ -127,7 +128,7 @@ def _explain_unrouted_services(
 
 
 def list_unrouted(
-    overlaid: Overlay, world: World, providers: Mapping[str, Provider]
+    overlaid: Overlay, world: Snapshot, providers: Mapping[str, Provider]
 ) -> Iterator[tuple[Ref, Origin]]:
     """Yield the input services and graphs that have no route after the simulation."""
     kinds = tuple(
@@ -141,7 +142,7 @@ def list_unrouted(
             yield item.ref, item.origin
 
 
-def _is_routed(obj: Raw, world: World, kinds: tuple[Kind, ...]) -> bool:
+def _is_routed(obj: Raw, world: Snapshot, kinds: tuple[Kind, ...]) -> bool:
     """Return whether the object owns a routing object of one of these kinds."""
     return any(sync_and_prune.is_routing(item, kinds) for item in world.owned(owner_of(obj)))
 
@@ -160,7 +161,7 @@ def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) ->
             yield f"{result.ref} has no route: {reasons[0]}"
 
 
-def check_internal_domain(request: Request, reads: Reads) -> Iterator[Finding]:
+def check_internal_domain(request: Request, reads: Reader) -> Iterator[Finding]:
     """Report services that the host resembles but that Knative's domain makes internal."""
     for obj in reads.list(KIND):
         if not _is_likely_host(request.bare_host, ref_of(obj)):

@@ -8,10 +8,10 @@ from dataclasses import replace
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Table
-from ingressctl.core.world import Reads
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain import authorization, hop_timeouts
 from ingressctl.plan.explain.model import Attempt, Leaf, iter_leaves, walk
@@ -42,7 +42,7 @@ def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]
         yield from _check_retries(hop)
     for leaf in iter_leaves(attempt):
         yield from hop_timeouts.check_order(leaf)
-        if leaf.share and topology.reads.holds(authorization.AUTHORIZATION_POLICY):
+        if leaf.share and topology.reads.has_any(authorization.AUTHORIZATION_POLICY):
             yield from _check_backend_policies(leaf, topology)
 
 
@@ -50,7 +50,7 @@ def _check_gateway_policies(
     hop: Attempt, topology: GatewayTopology, *, forwarded: bool
 ) -> Iterator[Finding]:
     reads, is_private = topology.reads, hop.entry in topology.private
-    if not reads.holds(authorization.AUTHORIZATION_POLICY):
+    if not reads.has_any(authorization.AUTHORIZATION_POLICY):
         return
     if not is_private or _is_known(hop.entry, reads):
         yield from authorization.check_gateway(
@@ -73,7 +73,7 @@ def _check_retries(hop: Attempt) -> Iterator[Finding]:
         )
 
 
-def _is_known(entry: str, reads: Reads) -> bool:
+def _is_known(entry: str, reads: Reader) -> bool:
     """Return whether the Gateway exists, so that its pod labels need not be guessed."""
     namespace, _, name = entry.partition("/")
     return reads.get(Ref("networking.istio.io", "Gateway", namespace, name)) is not None
@@ -103,7 +103,7 @@ def _check_backend_policies(leaf: Leaf, topology: GatewayTopology) -> Iterator[F
     )
 
 
-def _find_backend_pods(service: Ref, reads: Reads) -> workloads.Workload:
+def _find_backend_pods(service: Ref, reads: Reader) -> workloads.Workload:
     selector = get_spec(reads.get(service) or {}).get("selector") or {}
     owner = knative_services.find_revision_owner(service.namespace, service.name, reads.world)
     if owner and not selector:

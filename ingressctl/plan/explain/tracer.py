@@ -14,13 +14,12 @@ from dataclasses import dataclass, field, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Service, SetHeaders, Split
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.model import Service, SetHeaders, WeightedBackend
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table, set_headers
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import (
     gateway_selection,
@@ -35,6 +34,7 @@ from ingressctl.plan.explain.model import Attempt, Branch, Explanation
 from ingressctl.plan.routing import activator_path, cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.host_tables import HostTables, check_domain_claims, relevant
+from ingressctl.reconcile import registry
 
 MAX_HOPS = 8
 
@@ -50,7 +50,7 @@ class _Trace:
 
     tables: HostTables
     topology: GatewayTopology
-    reads: Reads
+    reads: Reader
     findings: dict[Finding, None] = field(default_factory=dict)
 
     def record(self, found: Iterable[Finding]) -> None:
@@ -60,7 +60,7 @@ class _Trace:
 
 def explain(
     request: Request,
-    world: World,
+    world: Snapshot,
     settings: Settings,
     *,
     via: str = "",
@@ -73,7 +73,7 @@ def explain(
     UnknownEntry if `via` names an unknown gateway.
     """
     installed = registry.load_providers() if providers is None else providers
-    reads = Reads(world, settings, providers=installed)
+    reads = Reader(world, settings, providers=installed)
     trace = _Trace(HostTables(reads, carried), gateway_topology.discover(reads), reads)
     tables = trace.tables.get_for_host(request.bare_host)
     if via and not gateway_selection.is_known(via, tables, trace.topology):
@@ -109,7 +109,7 @@ def _trace_gateway(
     trace: _Trace,
     seen: Seen = frozenset(),
 ) -> Attempt:
-    answer = table.answer(request)
+    answer = table.match(request)
     attempt = _trace_answer(table, request, answer, trace, seen)
     return replace(
         attempt, unknown=uncertainty.describe(table, request, attempt.answer, trace.reads)
@@ -202,7 +202,7 @@ def _finish_branch(branch: Branch, hop: Hop, trace: _Trace) -> Branch:
     return replace(branch, limit=limit, uses_activator=uses_activator)
 
 
-def _describe_missing_backend(split: Split, reads: Reads) -> str:
+def _describe_missing_backend(split: WeightedBackend, reads: Reader) -> str:
     """Return a message if the Service or port is missing from a known namespace."""
     target = split.target
     if not isinstance(target, Service) or _with_role(split).role == "revision":
@@ -217,13 +217,13 @@ def _describe_missing_backend(split: Split, reads: Reads) -> str:
     return f"port {split.port} of Service {target.namespace}/{target.name} is not in the input"
 
 
-def _with_role(split: Split) -> Split:
+def _with_role(split: WeightedBackend) -> WeightedBackend:
     """Mark a backend as a revision if it has Knative's revision header."""
     marked = any(name == "Knative-Serving-Revision" for name, _ in split.headers)
     return values.replace(split, role="revision") if marked else split
 
 
-def backend_name(split: Split, reads: Reads) -> str:
+def backend_name(split: WeightedBackend, reads: Reader) -> str:
     """Return a backend's ``host:port``, or just the host if the port is unknown."""
     name = gateway_topology.get_dns_name(split.target, reads)
     return f"{name}:{split.port}" if split.port else name

@@ -8,15 +8,15 @@ from dataclasses import replace
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch
-from ingressctl.core.world import Reads
 from ingressctl.providers.istio import gateways
 
 _ISTIO = "networking.istio.io"
 _ROUTE_PATCHES = ("HTTP_ROUTE", "VIRTUAL_HOST", "ROUTE_CONFIGURATION")
 
 
-def describe(table: Table, request: Request, answer: Hop | NoRoute, reads: Reads) -> str:
+def describe(table: Table, request: Request, answer: Hop | NoRoute, reads: Reader) -> str:
     """Return why the gateway may answer differently, or ""."""
     undecided = list_undecided_rules(table, request, answer)
     reasons = [f"{rule.source} {rule.name} {reason}" for rule, reason in undecided]
@@ -46,7 +46,7 @@ def list_undecided_rules(
                 continue
 
 
-def _list_unread_routes(table: Table, request: Request, reads: Reads) -> Iterator[Raw]:
+def _list_unread_routes(table: Table, request: Request, reads: Reader) -> Iterator[Raw]:
     for obj in reads.list((_ISTIO, "EnvoyFilter")) if table.provider == "istio" else ():
         patches = _get_list(obj, "configPatches")
         if any(
@@ -67,7 +67,7 @@ def _list_unread_routes(table: Table, request: Request, reads: Reads) -> Iterato
             yield obj
 
 
-def _is_opaque_port(request: Request, reads: Reads) -> bool:
+def _is_opaque_port(request: Request, reads: Reader) -> bool:
     if gateway := gateways.find(request.entry, reads):
         return any(server.port == request.port for server in gateways.list_stream_servers(gateway))
     namespace, _, name = request.entry.partition("/")

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.installation import Access, InstalledController
 from ingressctl.core.source.permissions import PolicyRule
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 
 def list_required(

@@ -8,10 +8,10 @@ from typing import get_args
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.settings import Part, Settings
+from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import Feature
-from ingressctl.core.world import Kind, World
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 
 DEPLOYMENT: Kind = ("apps", "Deployment")
 
@@ -47,7 +47,7 @@ class _Flags:
         return tuple(filter(None, map(str.strip, text.split(","))))
 
 
-def find(world: World) -> tuple[InstalledController, ...]:
+def find(world: Snapshot) -> tuple[InstalledController, ...]:
     """Return the controllers that the chart installed."""
     deployments = world.list(DEPLOYMENT, None, build_labels("controller"))
     return tuple(parse(obj) for obj in deployments)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 
 _RECONCILER_PACKAGE = ".knative.dev.serving.pkg.reconciler."
 """A reconciler's Lease is named after its Go type. Those of the network adapters differ."""

@@ -13,8 +13,8 @@ from pathlib import PurePath
 from typing import Any
 
 from ingressctl.api.refs import group_of
-from ingressctl.plan import kinds
 from ingressctl.plan.manifests import yaml_parser
+from ingressctl.reconcile.resources import kinds
 
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml")
 _TYPE_KEY = re.compile(rb"""(?:^|[{,])[ \t]*["']?(?:apiVersion|kind)["']?[ \t]*:""", re.MULTILINE)

@@ -19,7 +19,7 @@ from ingressctl.api import dns, limits
 from ingressctl.api.formats import integers
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import yaml_parser, yaml_size
 
 

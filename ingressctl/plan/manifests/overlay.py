@@ -12,11 +12,11 @@ from dataclasses import dataclass, replace
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
-from ingressctl.core.outcome import Finding, Origin
-from ingressctl.core.world import World
-from ingressctl.plan import kinds
+from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import last_applied
 from ingressctl.plan.manifests.loader import Diagnostic, Document
+from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 
 SET_FLAG_ORIGIN = Origin("--set")
@@ -43,8 +43,8 @@ class InputObject:
 class Overlay:
     """A base snapshot, the input objects, and the snapshot that results from both."""
 
-    base: World
-    world: World
+    base: Snapshot
+    world: Snapshot
     inputs: tuple[InputObject, ...]
     notices: tuple[Diagnostic, ...]
     duplicates: tuple[Finding, ...]
@@ -80,7 +80,7 @@ def is_live(obj: Raw) -> bool:
 
 
 def build(
-    base: World, documents: Iterable[Document], *, namespace: str, is_explicit: bool
+    base: Snapshot, documents: Iterable[Document], *, namespace: str, is_explicit: bool
 ) -> Overlay:
     """Overlay `documents` on `base`. The last of several duplicates wins.
 
@@ -92,7 +92,9 @@ def build(
     return merge(base, namespaced, namespace_notices)
 
 
-def merge(base: World, namespaced: tuple[Document, ...], notices: Iterable[Diagnostic]) -> Overlay:
+def merge(
+    base: Snapshot, namespaced: tuple[Document, ...], notices: Iterable[Diagnostic]
+) -> Overlay:
     """Overlay the documents and notices that `default_namespaces` returned."""
     notices = (*notices, *_report_unknown_kinds(namespaced))
     inputs: dict[Ref, InputObject] = {}
@@ -116,7 +118,7 @@ def delete(overlaid: Overlay, refs: Iterable[Ref]) -> Overlay:
     return replace(overlaid, deleted=deleted).with_inputs(overlaid.inputs)
 
 
-def list_dependents(world: World, ref: Ref) -> Iterator[Ref]:
+def list_dependents(world: Snapshot, ref: Ref) -> Iterator[Ref]:
     """Yield the objects that `ref` controls, directly or indirectly."""
     pending, seen = [world.get(ref)], {ref}
     while pending:

@@ -13,13 +13,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.differences import TABLE, Compat
-from ingressctl.core.world import World
+from ingressctl.core.compat.differences import TABLE, Compat
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.preview import diff
 from ingressctl.plan.preview.diff import Change
 
 SwitchIds = tuple[str, ...]
-Simulate = Callable[[Compat, frozenset[Ref]], World]
+Simulate = Callable[[Compat, frozenset[Ref]], Snapshot]
 """Simulates the given owners under other switches and returns the resulting snapshot."""
 
 
@@ -35,7 +35,7 @@ class OwnedChange:
         """The changed object."""
         return self.change.ref
 
-    def is_reproduced_in(self, world: World) -> bool:
+    def is_reproduced_in(self, world: Snapshot) -> bool:
         """Return whether `world` contains the same creation, deletion or field changes."""
         obj = world.get(self.ref)
         if self.change.action != "changed":

@@ -13,23 +13,24 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of, uid_of
-from ingressctl.core.differences import Compat
-from ingressctl.core.outcome import Fault, Finding, Origin
-from ingressctl.core.ports import Provider
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import tag_routes
-from ingressctl.plan.kind_names import REFERRING_KINDS
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.preview import attribution, diff, families, runtime_fields, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
-from ingressctl.plan.simulate import admission_review, dry_run, engine
+from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.plan.simulate.engine import Simulation
-from ingressctl.plan.simulate.sync_and_prune import is_routing
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.diff.sync_and_prune import is_routing
+from ingressctl.reconcile.resources.kind_names import REFERRING_KINDS
 from ingressctl.sources import registry as source_registry
 
 MAX_SAMPLE_REQUESTS = 20
@@ -62,7 +63,7 @@ class Preview:
     sections: tuple[Section, ...]
     rejections: tuple[Finding, ...]
     findings: tuple[Finding, ...]
-    errors: tuple[tuple[Ref, Fault], ...]
+    errors: tuple[tuple[Ref, ReconcileFailure], ...]
     collect_desired: Callable[[], tuple[Raw, ...]]
     """Computes `desired` lazily, because few output formats need it."""
     simulation: Simulation
@@ -183,11 +184,11 @@ class _PreviewRun:
         return frozenset((*(item.ref for item in self.overlay.inputs), *dependents))
 
     def _simulate(
-        self, world: World, settings: Settings, only: frozenset[Ref] | None
+        self, world: Snapshot, settings: Settings, only: frozenset[Ref] | None
     ) -> engine.Simulation:
         return engine.run(world, settings, now=self.now, providers=self.providers, only=only)
 
-    def simulate_with(self, compat: Compat, only: frozenset[Ref]) -> World:
+    def simulate_with(self, compat: Compat, only: frozenset[Ref]) -> Snapshot:
         """Admit and reconcile some objects under different compatibility switches."""
         settings = replace(self.settings, compat=compat)
         # A standalone Route labels the revisions of Configurations that do not read it.
@@ -228,7 +229,7 @@ class _PreviewRun:
             ref for ref in sorted(self.touched.refs) if any(_has_read(one, ref) for one in steps)
         )
 
-    def _list_steps(self, owners: Iterable[Ref]) -> list[engine.ReconcileResult]:
+    def _list_steps(self, owners: Iterable[Ref]) -> list[pipeline.ReconcileResult]:
         return [step for owner in owners for step in self.families.get(owner, ())]
 
     def diff_generated(self, owner: Ref) -> tuple[Change, ...]:
@@ -256,7 +257,7 @@ class _PreviewRun:
             found.update(self._list_managed(obj, self.after.world))
         return tuple(found[ref] for ref in sorted(found, key=_get_sort_key))
 
-    def _list_managed(self, owner: Raw, world: World) -> dict[Ref, Raw]:
+    def _list_managed(self, owner: Raw, world: Snapshot) -> dict[Ref, Raw]:
         """Return the owner's managed children, and with Serving all its managed descendants."""
         generated = families.iter_generated(owner, world, self.raw, self.settings)
         return {
@@ -302,17 +303,17 @@ class _PreviewRun:
 
     def list_tags(self) -> tuple[tag_routes.TagRoute, ...]:
         """Return the tags of the input services."""
-        reads = Reads(self.after.world, self.settings, providers=self.providers)
+        reads = Reader(self.after.world, self.settings, providers=self.providers)
         return tag_routes.find(self.after, reads, now=self.now, only=self.own)
 
-    def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, Fault], ...]:
+    def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, ReconcileFailure], ...]:
         """Return the owners' reconcile errors."""
         return tuple(
             (step.ref, error) for step in self._list_steps(owners) for error in step.errors
         )
 
 
-def _has_read(result: engine.ReconcileResult, ref: Ref) -> bool:
+def _has_read(result: pipeline.ReconcileResult, ref: Ref) -> bool:
     return result.has_read_any(engine.ChangeSet((ref,)))
 
 

@@ -10,8 +10,9 @@ from collections.abc import Container, Iterator
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
 
 
@@ -35,7 +36,7 @@ def group(
 
 
 def iter_generated(
-    root: Raw, world: World, inputs: Container[Ref], settings: Settings
+    root: Raw, world: Snapshot, inputs: Container[Ref], settings: Settings
 ) -> Iterator[tuple[Ref, Raw]]:
     """Yield the objects that the root's family generates, each with its direct owner."""
     pending, seen = [root], {ref_of(root)}

@@ -23,16 +23,17 @@ from ingressctl.core.model import (
     RewritePath,
     Target,
 )
-from ingressctl.core.outcome import Fault, Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses, proxy_routes
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy import config_dump, snapshot
-from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.providers.envoy.upstream.service_discovery import EndpointSliceResolver
+from ingressctl.reconcile import pipeline
 from ingressctl.sources import registry as source_registry
 
 XDS = "envoy"
@@ -46,9 +47,9 @@ class RenderResult:
     provider: str
     objects: tuple[Raw, ...]
     findings: tuple[Finding, ...]
-    errors: tuple[tuple[Ref, Fault], ...]
+    errors: tuple[tuple[Ref, ReconcileFailure], ...]
     rejections: tuple[Finding, ...]
-    world: World
+    world: Snapshot
     simulation: engine.Simulation | None = None
 
 
@@ -83,7 +84,7 @@ def render(
 
 
 def _list_managed_objects(
-    result: engine.ReconcileResult, world: World, settings: Settings
+    result: pipeline.ReconcileResult, world: Snapshot, settings: Settings
 ) -> Iterator[Raw]:
     if "routes" in settings.write:
         yield from result.emission.objects
@@ -151,7 +152,7 @@ def compare(
 def _build_table(
     rendering: RenderResult, settings: Settings, providers: Mapping[str, Provider]
 ) -> Table:
-    reads = Reads(
+    reads = Reader(
         rendering.world, replace(settings, provider=rendering.provider), providers=providers
     )
     return providers[rendering.provider].read(rendering.objects, reads=reads)

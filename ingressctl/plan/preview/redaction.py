@@ -11,7 +11,8 @@ from typing import Any
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import equality, last_applied
+from ingressctl.plan.manifests import last_applied
+from ingressctl.reconcile.diff import equality
 
 HIDDEN_METADATA = frozenset(
     (

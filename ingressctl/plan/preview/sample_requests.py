@@ -13,14 +13,15 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.table import Request
-from ingressctl.plan import registry
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import iter_leaves
 from ingressctl.plan.routing import gateway_topology, proxy_routes
-from ingressctl.plan.simulate.engine import ReconcileResult, Simulation
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry as source_registry
 
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.serving.resources import SERVERLESS_SERVICE
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import World
 
 
-def is_in_path(namespace: str, revision: str, world: World) -> bool | None:
+def is_in_path(namespace: str, revision: str, world: Snapshot) -> bool | None:
     """Return whether the revision's ServerlessService is in Proxy mode, or None if it has none."""
     obj = world.get(Ref(*SERVERLESS_SERVICE.identity, namespace, revision))
     return None if obj is None else get_spec(obj).get("mode") == "Proxy"

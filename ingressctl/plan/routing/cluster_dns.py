@@ -6,29 +6,31 @@ A pod's resolver expands ``name.ns`` and ``name.ns.svc``, so both short forms ar
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.model import Service, Split
-from ingressctl.core.table import Hop, Loss, Request, TableRule
-from ingressctl.core.world import Reads
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import Hop, Request, SkippedRule, TableRule
 
 PROVIDER = "cluster DNS"
 HTTP_PORT = 80
 
 
-def build_direct_hop(request: Request, losers: tuple[Loss, ...], reads: Reads) -> Hop | None:
+def build_direct_hop(
+    request: Request, losers: tuple[SkippedRule, ...], reads: Reader
+) -> Hop | None:
     """Return a hop straight to the Service named by the host, or None if it is missing."""
     ref = parse_service_host(request.bare_host, reads.settings.cluster_domain)
     if ref is None or reads.get(ref) is None:
         return None
     _, _, port = request.host.rpartition(":")
     number = int(port) if port.isdecimal() else HTTP_PORT
-    split = Split(Service(ref.namespace, ref.name), number, 100)
+    split = WeightedBackend(Service(ref.namespace, ref.name), number, 100)
     rule = TableRule(ref, "itself", (), (split,))
     return Hop(
         request.entry, rule, request.bare_host, request.host, request.path, request.headers, losers
     )
 
 
-def is_service(request: Request, reads: Reads) -> bool:
+def is_service(request: Request, reads: Reader) -> bool:
     """Return whether the request's host is the DNS name of an existing Service."""
     ref = parse_service_host(request.bare_host, reads.settings.cluster_domain)
     return ref is not None and reads.get(ref) is not None

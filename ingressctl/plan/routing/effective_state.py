@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.outcome import Fault, Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Table
-from ingressctl.core.world import World
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import proxy_routes
@@ -28,10 +28,10 @@ class EffectiveState:
     `extra_tables` holds the route tables of providers that create no Kubernetes objects.
     """
 
-    world: World
+    world: Snapshot
     rejections: tuple[Finding, ...]
     failures: tuple[Finding, ...] = ()
-    errors: tuple[tuple[Ref, Fault], ...] = ()
+    errors: tuple[tuple[Ref, ReconcileFailure], ...] = ()
     extra_tables: tuple[Table, ...] = ()
     simulation: engine.Simulation | None = None
 

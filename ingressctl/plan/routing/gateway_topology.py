@@ -15,7 +15,7 @@ from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.model import External, Service, Target
 from ingressctl.core.naming import internal_host
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.providers.contour import config as contour_config
@@ -40,7 +40,7 @@ class GatewayTopology:
     private: frozenset[str]
     configured: frozenset[str]
     by_host: Mapping[str, str]
-    reads: Reads
+    reads: Reader
     knative_local: tuple[tuple[str, str], ...] = ()
     """Knative's local gateways, each with the DNS name of its Service."""
 
@@ -66,7 +66,7 @@ class GatewayTopology:
         return self.knative_local[0][0] if exists else ""
 
 
-def discover(reads: Reads) -> GatewayTopology:
+def discover(reads: Reader) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
     knative, contour = gateways.find_in_use(reads), _find_contour_classes(reads)
     local = (*knative.local, *contour.local)
@@ -85,7 +85,7 @@ def discover(reads: Reads) -> GatewayTopology:
     if _uses_only_gateway_api(reads):  # KServe's default names an Istio Gateway for this Service
         by_host |= {service: name for name, service in knative.local if service}
     by_host |= {service: name for name, service in (*contour.public, *contour.local)}
-    if reads.holds(ingresses.KIND):
+    if reads.has_any(ingresses.KIND):
         envoy = envoy_gateways.get_local(reads.settings)
         private.add(envoy.entry.name)
         by_host.setdefault(envoy.host, envoy.entry.name)
@@ -98,12 +98,12 @@ def discover(reads: Reads) -> GatewayTopology:
     return GatewayTopology(frozenset(private), frozenset(configured), by_host, reads, knative.local)
 
 
-def _uses_only_gateway_api(reads: Reads) -> bool:
+def _uses_only_gateway_api(reads: Reader) -> bool:
     is_used = gateways.is_class_in_use("gateway-api", reads)
     return is_used and not gateways.is_class_in_use("istio", reads)
 
 
-def _list_local_istio_gateways(reads: Reads) -> set[str]:
+def _list_local_istio_gateways(reads: Reader) -> set[str]:
     """Return the local gateways of config-istio, including those with a label selector."""
     try:
         found = istio_config.load(reads) if gateways.is_class_in_use("istio", reads) else None
@@ -114,9 +114,9 @@ def _list_local_istio_gateways(reads: Reads) -> set[str]:
     return {item.name for item in found.local} - {item.name for item in found.external}
 
 
-def _find_contour_classes(reads: Reads) -> gateways.KnativeGateways:
+def _find_contour_classes(reads: Reader) -> gateways.KnativeGateways:
     """Return the classes in config-contour. A class that serves both visibilities is public."""
-    is_used = reads.holds(HTTP_PROXY) or gateways.is_class_in_use("contour", reads)
+    is_used = reads.has_any(HTTP_PROXY) or gateways.is_class_in_use("contour", reads)
     try:
         found = contour_config.load(reads) if is_used else None
     except configmaps.ConfigError:
@@ -136,7 +136,7 @@ def _normalize(gateway: str) -> str:
     return qualify_name(gateway, "") if "." in gateway and "/" not in gateway else gateway
 
 
-def _match_by_selector(reads: Reads) -> dict[str, str]:
+def _match_by_selector(reads: Reader) -> dict[str, str]:
     """Map each Service that selects exactly one Istio Gateway's pods to that Gateway."""
     found: dict[str, list[str]] = {}
     by_selector: dict[frozenset[tuple[str, str]], list[str]] = {}
@@ -158,7 +158,7 @@ def _get_selector(obj: Raw) -> frozenset[tuple[str, str]]:
     return frozenset(((obj.get("spec") or {}).get("selector") or {"": ref_of(obj).name}).items())
 
 
-def get_dns_name(target: Target, reads: Reads) -> str:
+def get_dns_name(target: Target, reads: Reader) -> str:
     """Return the DNS name of a route target."""
     if isinstance(target, External):
         return target.host.rstrip(".")

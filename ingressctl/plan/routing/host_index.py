@@ -11,8 +11,8 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.table import patterns
-from ingressctl.core.world import Kind
 
 ANY_HOST = "*"
 

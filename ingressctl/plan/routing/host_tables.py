@@ -14,11 +14,11 @@ from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import list_route_kinds
+from ingressctl.core.provider import list_route_kinds
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.routing import knative_ingresses, references
 from ingressctl.plan.routing.host_index import HostIndex
@@ -45,7 +45,7 @@ class HostTables:
         "reads",
     )
 
-    def __init__(self, reads: Reads, carried: tuple[Table, ...]) -> None:
+    def __init__(self, reads: Reader, carried: tuple[Table, ...]) -> None:
         self.reads = reads
         self._carried = carried
         domain = reads.settings.cluster_domain
@@ -65,7 +65,7 @@ class HostTables:
     @property
     def has_knative(self) -> bool:
         """Whether the snapshot contains Knative Services or KIngresses."""
-        return bool(self._knative) or self.reads.holds(KNATIVE_INGRESS)
+        return bool(self._knative) or self.reads.has_any(KNATIVE_INGRESS)
 
     def get_for_host(self, host: str) -> tuple[Table, ...]:
         """Return one table per provider for a lowercase host without a port."""
@@ -118,7 +118,7 @@ class HostTables:
         """Yield the Services that Knative would add to namespaces whose Services are known."""
         world = self.reads.world
         for ref in map(ref_of, self._knative):
-            if world.holds(SERVICE, ref.namespace) and not world.get(
+            if world.has_any(SERVICE, ref.namespace) and not world.get(
                 Ref(*SERVICE, ref.namespace, ref.name)
             ):
                 metadata = {"name": ref.name, "namespace": ref.namespace}
@@ -135,7 +135,7 @@ class HostTables:
 
 
 def relevant(
-    refs: Iterable[Ref], request: Request, world: World, settings: Settings
+    refs: Iterable[Ref], request: Request, world: Snapshot, settings: Settings
 ) -> frozenset[Ref]:
     """Drop the InferenceServices and graphs that cannot affect the request.
 
@@ -144,7 +144,7 @@ def relevant(
     targets of a kept graph and of user-written routes are kept too.
     """
     try:
-        ingress = config.load_ingress(Reads(world, settings, providers={}))
+        ingress = config.load_ingress(Reader(world, settings, providers={}))
     except configmaps.ConfigError:
         return frozenset(refs)
     templates = (ingress.domainTemplate, *filter(None, [ingress.pathTemplate]))
@@ -165,7 +165,7 @@ _NAME_IN_HOST_KINDS = (inferenceservices.KIND, inferencegraphs.KIND)
 """Kinds whose hosts contain the object's name."""
 
 
-def _find_graph_targets(refs: Iterable[Ref], world: World) -> frozenset[Ref]:
+def _find_graph_targets(refs: Iterable[Ref], world: Snapshot) -> frozenset[Ref]:
     """Return the services and graphs that the graphs in `refs` call, transitively."""
     found: set[Ref] = set()
     pending = [ref for ref in refs if ref[:2] == inferencegraphs.KIND]
@@ -183,14 +183,14 @@ def _find_graph_targets(refs: Iterable[Ref], world: World) -> frozenset[Ref]:
     return frozenset(found)
 
 
-def check_domain_claims(reads: Reads, host: str) -> Iterator[Finding]:
+def check_domain_claims(reads: Reader, host: str) -> Iterator[Finding]:
     """Report the DomainMappings of a host that lack a claim."""
     for ref in map(ref_of, reads.list(domain_mappings.KIND)):
         if host == ref.name and (finding := domain_mappings.check_claim(ref, reads)):
             yield finding
 
 
-def _emit_knative_routes(services: Iterable[Raw], reads: Reads) -> Iterator[tuple[Ref, Raw]]:
+def _emit_knative_routes(services: Iterable[Raw], reads: Reader) -> Iterator[tuple[Ref, Raw]]:
     """Yield each Knative Service or DomainMapping with the object net-istio would create.
 
     Services whose KIngress or VirtualService already exists are skipped.
@@ -205,7 +205,7 @@ def _emit_knative_routes(services: Iterable[Raw], reads: Reads) -> Iterator[tupl
         build = traffic.build_route if ref[:2] == KNATIVE_SERVICE else domain_mappings.build_route
         try:
             route = build(service, reads=reads)
-        except (naming.NameFault, configmaps.ConfigError):
+        except (naming.InvalidNameError, configmaps.ConfigError):
             continue
         if route is not None and reads.get(_to_virtual_service_ref(route.ref)) is None:
             yield from ((ref, obj) for obj in emitter.emit((route,), reads=reads).objects)

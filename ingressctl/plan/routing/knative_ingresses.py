@@ -15,19 +15,19 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, re
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress import routes
-from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import host_matches
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
 """The routes of a KIngress do not depend on the time."""
 
 
-def find_provider(source: Ref, reads: Reads, followed: Container[Ref] | None = None) -> str:
+def find_provider(source: Ref, reads: Reader, followed: Container[Ref] | None = None) -> str:
     """Return the provider of a Knative Service's or DomainMapping's KIngress, or "" to model it.
 
     `followed` limits the KIngresses that count.
@@ -37,14 +37,16 @@ def find_provider(source: Ref, reads: Reads, followed: Container[Ref] | None = N
     return "" if obj is None else adapters.find_provider(ingresses.get_class(obj), reads)
 
 
-def is_modelled(ingress: Ref, reads: Reads, followed: Container[Ref] | None) -> bool:
+def is_modelled(ingress: Ref, reads: Reader, followed: Container[Ref] | None) -> bool:
     """Return whether the model of its Knative Service is used in place of a KIngress."""
     if followed is None or ingress[:2] != KNATIVE_INGRESS or ingress in followed:
         return False
     return reads.exists(Ref(*KNATIVE_SERVICE, ingress.namespace, ingress.name))
 
 
-def emit_proxy_routes(reads: Reads, skip: Container[Ref]) -> Iterator[tuple[str, Ref, Emission]]:
+def emit_proxy_routes(
+    reads: Reader, skip: Container[Ref]
+) -> Iterator[tuple[str, Ref, ProviderOutput]]:
     """Yield the provider and routes of each KIngress whose routes exist only in a proxy."""
     for obj in reads.list(KNATIVE_INGRESS):
         name = adapters.find_provider(ingresses.get_class(obj), reads)
@@ -52,7 +54,7 @@ def emit_proxy_routes(reads: Reads, skip: Container[Ref]) -> Iterator[tuple[str,
             yield name, ref_of(obj), _emit(obj, reads)
 
 
-def emit_missing_objects(host: str, reads: Reads) -> Iterator[Raw]:
+def emit_missing_objects(host: str, reads: Reader) -> Iterator[Raw]:
     """Yield the objects of the host's KIngresses if the snapshot lacks them.
 
     A KIngress from a cluster counts only if it is Ready, which shows that the objects exist.
@@ -63,7 +65,7 @@ def emit_missing_objects(host: str, reads: Reads) -> Iterator[Raw]:
             yield from _emit(obj, reads).objects
 
 
-def is_unrelated(ref: Ref, hosts: Collection[str], reads: Reads) -> bool:
+def is_unrelated(ref: Ref, hosts: Collection[str], reads: Reader) -> bool:
     """Return whether `ref` is a KIngress that serves none of the hosts. A malformed one might."""
     obj = reads.get(ref) if ref[:2] == KNATIVE_INGRESS else None
     rules = ingresses.parse_rules(obj) if obj else ()
@@ -74,7 +76,7 @@ def is_unrelated(ref: Ref, hosts: Collection[str], reads: Reads) -> bool:
     return not any(host_matches(pattern, host) for pattern in served for host in hosts)
 
 
-def move_to_provider(world: World, name: str, providers: Mapping[str, Provider]) -> World:
+def move_to_provider(world: Snapshot, name: str, providers: Mapping[str, Provider]) -> Snapshot:
     """Give one provider the KIngresses of all the others, for commands that choose the gateway."""
     classes = {key: one.ingress_class for key, one in adapters.list_adapters(providers).items()}
     moved = [
@@ -102,7 +104,7 @@ def default_to_provider(
     return replace(overlaid, base=base).with_inputs(overlaid.inputs)
 
 
-def repoint_aliases(world: World, gateway_host: str) -> World:
+def repoint_aliases(world: Snapshot, gateway_host: str) -> Snapshot:
     """Send each DomainMapping's second hop to `gateway_host` instead of the cluster's gateway."""
     rules = [rule for obj in world.list(KNATIVE_INGRESS) for rule in ingresses.parse_rules(obj)]
     local_hosts = {host for rule in rules if rule.is_local for host in rule.hosts}
@@ -130,8 +132,8 @@ def _has_host(obj: Raw, host: str) -> bool:
     return any(host in rule.hosts for rule in ingresses.parse_rules(obj))
 
 
-def _emit(obj: Raw, reads: Reads) -> Emission:
-    reconcile = engine.SOURCES[KNATIVE_INGRESS]
-    return engine.reconcile_one(
+def _emit(obj: Raw, reads: Reader) -> ProviderOutput:
+    reconcile = pipeline.SOURCES[KNATIVE_INGRESS]
+    return pipeline.reconcile_one(
         obj, reconcile, reads.world, reads.settings, now=_ANY_TIME, providers=reads.providers
     ).emission

@@ -15,16 +15,17 @@ from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Fault, Finding
-from ingressctl.core.ports import Emission, Provider
+from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy.knative import gateways
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.knative import traffic
 
 UNSUPPORTED_FEATURE_CODE = "IC4001"
@@ -41,10 +42,10 @@ class ServedRoutes:
     admission, and `errors` lists the owners whose reconcile failed.
     """
 
-    world: World
+    world: Snapshot
     routes: RoutesByOwner
     findings: tuple[Finding, ...]
-    errors: tuple[tuple[Ref, Fault], ...]
+    errors: tuple[tuple[Ref, ReconcileFailure], ...]
     rejections: tuple[Finding, ...]
 
 
@@ -64,10 +65,10 @@ def compute_routes(
     world, serving_steps = _simulate_serving(overlaid.world, settings, now, providers)
     world = knative_ingresses.move_to_provider(world, provider, providers)
     world = knative_ingresses.repoint_aliases(world, gateways.get_local(settings).host)
-    simulation = engine.run(world, settings, now=now, sources=engine.SOURCES, providers=providers)
+    simulation = engine.run(world, settings, now=now, sources=pipeline.SOURCES, providers=providers)
     steps = (*serving_steps, *simulation.steps)
     errors = [(result.ref, error) for result in steps for error in result.errors]
-    reads = Reads(simulation.world, settings, providers=providers)
+    reads = Reader(simulation.world, settings, providers=providers)
     emissions = {result.ref: result.emission for result in simulation.steps}
     emissions.update(_emit_knative_routes(reads, providers[provider], errors))
     findings = (
@@ -85,13 +86,13 @@ def compute_routes(
 
 
 def _simulate_serving(
-    world: World, settings: Settings, now: datetime, providers: Mapping[str, Provider]
-) -> tuple[World, tuple[engine.ReconcileResult, ...]]:
+    world: Snapshot, settings: Settings, now: datetime, providers: Mapping[str, Provider]
+) -> tuple[Snapshot, tuple[pipeline.ReconcileResult, ...]]:
     """Create the KIngresses and aliases first, so that they can be moved to the provider."""
     if "serving" not in settings.write:
         return world, ()
     simulation = engine.run(world, settings, now=now, providers=providers)
-    steps = tuple(step for step in simulation.steps if step.ref[:2] not in engine.SOURCES)
+    steps = tuple(step for step in simulation.steps if step.ref[:2] not in pipeline.SOURCES)
     return simulation.world, steps
 
 
@@ -99,12 +100,12 @@ def find_unsupported_features(
     served: ServedRoutes, settings: Settings, *, now: datetime, providers: Mapping[str, Provider]
 ) -> Mapping[str, tuple[Finding, ...]]:
     """Return the features that the configured providers cannot express, by provider."""
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     engine.run_one_pass(
         served.world,
         replace(settings, provider=""),
         now=now,
-        sources=engine.SOURCES,
+        sources=pipeline.SOURCES,
         steps=steps,
         providers=providers,
     )
@@ -129,7 +130,7 @@ def build_tables(
 
     `followed` limits the KIngresses that replace the model of their Knative Service.
     """
-    reads = Reads(simulation.world, settings, providers=providers)
+    reads = Reader(simulation.world, settings, providers=providers)
     steps = {result.ref: result for result in simulation.steps}
     # An outcome that only keeps its recorded routes may name no provider, or another one.
     xds = [name for name, provider in providers.items() if not provider.kinds]
@@ -138,7 +139,7 @@ def build_tables(
         for ref, one in steps.items()
         if one.emission.routes
     )
-    by_provider: dict[str, dict[Ref, Emission]] = {}
+    by_provider: dict[str, dict[Ref, ProviderOutput]] = {}
     for name, ref, emission in (*reconciled, *knative_ingresses.emit_proxy_routes(reads, steps)):
         if emission.routes:
             emissions = by_provider.setdefault(name, {})
@@ -152,8 +153,8 @@ def build_tables(
 
 def _build_table(
     provider: Provider,
-    emissions: Mapping[Ref, Emission],
-    reads: Reads,
+    emissions: Mapping[Ref, ProviderOutput],
+    reads: Reader,
     followed: Container[Ref] | None,
 ) -> Table:
     modelled = dict(_emit_knative_routes(reads, provider, [], followed))
@@ -163,11 +164,11 @@ def _build_table(
 
 
 def _emit_knative_routes(
-    reads: Reads,
+    reads: Reader,
     provider: Provider,
-    errors: list[tuple[Ref, Fault]],
+    errors: list[tuple[Ref, ReconcileFailure]],
     followed: Container[Ref] | None = None,
-) -> Iterator[tuple[Ref, Emission]]:
+) -> Iterator[tuple[Ref, ProviderOutput]]:
     """Yield the routes of every Knative Service that has a revision and no KIngress.
 
     The provider that --provider selects also routes those whose KIngress another gateway serves.
@@ -178,8 +179,8 @@ def _emit_knative_routes(
             continue
         try:
             route = traffic.build_route(obj, reads=reads)
-        except (naming.NameFault, configmaps.ConfigError) as error:
-            errors.append((ref_of(obj), Fault(str(error), "routes")))
+        except (naming.InvalidNameError, configmaps.ConfigError) as error:
+            errors.append((ref_of(obj), ReconcileFailure(str(error), "routes")))
             continue
         if route is not None:
             yield ref_of(obj), provider.emit((route,), reads=reads)

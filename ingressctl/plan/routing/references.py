@@ -7,7 +7,7 @@ from itertools import combinations
 
 from ingressctl.api.refs import controller_of
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 _KINDS = (
     VIRTUAL_SERVICE,
@@ -24,7 +24,7 @@ _KEYS = frozenset(
 _MAX_LABEL = 63
 
 
-def list_names(world: World) -> set[str]:
+def list_names(world: Snapshot) -> set[str]:
     """Return candidate names, such as ``iris`` for the host ``v2-iris-predictor.models``."""
     labels = {
         label[:_MAX_LABEL]

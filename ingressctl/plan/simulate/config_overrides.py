@@ -16,7 +16,7 @@ from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.sources.kserve.common import configuration
@@ -27,7 +27,7 @@ class OverrideError(ValueError):
 
 
 def build_documents(
-    overrides: Iterable[str], world: World, settings: Settings
+    overrides: Iterable[str], world: Snapshot, settings: Settings
 ) -> tuple[Document, ...]:
     """Return the ConfigMaps with the overrides applied. Raises OverrideError."""
     changed: dict[Ref, dict[str, Any]] = {}
@@ -60,7 +60,7 @@ def _resolve_namespace(name: str, target: str, settings: Settings) -> str:
     )
 
 
-def _get_or_create_config_map(ref: Ref, world: World) -> dict[str, Any]:
+def _get_or_create_config_map(ref: Ref, world: Snapshot) -> dict[str, Any]:
     stored: Raw | None = world.get(ref)
     if stored is not None:
         return dict(stored)

@@ -12,29 +12,30 @@ from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, ref_of
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.kind_names import REFERRING_KINDS
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.simulate import admission_review, engine, revision_history
-from ingressctl.plan.simulate.sync_and_prune import is_routing
+from ingressctl.plan.simulate import engine, revision_history
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.diff.sync_and_prune import is_routing
+from ingressctl.reconcile.resources.kind_names import REFERRING_KINDS
 from ingressctl.sources import registry as source_registry
 
 NOT_OWNED_CODE = "IC5101"
 
 
 def add_generated_routes(
-    base: World,
+    base: Snapshot,
     settings: Settings,
     *,
     now: datetime,
     providers: Mapping[str, Provider],
     written: Iterable[Raw] = (),
     whole: bool = False,
-) -> World:
+) -> Snapshot:
     """Return the base with the routes that its services would have.
 
     `written` holds the objects that will be overlaid. Only the services among them are reconciled,
@@ -112,7 +113,7 @@ def _is_regenerated(owner: Ref | None, canaries: frozenset[Ref], settings: Setti
 
 
 def _simulate(
-    base: World,
+    base: Snapshot,
     inputs: Mapping[Ref, Raw],
     settings: Settings,
     now: datetime,
@@ -150,7 +151,7 @@ def _list_route_kinds(
 
 
 def _list_generated(
-    simulation: engine.Simulation, base: World, inputs: Mapping[Ref, Raw]
+    simulation: engine.Simulation, base: Snapshot, inputs: Mapping[Ref, Raw]
 ) -> list[Raw]:
     return [
         obj
@@ -160,10 +161,10 @@ def _list_generated(
 
 
 def _select_services(
-    base: World, written: Mapping[Ref, Raw], sources: Collection[Kind], *, whole: bool
+    base: Snapshot, written: Mapping[Ref, Raw], sources: Collection[Kind], *, whole: bool
 ) -> frozenset[Ref]:
     """Return the services to reconcile, excluding those exported from a cluster."""
-    has_references = any(kind in sources and base.holds(kind) for kind in REFERRING_KINDS)
+    has_references = any(kind in sources and base.has_any(kind) for kind in REFERRING_KINDS)
     include_all = whole or has_references or any(ref[:2] not in sources for ref in written)
     return frozenset(
         ref_of(obj)
@@ -173,7 +174,7 @@ def _select_services(
     )
 
 
-def _adopt_routes(simulation: engine.Simulation, base: World) -> Iterable[Raw]:
+def _adopt_routes(simulation: engine.Simulation, base: Snapshot) -> Iterable[Raw]:
     """Yield unowned routes with a reference to the service that would generate them."""
     for result in simulation.steps:
         for finding in result.findings:

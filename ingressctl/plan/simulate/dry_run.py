@@ -10,11 +10,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
-from ingressctl.plan.simulate import admission_review, serving_storage
+from ingressctl.plan.simulate import serving_storage
+from ingressctl.reconcile.admission import admission_review
 from ingressctl.sources import registry
 
 
@@ -27,14 +28,14 @@ def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding
     return overlaid.with_inputs(stored), tuple(rejections)
 
 
-def readmit(items: Iterable[InputObject], world: World, settings: Settings) -> World:
+def readmit(items: Iterable[InputObject], world: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot in which `items` are admitted again under different settings."""
     admitted = _admit_all(items, world, settings, [])
     return world.overlay(_copy_generation(item, world, settings) for item in admitted)
 
 
 def _admit_all(
-    items: Iterable[InputObject], world: World, settings: Settings, rejections: list[Finding]
+    items: Iterable[InputObject], world: Snapshot, settings: Settings, rejections: list[Finding]
 ) -> Iterator[InputObject]:
     for item in items:
         result = admission_review.review(item.obj, old=item.before, world=world, settings=settings)
@@ -44,14 +45,14 @@ def _admit_all(
             yield item if _is_applied(item) else replace(item, obj=result.stored)
 
 
-def _count_generation(item: InputObject, base: World, settings: Settings) -> InputObject:
+def _count_generation(item: InputObject, base: Snapshot, settings: Settings) -> InputObject:
     if not registry.is_serving(item.ref[:2], settings):
         return item
     stored = serving_storage.store(_copy_generation(item, base, settings), base, settings)
     return replace(item, obj=stored)
 
 
-def _copy_generation(item: InputObject, world: World, settings: Settings) -> Raw:
+def _copy_generation(item: InputObject, world: Snapshot, settings: Settings) -> Raw:
     if not registry.is_serving(item.ref[:2], settings):
         return item.obj
     generation = (world.get(item.ref) or item.obj)["metadata"].get("generation") or 1

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.plan import kinds
 from ingressctl.plan.manifests import overlay
+from ingressctl.reconcile.resources import kinds
 
 
 def is_canary_step(before: Raw | None, after: Raw | None) -> bool:

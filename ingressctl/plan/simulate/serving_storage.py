@@ -10,16 +10,19 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core.outcome import Patch
+from ingressctl.core.results.outcome import Patch
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.sources import registry
 
 _GROUP_SUFFIX = ".knative.dev"
 
 
 def merge_writes(
-    children: Mapping[Ref, Raw], patches: Iterable[Patch], statuses: Mapping[Ref, Raw], world: World
+    children: Mapping[Ref, Raw],
+    patches: Iterable[Patch],
+    statuses: Mapping[Ref, Raw],
+    world: Snapshot,
 ) -> Iterable[Raw]:
     """Combine, for each object, its owner's write, the patches of others and its own status."""
     written = dict(children)
@@ -31,7 +34,7 @@ def merge_writes(
     return written.values()
 
 
-def store(obj: Raw, world: World, settings: Settings) -> Raw:
+def store(obj: Raw, world: Snapshot, settings: Settings) -> Raw:
     """Return a written object as it would be stored."""
     ref = ref_of(obj)
     if not has_new_spec(obj, world):
@@ -46,7 +49,7 @@ def store(obj: Raw, world: World, settings: Settings) -> Raw:
     return {**obj, "metadata": {**obj["metadata"], "generation": generation}}
 
 
-def has_new_spec(obj: Raw, world: World) -> bool:
+def has_new_spec(obj: Raw, world: Snapshot) -> bool:
     """Return whether a write creates one of Knative's objects or changes its spec."""
     ref = ref_of(obj)
     if not ref.group.endswith(_GROUP_SUFFIX):
@@ -55,7 +58,7 @@ def has_new_spec(obj: Raw, world: World) -> bool:
     return old is None or old.get("spec") != obj.get("spec")
 
 
-def list_descendants(refs: Iterable[Ref], world: World) -> Iterator[Ref]:
+def list_descendants(refs: Iterable[Ref], world: Snapshot) -> Iterator[Ref]:
     """Yield the objects that `refs` control, directly or indirectly."""
     pending = list(refs)
     seen: set[Ref] = set()

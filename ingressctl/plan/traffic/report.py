@@ -8,10 +8,10 @@ from datetime import datetime
 from typing import get_args
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
@@ -53,7 +53,7 @@ def build_report(
     base = preview.overlay.base
     fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
     settings = replace(settings, fresh=fresh)
-    reads, is_serving = Reads(base, settings, providers=providers), "serving" in settings.write
+    reads, is_serving = Reader(base, settings, providers=providers), "serving" in settings.write
     before = snapshots.simulate_base(preview, reads, now)
     after = snapshots.restore_unreconciled(preview)
     after = snapshots.apply_knative_changes(before, after, is_serving=is_serving)
@@ -61,7 +61,7 @@ def build_report(
 
     def read(simulation: Simulation) -> RoutingState:
         tables = proxy_routes.build_tables(simulation, settings, providers, followed)
-        current = Reads(simulation.world, settings, providers=providers)
+        current = Reader(simulation.world, settings, providers=providers)
         return snapshots.read_state(current, tables, followed)
 
     try:

@@ -9,16 +9,17 @@ from datetime import datetime
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.reconcile import pipeline
 
 _DETAILS = {("apps", "Deployment"): "pod template changes", KNATIVE_SERVICE: "new revision"}
 
 
 def iter_restarts(
-    before: Simulation, after: Simulation, reads: Reads, now: datetime
+    before: Simulation, after: Simulation, reads: Reader, now: datetime
 ) -> Iterator[TrafficChange]:
     """Yield a change for each existing workload that gets a different pod template."""
     stored = (
@@ -34,27 +35,27 @@ def iter_restarts(
 
 
 def _iter_desired(
-    before: Simulation, after: Simulation, reads: Reads, now: datetime
+    before: Simulation, after: Simulation, reads: Reader, now: datetime
 ) -> Iterator[tuple[Raw, Raw | None]]:
     """Yield the old and new desired workloads, even if KServe is the one that writes them."""
     settings = replace(reads.settings, write=frozenset(("routes", "workloads")))
 
-    def build(ref: Ref, world: World) -> dict[Ref, Raw]:
-        scoped = Reads(world, settings, providers=reads.providers)
-        outcome = engine.SOURCES[ref[:2]](world.get(ref) or {}, reads=scoped, now=now)
+    def build(ref: Ref, world: Snapshot) -> dict[Ref, Raw]:
+        scoped = Reader(world, settings, providers=reads.providers)
+        outcome = pipeline.SOURCES[ref[:2]](world.get(ref) or {}, reads=scoped, now=now)
         return {child.ref: child.body for child in outcome.children if child.ref[:2] in _DETAILS}
 
     previous = {step.ref: step for step in before.steps}
     steps = [
         step
         for step in after.steps
-        if step.ref[:2] in engine.SOURCES and previous.get(step.ref, step) is not step
+        if step.ref[:2] in pipeline.SOURCES and previous.get(step.ref, step) is not step
     ]
     if not steps:
         return
     refs = (
         *(step.ref for step in steps),
-        *(ref for ref in map(ref_of, after.start) if ref[:2] not in engine.SOURCES),
+        *(ref for ref in map(ref_of, after.start) if ref[:2] not in pipeline.SOURCES),
     )
     changes = engine.ChangeSet(
         ref for ref in refs if _may_affect_pods(before.start.get(ref), after.start.get(ref))

@@ -11,9 +11,9 @@ from functools import lru_cache
 from ingressctl.api.formats import durations, re2
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import table as evaluator
-from ingressctl.core.model import Redirect, Service, SetHeaders, Split, Target
+from ingressctl.core.model import Redirect, Service, SetHeaders, Target, WeightedBackend
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, Request, Table, TableRule, VirtualHost
-from ingressctl.core.world import Reads
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.explain import uncertainty
 from ingressctl.plan.routing import gateway_topology
@@ -49,7 +49,7 @@ class _Trace:
 class RoutingState:
     """The route tables of a snapshot. `hosts` maps each host pattern to its virtual hosts."""
 
-    def __init__(self, tables: Iterable[Table], reads: Reads) -> None:
+    def __init__(self, tables: Iterable[Table], reads: Reader) -> None:
         self.reads = reads
         self.tables = tuple(tables)
         self.topology = gateway_topology.discover(reads)
@@ -147,7 +147,7 @@ class RoutingState:
 
     def _answer(self, request: Request) -> Hop | None:
         for table in self._active:
-            answer = (self._narrow(table, request) if self._has_long_hosts else table).answer(
+            answer = (self._narrow(table, request) if self._has_long_hosts else table).match(
                 request
             )
             if isinstance(answer, Hop):
@@ -210,14 +210,14 @@ def _has_undecided_rules(table: Table) -> bool:
     return any(match.undecided for rule in rules for match in rule.matches)
 
 
-def iter_services(splits: Iterable[Split]) -> Iterator[Ref]:
+def iter_services(splits: Iterable[WeightedBackend]) -> Iterator[Ref]:
     """Yield the backends that are Services."""
     for split in splits:
         if isinstance(split.target, Service):
             yield Ref("", "Service", split.target.namespace, split.target.name)
 
 
-def format_backend(split: Split) -> str:
+def format_backend(split: WeightedBackend) -> str:
     """Format ``name.namespace:port``."""
     return route_rows.format_backend(split, _NO_NAMESPACE)
 

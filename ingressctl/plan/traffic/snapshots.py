@@ -15,42 +15,45 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import knative_ingresses
-from ingressctl.plan.simulate import admission_review, engine, workload_updates
+from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.diff import workload_updates
 from ingressctl.sources.knative import traffic
 
 
 def read_state(
-    reads: Reads, proxy_tables: tuple[Table, ...], followed: Container[Ref] | None = None
+    reads: Reader, proxy_tables: tuple[Table, ...], followed: Container[Ref] | None = None
 ) -> RoutingState:
     """Read all route tables, including the routes that Knative would create.
 
     `followed` limits the KIngresses that replace the model of their Knative Service.
     """
     if not proxy_tables and (routes := tuple(_emit_knative_routes(reads, followed))):
-        reads = Reads(reads.world.overlay(routes), reads.settings, providers=reads.providers)
+        reads = Reader(reads.world.overlay(routes), reads.settings, providers=reads.providers)
     return RoutingState(route_rows.build_tables(reads, proxy_tables), reads)
 
 
-def _emit_knative_routes(reads: Reads, followed: Container[Ref] | None) -> Iterator[Raw]:
+def _emit_knative_routes(reads: Reader, followed: Container[Ref] | None) -> Iterator[Raw]:
     """Yield each Knative Service's VirtualService, replacing a stored one that would be stale."""
     if provider := reads.providers.get("istio"):
         for service in reads.world.list(KNATIVE_SERVICE):
             if knative_ingresses.find_provider(ref_of(service), reads, followed):
                 continue
-            with suppress(naming.NameFault, configmaps.ConfigError):
+            with suppress(naming.InvalidNameError, configmaps.ConfigError):
                 if route := traffic.build_route(service, reads=reads):
                     yield from provider.emit((route,), reads=reads).objects
 
 
-def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
+def simulate_base(preview: Preview, reads: Reader, now: datetime) -> Simulation:
     """Return the state before the change. Stored routes are taken as they are.
 
     Only the owners that the change affects are reconciled. The others share the preview's result.
@@ -71,7 +74,7 @@ def simulate_base(preview: Preview, reads: Reads, now: datetime) -> Simulation:
     owners = {
         ref: obj
         for ref in sorted((*removed, *(step.ref for step in after.steps)))
-        if ref[:2] in engine.SOURCES and ref not in shared and (obj := base.get(ref))
+        if ref[:2] in pipeline.SOURCES and ref not in shared and (obj := base.get(ref))
     }
     base = base.overlay(_iter_missing_configuration(preview))
     result = _reconcile(base, owners, reads, now)
@@ -96,7 +99,7 @@ def _iter_missing_configuration(preview: Preview) -> Iterator[Raw]:
             yield item.obj
 
 
-def _reconcile(base: World, owners: dict[Ref, Raw], reads: Reads, now: datetime) -> Simulation:
+def _reconcile(base: Snapshot, owners: dict[Ref, Raw], reads: Reader, now: datetime) -> Simulation:
     admitted = base.overlay(
         admission_review.review(obj, old=None, world=base, settings=reads.settings).stored
         for obj in owners.values()
@@ -135,7 +138,7 @@ def apply_knative_changes(
 
     With `is_serving`, a Service that the simulation has changed is already up to date.
     """
-    if not before.world.holds(KNATIVE_SERVICE):
+    if not before.world.has_any(KNATIVE_SERVICE):
         return after
     old, new = _collect_workloads(before), _collect_workloads(after)
     updated = []

@@ -13,8 +13,8 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import SECRET, SERVICE
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.providers.contour.http_proxy import NO_TIMEOUT
 
 NAME = "config-contour"
@@ -69,7 +69,7 @@ class _CorsPolicy(msgspec.Struct, rename="camel", omit_defaults=True):
     max_age: str | int = ""
 
 
-def load(reads: Reads) -> ContourConfig:
+def load(reads: Reader) -> ContourConfig:
     """Return the settings, with net-contour's defaults. Raises ConfigError."""
     key = (NAME, reads.settings.knative_namespace)
     return reads.derived(key, lambda inner: parse(read_config(NAME, inner)))

@@ -8,22 +8,23 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.refs import Ref
-from ingressctl.core import cors, derived_rules, emitting, service_protocols
+from ingressctl.core import emitting
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import (
     Cors,
-    Group,
     Host,
+    HostGroup,
     Pairs,
     RewriteHost,
     Route,
     Rule,
     Service,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
+from ingressctl.core.routing import cors, derived_rules, service_protocols
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.contour import conditions, config, http_proxy, lowering
 from ingressctl.providers.contour.http_proxy import NO_TIMEOUT, build_headers_policy, omit_empty
 
@@ -38,7 +39,7 @@ def get_object_name(route: Route, host: Host) -> str:
     return dns.cut(f"{route.ref.name}-{digest}", dns.SUBDOMAIN_LIMIT)
 
 
-def build_proxies(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
+def build_proxies(route: Route, reads: Reader) -> Iterator[dict[str, Any]]:
     """Yield the HTTPProxies of a lowered route. Raises ConfigError."""
     kept = (pair for pair in route.annotations if pair[0] not in http_proxy.CLASS_ANNOTATIONS)
     route = replace(route, annotations=tuple(kept))
@@ -49,7 +50,7 @@ def build_proxies(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
             yield {**proxy, "spec": _build_spec(route, group, host, reads)}
 
 
-def _build_spec(route: Route, group: Group, host: Host, reads: Reads) -> dict[str, Any]:
+def _build_spec(route: Route, group: HostGroup, host: Host, reads: Reader) -> dict[str, Any]:
     is_public = host.reach == "public"
     secret = lowering.find_secret(route, host.name)
     is_redirected = bool(secret) and is_public and route.https_redirect
@@ -66,7 +67,7 @@ def _build_spec(route: Route, group: Group, host: Host, reads: Reads) -> dict[st
     return {"ingressClassName": ingress_class, "virtualhost": virtual_host, "routes": routes}
 
 
-def _select_class(group: Group, host: Host, reads: Reads) -> str:
+def _select_class(group: HostGroup, host: Host, reads: Reader) -> str:
     """Routes of Knative mode name gateways, for which Knative's two Contours stand in."""
     if host.reach == "public" and all(entry.kind == "class" for entry in group.entries):
         return next((entry.name for entry in group.entries if entry.name), http_proxy.DEFAULT_CLASS)
@@ -84,7 +85,7 @@ def _build_cors_policy(policy: Cors) -> dict[str, Any]:
     )
 
 
-def _build_routes(rule: Rule, reads: Reads, *, is_insecure: bool) -> Iterator[dict[str, Any]]:
+def _build_routes(rule: Rule, reads: Reader, *, is_insecure: bool) -> Iterator[dict[str, Any]]:
     """Yield a route for each match. Without a timeout, Envoy would end requests after 15s."""
     services = [_build_service(split, reads) for split in rule.splits]
     if mirrors := lowering.list_mirrors(rule):
@@ -110,7 +111,7 @@ def _build_request_policy(rule: Rule) -> dict[str, Any]:
     return {**policy, **omit_empty(remove=list(changes.remove))}
 
 
-def _build_service(split: Split, reads: Reads) -> dict[str, Any]:
+def _build_service(split: WeightedBackend, reads: Reader) -> dict[str, Any]:
     assert isinstance(split.target, Service)  # lowering drops other targets
     service = reads.get(Ref(*SERVICE, split.target.namespace, split.target.name))
     ports = (

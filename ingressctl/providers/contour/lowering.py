@@ -5,8 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.core import emitting
-from ingressctl.core.model import External, Group, RewriteHost, Route, Rule, Service, Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import (
+    External,
+    HostGroup,
+    RewriteHost,
+    Route,
+    Rule,
+    Service,
+    WeightedBackend,
+)
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import replace
 
 PROVIDER = "contour"
@@ -32,7 +40,7 @@ def use_placeholder_services(route: Route, cluster_domain: str) -> Route:
     )
 
 
-def _retarget(split: Split, target: Service) -> Split:
+def _retarget(split: WeightedBackend, target: Service) -> WeightedBackend:
     return replace(split, target=target) if isinstance(split.target, External) else split
 
 
@@ -43,7 +51,7 @@ def report_losses(route: Route) -> Iterator[Finding]:
             yield emitting.loss(route, PROVIDER, what, remedy)
 
 
-def _iter_losses(group: Group, route: Route) -> Iterator[tuple[str, str]]:
+def _iter_losses(group: HostGroup, route: Route) -> Iterator[tuple[str, str]]:
     if any(len(list_mirrors(rule)) > 1 for rule in group.rules):
         yield "shadow traffic to more than one backend", "mirror one variant at a time"
     for host in group.hosts:
@@ -54,7 +62,7 @@ def _iter_losses(group: Group, route: Route) -> Iterator[tuple[str, str]]:
             )
 
 
-def list_mirrors(rule: Rule) -> list[Split]:
+def list_mirrors(rule: Rule) -> list[WeightedBackend]:
     """Return the mirrors that receive requests. Contour would read a weight of 0 as 100."""
     return [mirror for mirror in rule.mirrors if mirror.weight != 0]
 

@@ -6,25 +6,26 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import alias_service, emitting
+from ingressctl.core import emitting
 from ingressctl.core.control_annotations import is_external
 from ingressctl.core.kinds import HTTP_PROXY, SERVICE
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import (
+from ingressctl.core.provider import (
     EVERYTHING,
     EXTENDED,
     Capability,
-    Emission,
+    ProviderOutput,
+    Readiness,
     Traits,
-    Verdict,
-    nothing,
+    concat_outputs,
+    empty_output,
     reject_routes,
-    side_by_side,
 )
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import alias_service
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.contour import emit, lowering, read, status
 from ingressctl.providers.contour.knative.adapter import ContourAdapter
 
@@ -55,10 +56,10 @@ class Contour:
 
     _limits = Limits(name, capabilities)
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Return each route's HTTPProxies and, if it has an alias, its Service."""
         if not routes:
-            return nothing()
+            return empty_output()
         owner = routes[0].owner
         lowered, findings = self._lower(routes, reads)
         if host := _find_repeated_host(lowered):
@@ -69,20 +70,20 @@ class Contour:
         try:
             proxies = [proxy for route in lowered for proxy in emit.build_proxies(route, reads)]
         except ConfigError as error:
-            return Emission(owner, failure=str(error), failure_reason="InvalidConfiguration")
+            return ProviderOutput(owner, failure=str(error), failure_reason="InvalidConfiguration")
         aliases = (alias_service.build(route) for route in routes if route.alias)
         losses = (*findings, *self._report_losses(lowered, reads))
-        return Emission(owner, (*proxies, *aliases), findings=tuple(dict.fromkeys(losses)))
+        return ProviderOutput(owner, (*proxies, *aliases), findings=tuple(dict.fromkeys(losses)))
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Concatenate the emissions, since owners share no objects."""
-        return side_by_side(emissions)
+        return concat_outputs(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from HTTPProxies."""
         return read.build_table(objects, reads=reads)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return the first problem in the status of the route's HTTPProxies, or ready."""
         for host in self._lower((route,), reads)[0][0].hosts():
             proxy = reads.get(
@@ -93,16 +94,16 @@ class Contour:
             verdict = status.MISSING if proxy is None else status.check_readiness(proxy)
             if not verdict.ready:
                 return verdict
-        return Verdict(True)
+        return Readiness(True)
 
     def _lower(
-        self, routes: tuple[Route, ...], reads: Reads
+        self, routes: tuple[Route, ...], reads: Reader
     ) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
         domain = reads.settings.cluster_domain
         local = tuple(lowering.use_placeholder_services(route, domain) for route in routes)
         return lower(local, self._limits)
 
-    def _report_losses(self, routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:
+    def _report_losses(self, routes: tuple[Route, ...], reads: Reader) -> Iterator[Finding]:
         for route in routes:
             yield from lowering.report_losses(route)
         if is_external(reads.get(routes[0].owner.ref) or {}):

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.model import HeaderMatch, Redirect
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, Table, TableRule, VirtualHost
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import RejectedRoute, Table, TableRule, VirtualHost
 from ingressctl.providers.contour import conditions, http_proxy, route_rules
 
 BAD_INCLUDE_STATUS = 502
@@ -35,10 +35,10 @@ class _HostReader:
     entry: str
     host: str
     proxies: dict[Ref, Raw]
-    reads: Reads
+    reads: Reader
     rules: list[TableRule] = field(default_factory=list)
     insecure: set[tuple[Ref, str]] = field(default_factory=set)
-    refusals: list[Refusal] = field(default_factory=list)
+    refusals: list[RejectedRoute] = field(default_factory=list)
     includes: int = 0
 
     def add(self, path: tuple[Ref, ...], inherited: Sequence[Raw]) -> None:
@@ -81,10 +81,10 @@ class _HostReader:
             self.add((*path, child), (*inherited, *own))
 
     def _refuse(self, source: Ref, reason: str) -> None:
-        self.refusals.append(Refusal(source, self.entry, (self.host,), reason))
+        self.refusals.append(RejectedRoute(source, self.entry, (self.host,), reason))
 
 
-def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the HTTPProxies among `objects`."""
     by_class: dict[str, dict[Ref, Raw]] = {}
     roots: dict[tuple[str, str], list[Ref]] = {}
@@ -113,7 +113,9 @@ def _read_host(reader: _HostReader, roots: list[Ref]) -> Iterator[VirtualHost]:
     """Yield the plain and the secure virtual host. Contour rejects all roots that share a host."""
     if len(roots) > 1:
         reason = f"{reader.host} is the fqdn of several HTTPProxies: {', '.join(map(str, roots))}"
-        reader.refusals += (Refusal(ref, reader.entry, (reader.host,), reason) for ref in roots)
+        reader.refusals += (
+            RejectedRoute(ref, reader.entry, (reader.host,), reason) for ref in roots
+        )
         return
     reader.add((roots[0],), ())
     spec = _get_virtual_host(reader.proxies[roots[0]])

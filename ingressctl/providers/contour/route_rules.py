@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import naming, service_protocols, values
+from ingressctl.core import naming, values
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import (
     Filter,
@@ -16,10 +16,11 @@ from ingressctl.core.model import (
     RewritePath,
     Service,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
+from ingressctl.core.routing import service_protocols
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
-from ingressctl.core.world import Reads
 from ingressctl.providers.contour import conditions
 from ingressctl.providers.contour.http_proxy import SAFE_RETRIES, read_headers
 
@@ -36,7 +37,7 @@ def find_error(route: Raw) -> str:
     return conditions.find_path_error(route.get("conditions") or ())
 
 
-def read(route: Raw, name: str, source: Ref, inherited: Sequence[Raw], reads: Reads) -> TableRule:
+def read(route: Raw, name: str, source: Ref, inherited: Sequence[Raw], reads: Reader) -> TableRule:
     """Return the rule for a route below the `inherited` conditions of its includes."""
     match = conditions.read((*inherited, *(route.get("conditions") or ())))
     services = route.get("services") or ()
@@ -60,35 +61,35 @@ def read(route: Raw, name: str, source: Ref, inherited: Sequence[Raw], reads: Re
     )
 
 
-def _is_missing(backend: Raw, route: Raw, namespace: str, reads: Reads) -> bool:
+def _is_missing(backend: Raw, route: Raw, namespace: str, reads: Reader) -> bool:
     """Offline input often has no Services, so one is missing only if its namespace has others."""
     service = reads.get(Ref(*SERVICE, namespace, str(backend.get("name"))))
     if service is None:
-        return reads.holds(SERVICE, namespace) and not _is_placeholder(
+        return reads.has_any(SERVICE, namespace) and not _is_placeholder(
             backend, route, namespace, reads
         )
     ports = [port.get("port") for port in service_protocols.list_ports(service)]
     return bool(ports) and backend.get("port") not in ports
 
 
-def _is_placeholder(backend: Raw, route: Raw, namespace: str, reads: Reads) -> bool:
+def _is_placeholder(backend: Raw, route: Raw, namespace: str, reads: Reader) -> bool:
     """Return whether Knative creates the Service, as an alias of its local gateway."""
     host = naming.internal_host(str(backend.get("name")), namespace, reads.settings.cluster_domain)
-    return ("Host", host) in read_headers(route) and reads.holds(KNATIVE_SERVICE, namespace)
+    return ("Host", host) in read_headers(route) and reads.has_any(KNATIVE_SERVICE, namespace)
 
 
-def _read_splits(backends: Sequence[Raw], namespace: str) -> tuple[Split, ...]:
+def _read_splits(backends: Sequence[Raw], namespace: str) -> tuple[WeightedBackend, ...]:
     """Backends share the traffic equally if none has a weight."""
     default = 0 if any(item.get("weight") for item in backends) else 1
     return tuple(_read_split(item, namespace, item.get("weight") or default) for item in backends)
 
 
-def _read_split(backend: Raw, namespace: str, weight: int | None) -> Split:
+def _read_split(backend: Raw, namespace: str, weight: int | None) -> WeightedBackend:
     target = Service(namespace, str(backend.get("name")))
-    return Split(target, int(backend.get("port") or 0), weight, read_headers(backend))
+    return WeightedBackend(target, int(backend.get("port") or 0), weight, read_headers(backend))
 
 
-def _read_mirror(backend: Raw, namespace: str) -> tuple[Split, float]:
+def _read_mirror(backend: Raw, namespace: str) -> tuple[WeightedBackend, float]:
     return _read_split(backend, namespace, None), min(backend.get("weight") or 100, 100) / 100
 
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import conditions
-from ingressctl.core.ports import Verdict
+from ingressctl.core.provider import Readiness
+from ingressctl.core.status import conditions
 from ingressctl.providers.contour import http_proxy
 
 REQUEUE_SECONDS = 1.0
-MISSING = Verdict(False, "HTTPProxyNotCreated", "HTTPProxy is not created yet", REQUEUE_SECONDS)
+MISSING = Readiness(False, "HTTPProxyNotCreated", "HTTPProxy is not created yet", REQUEUE_SECONDS)
 
 
 def is_reported(proxy: Raw) -> bool:
@@ -16,22 +16,22 @@ def is_reported(proxy: Raw) -> bool:
     return bool(_get_valid_condition(proxy))
 
 
-def check_readiness(proxy: Raw) -> Verdict:
+def check_readiness(proxy: Raw) -> Readiness:
     """Return whether Contour accepts the current generation of the HTTPProxy."""
     name, valid = f"HTTPProxy {proxy['metadata']['name']}", _get_valid_condition(proxy)
     if not valid:
         message = f"{name} is waiting for a Contour with class {http_proxy.get_class(proxy)}"
-        return Verdict(False, "HTTPProxyNotReconciled", message, REQUEUE_SECONDS)
+        return Readiness(False, "HTTPProxyNotReconciled", message, REQUEUE_SECONDS)
     observed, generation = valid.get("observedGeneration"), proxy["metadata"].get("generation")
     if observed and generation and observed != generation:
         message = f"status is for generation {observed}, but {name} is at {generation}"
-        return Verdict(None, "StatusOutdated", message, REQUEUE_SECONDS)
+        return Readiness(None, "StatusOutdated", message, REQUEUE_SECONDS)
     if valid.get("status") == "True":
-        return Verdict(True)
+        return Readiness(True)
     errors = valid.get("errors") or (valid,)
     message = "; ".join(dict.fromkeys(str(error.get("message") or "") for error in errors))
     reason = str(errors[0].get("reason") or "HTTPProxyInvalid")
-    return Verdict(False, reason, f"{name} is invalid: {message}", REQUEUE_SECONDS)
+    return Readiness(False, reason, f"{name} is invalid: {message}", REQUEUE_SECONDS)
 
 
 def _get_valid_condition(proxy: Raw) -> Raw:

@@ -10,7 +10,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.providers.envoy.knative import config, gateways, trust
 from ingressctl.providers.envoy.last_valid import LastValid
 from ingressctl.providers.envoy.options import Authorization, GatewayOptions
@@ -59,9 +59,9 @@ class GatewayConfig:
             Ref(*SECRET, settings.knative_namespace, trust.SECRET_NAME),
         )
 
-    def load(self, world: World) -> GatewayOptions:
+    def load(self, world: Snapshot) -> GatewayOptions:
         """Return the current options. Reconcilers report the errors in a ConfigMap."""
-        reads = Reads(world, self._settings, providers={})
+        reads = Reader(world, self._settings, providers={})
         with suppress(configmaps.ConfigError):
             self._certificates = _read_certificates(reads)
         options = replace(self._flags, certificates=self._certificates)
@@ -83,7 +83,7 @@ class GatewayConfig:
         return options
 
 
-def _read_certificates(reads: Reads) -> tuple[Ref, ...]:
+def _read_certificates(reads: Reader) -> tuple[Ref, ...]:
     text = reads.config(reads.settings.config_namespace, KSERVE_CONFIG, "ingress")
     listed = configmaps.parse_ingress(text, gateway_optional=True).gatewayCertificates
     return tuple(Ref(*SECRET, *item.split("/")) for item in listed)

@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ingressctl.core.kinds import KNATIVE_INGRESS
-from ingressctl.core.model import Entry, Group, Host, Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import GatewayRef, Host, HostGroup, Route
+from ingressctl.core.results.outcome import Finding
 from ingressctl.providers.envoy import names
 
 
@@ -32,7 +32,7 @@ class HostBinding(NamedTuple):
     """A route's rule group, bound to one host."""
 
     route: Route
-    group: Group
+    group: HostGroup
     host: Host
 
     @property
@@ -61,7 +61,7 @@ def iter_bindings(route: Route) -> Iterator[tuple[HostKey, HostBinding]]:
                 )
 
 
-def _select_listeners(entries: Iterable[Entry], host: Host) -> tuple[str, ...]:
+def _select_listeners(entries: Iterable[GatewayRef], host: Host) -> tuple[str, ...]:
     """Select listeners. Cluster-local hosts and gateways never use the public one."""
     found = (
         names.LOCAL if host.reach == "local" or entry.reach == "local" else names.PUBLIC
@@ -90,7 +90,7 @@ def _rank_by_age(binding: HostBinding) -> tuple[bool, str, str, str]:
     return (not owner.created, owner.created, owner.ref.namespace, owner.ref.name)
 
 
-def _measure_shortest_path(group: Group) -> int:
+def _measure_shortest_path(group: HostGroup) -> int:
     """Return the length of the group's shortest, and therefore broadest, path."""
     paths = (
         match.path.value if match.path else "" for rule in group.rules for match in rule.matches

@@ -12,23 +12,24 @@ from typing import Any
 
 from ingressctl.api.formats import certificates
 from ingressctl.api.refs import Raw
-from ingressctl.core import alias_service
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import (
+from ingressctl.core.provider import (
     EVERYTHING,
     EXTENDED,
     Capability,
-    Emission,
+    ProviderOutput,
+    Readiness,
     Traits,
-    Verdict,
-    nothing,
-    side_by_side,
+    concat_outputs,
+    empty_output,
 )
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import alias_service
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads
-from ingressctl.providers.envoy import certificate_selection, host_bindings
+from ingressctl.providers.envoy import host_bindings
 from ingressctl.providers.envoy.knative.adapter import KourierAdapter
+from ingressctl.providers.envoy.security import certificate_selection
 
 
 def _import_lazily(name: str) -> Any:
@@ -49,39 +50,39 @@ class Envoy:
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Pass the routes through. xDS resources are built in `merge`."""
         if not routes:
-            return nothing()
+            return empty_output()
         aliases = tuple(alias_service.build(route) for route in routes if route.alias)
         findings = tuple(found for route in routes for found in _check_certificates(route, reads))
-        return Emission(routes[0].owner, aliases, routes=routes, findings=findings)
+        return ProviderOutput(routes[0].owner, aliases, routes=routes, findings=findings)
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Build the xDS resources for all owners, as protobuf JSON.
 
         Backend addresses and protocols are not known here. The xDS server adds them.
         """
-        merged = side_by_side(emissions)
+        merged = concat_outputs(emissions)
         if not merged.routes:
             return merged
         resources = _import_lazily("snapshot").build_resources(merged.routes)
         found = tuple(host_bindings.find_conflicts(host_bindings.group_by_host(merged.routes)))
         objects = tuple(_import_lazily("config_dump").dump_resources(resources))
-        return Emission(merged.owner, objects, merged.routes, (*merged.findings, *found))
+        return ProviderOutput(merged.owner, objects, merged.routes, (*merged.findings, *found))
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from xDS resources in protobuf JSON."""
         configurations = _import_lazily("config_dump").parse_route_configurations(objects)
         table: Table = _import_lazily("table_reader").read_route_configurations(configurations)
         return table
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return ready. The xDS server reports rejected configuration separately."""
-        return Verdict(True)
+        return Readiness(True)
 
 
-def _check_certificates(route: Route, reads: Reads) -> Iterable[Finding]:
+def _check_certificates(route: Route, reads: Reader) -> Iterable[Finding]:
     """Yield a finding for each of a route's TLS Secrets that is unavailable or invalid."""
     for tls in route.tls:
         ref = certificate_selection.get_secret_ref(tls, route)

@@ -13,20 +13,24 @@ from google.protobuf.message import Message
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
-from ingressctl.core.world import World
-from ingressctl.providers.envoy import (
-    authorization,
-    clusters,
-    host_bindings,
-    listeners,
-    names,
-    routes,
-)
-from ingressctl.providers.envoy.certificate_selection import CertificateSelector, find_route_secret
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.providers.envoy import host_bindings, names
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
-from ingressctl.providers.envoy.listener_set import ListenerSet
+from ingressctl.providers.envoy.listener import listeners
+from ingressctl.providers.envoy.listener.listener_set import ListenerSet
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
-from ingressctl.providers.envoy.service_discovery import Address, BackendResolver, NullResolver
+from ingressctl.providers.envoy.routing import routes
+from ingressctl.providers.envoy.security import authorization
+from ingressctl.providers.envoy.security.certificate_selection import (
+    CertificateSelector,
+    find_route_secret,
+)
+from ingressctl.providers.envoy.upstream import clusters
+from ingressctl.providers.envoy.upstream.service_discovery import (
+    Address,
+    BackendResolver,
+    NullResolver,
+)
 
 Key = tuple[str, str]
 """(type URL, name)"""
@@ -82,7 +86,7 @@ class SnapshotBuilder:
         """The TLS Secrets in use. Changes to them are applied by the next `update`."""
         return self._listeners.certificates
 
-    def configure(self, options: GatewayOptions, world: World) -> Changes:
+    def configure(self, options: GatewayOptions, world: Snapshot) -> Changes:
         """Switch to new options, read Secrets from `world`, and return the changed resources."""
         before, self.options = self.options, options
         self._listeners.configure(options, world)

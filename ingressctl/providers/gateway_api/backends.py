@@ -12,9 +12,9 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import REFERENCE_GRANT
-from ingressctl.core.model import External, Service, Split, Target
-from ingressctl.core.table import Refused
-from ingressctl.core.world import Kind, Reads
+from ingressctl.core.model import External, Service, Target, WeightedBackend
+from ingressctl.core.snapshot import Kind, Reader
+from ingressctl.core.table import InvalidBackend
 
 SERVICE: Kind = ("", "Service")
 INVALID_BACKEND_STATUS = 500
@@ -52,10 +52,10 @@ def read(
     rule: Mapping[str, Any],
     ref: Ref,
     *,
-    reads: Reads,
+    reads: Reader,
     is_mesh: bool = False,
     is_istio: bool = False,
-) -> Iterator[Split | Refused]:
+) -> Iterator[WeightedBackend | InvalidBackend]:
     """Yield each backendRef as valid or rejected. A mesh needs no ReferenceGrants."""
     for backend in rule.get("backendRefs") or ():
         kind = get_kind(backend)
@@ -64,7 +64,7 @@ def read(
         if kind != SERVICE:
             target = External(name if kind == _HOSTNAME else f"{kind[1]} {namespace}/{name}")
         weight = backend.get("weight")
-        split = Split(
+        split = WeightedBackend(
             target,
             int(backend.get("port") or 0),
             1 if weight is None else int(weight),
@@ -73,16 +73,16 @@ def read(
         referent = Ref(*kind, namespace, name)
         reason = "" if is_mesh else _check_grant(referent, ref, reads)
         if reason := reason or _check_kind(referent, reads, is_istio=is_istio):
-            yield Refused(split, INVALID_BACKEND_STATUS, reason, is_bad_reference=True)
+            yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason, is_bad_reference=True)
         elif reason := _check_service(split, kind, namespace, name, reads):
-            yield Refused(split, INVALID_BACKEND_STATUS, reason)
+            yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason)
         else:
             yield split
 
 
 def read_mirrors(
-    rule: Mapping[str, Any], ref: Ref, *, reads: Reads
-) -> Iterator[tuple[Split, float]]:
+    rule: Mapping[str, Any], ref: Ref, *, reads: Reader
+) -> Iterator[tuple[WeightedBackend, float]]:
     """Yield each valid mirror backend with the fraction of requests that it receives."""
     for item in rule.get("filters") or ():
         mirror = item.get("requestMirror") or {}
@@ -91,7 +91,7 @@ def read_mirrors(
         (backend,) = read({"backendRefs": [mirror["backendRef"]]}, ref, reads=reads)
         fraction = mirror.get("fraction") or {"numerator": mirror.get("percent")}
         numerator, denominator = fraction.get("numerator"), fraction.get("denominator") or 100
-        if isinstance(backend, Split):
+        if isinstance(backend, WeightedBackend):
             yield backend, 1.0 if numerator is None else numerator / denominator
 
 
@@ -103,7 +103,7 @@ def _read_headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     )
 
 
-def _check_grant(backend: Ref, route: Ref, reads: Reads) -> str:
+def _check_grant(backend: Ref, route: Ref, reads: Reader) -> str:
     namespace = backend.namespace
     if namespace == route.namespace or is_granted(
         backend[:2], namespace, backend.name, route, reads
@@ -115,25 +115,29 @@ def _check_grant(backend: Ref, route: Ref, reads: Reads) -> str:
     )
 
 
-def _check_kind(backend: Ref, reads: Reads, *, is_istio: bool) -> str:
+def _check_kind(backend: Ref, reads: Reader, *, is_istio: bool) -> str:
     """Return why a backend other than a Service cannot be resolved, or ""."""
     kind = backend[:2]
     if kind == SERVICE:
         return ""
     name = f"{backend.kind} {backend.namespace}/{backend.name} in group {backend.group or 'core'}"
     is_extension = backend.group.endswith(_VENDOR_DOMAINS) or (
-        backend.group not in _WORKLOAD_GROUPS and reads.holds(kind)
+        backend.group not in _WORKLOAD_GROUPS and reads.has_any(kind)
     )
     if kind not in _ISTIO_KINDS and (is_istio or not is_extension):
         return f"{name} is not a supported kind of backend"
     similar = _POOLS if kind in _POOLS else (kind,)
-    if reads.get(backend) is None and any(reads.holds(item, backend.namespace) for item in similar):
+    if reads.get(backend) is None and any(
+        reads.has_any(item, backend.namespace) for item in similar
+    ):
         return f"there is no {name}"
     return ""
 
 
-def _check_service(split: Split, kind: Kind, namespace: str, name: str, reads: Reads) -> str:
-    if kind != SERVICE or not reads.holds(SERVICE, namespace):
+def _check_service(
+    split: WeightedBackend, kind: Kind, namespace: str, name: str, reads: Reader
+) -> str:
+    if kind != SERVICE or not reads.has_any(SERVICE, namespace):
         return ""
     obj = reads.get(Ref(*SERVICE, namespace, name))
     if obj is None:
@@ -149,7 +153,7 @@ def _list_ports(service: Raw) -> tuple[int, ...]:
     return tuple(int(port.get("port") or 0) for port in listed)
 
 
-def is_granted(kind: Kind, namespace: str, name: str, ref: Ref, reads: Reads) -> bool:
+def is_granted(kind: Kind, namespace: str, name: str, ref: Ref, reads: Reader) -> bool:
     """Return whether a ReferenceGrant allows the route to reference the object."""
     for grant in reads.list(REFERENCE_GRANT, namespace):
         spec = grant.get("spec") or {}

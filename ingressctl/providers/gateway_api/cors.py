@@ -6,18 +6,19 @@ from typing import Any
 
 from ingressctl.api.gateway_features import Feature
 from ingressctl.api.refs import Raw
-from ingressctl.core import cors, emitting
+from ingressctl.core import emitting
 from ingressctl.core.model import Cors, HeaderMatch, Route
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import cors
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api import https_redirect, implementations
 
 DEFAULT_MAX_AGE = 5
 """The CRD's default, which is also that of browsers."""
 
 
-def drop_if_unsupported(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
+def drop_if_unsupported(route: Route, reads: Reader) -> tuple[Route, tuple[Finding, ...]]:
     """Remove the policy if a Gateway lacks the filter, because it would reject the whole route."""
     if route.cors is None:
         return route, ()

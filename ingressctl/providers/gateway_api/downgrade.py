@@ -11,7 +11,7 @@ from typing import Any
 
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.providers.gateway_api import features
 
 Losses = dict[str, str]

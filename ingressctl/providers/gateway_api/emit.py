@@ -10,10 +10,10 @@ from typing import Any
 from ingressctl.api import dns
 from ingressctl.core import emitting
 from ingressctl.core.model import (
-    Entry,
     External,
-    Group,
+    GatewayRef,
     HeaderMatch,
+    HostGroup,
     Match,
     Redirect,
     RewriteHost,
@@ -21,7 +21,7 @@ from ingressctl.core.model import (
     Route,
     Rule,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
 from ingressctl.providers.gateway_api import cors, https_redirect, service_parents
 
@@ -30,14 +30,14 @@ GROUP = "gateway.networking.k8s.io"
 CATCH_ALL_REGEX = "^/.*$"
 
 
-def get_object_name(route: Route, group: Group) -> str:
+def get_object_name(route: Route, group: HostGroup) -> str:
     """Return the HTTPRoute's name: the route's name plus any group suffix."""
     if not group.suffix:
         return route.ref.name
     return dns.cut(f"{route.ref.name}-{group.suffix}", dns.SUBDOMAIN_LIMIT)
 
 
-def build_http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[str, Any]:
+def build_http_route(route: Route, group: HostGroup, *, regex_paths: bool) -> dict[str, Any]:
     """Return a group's HTTPRoute. Without `regex_paths`, catch-alls use PathPrefix."""
     if any(rule.filter(Redirect) for rule in group.rules):
         regex_paths = False  # on some gateways, a catch-all regex would outrank the ACME prefix
@@ -58,7 +58,7 @@ def build_http_route(route: Route, group: Group, *, regex_paths: bool) -> dict[s
     return obj
 
 
-def build_parent_ref(entry: Entry) -> dict[str, Any]:
+def build_parent_ref(entry: GatewayRef) -> dict[str, Any]:
     """Return the reference to a Gateway, or to one of its listeners or ports."""
     namespace, _, name = entry.name.rpartition("/")
     parent: dict[str, Any] = {
@@ -160,7 +160,7 @@ def _build_path_modifier(item: RewritePath) -> dict[str, str]:
     return {"type": "ReplaceFullPath", "replaceFullPath": item.value}
 
 
-def _build_backend_ref(split: Split, namespace: str) -> dict[str, Any]:
+def _build_backend_ref(split: WeightedBackend, namespace: str) -> dict[str, Any]:
     name, backend_namespace = get_backend_name(split, namespace)
     body: dict[str, Any] = {"kind": "Service", "name": name, "namespace": backend_namespace}
     body["port"] = split.port
@@ -171,7 +171,7 @@ def _build_backend_ref(split: Split, namespace: str) -> dict[str, Any]:
     return body
 
 
-def _build_response_filter(split: Split) -> dict[str, Any]:
+def _build_response_filter(split: WeightedBackend) -> dict[str, Any]:
     modifier = {}
     if split.response_headers:
         modifier["set"] = [{"name": name, "value": value} for name, value in split.response_headers]
@@ -180,15 +180,15 @@ def _build_response_filter(split: Split) -> dict[str, Any]:
     return {"type": "ResponseHeaderModifier", "responseHeaderModifier": modifier}
 
 
-def _build_mirror_filter(mirror: Split, namespace: str) -> dict[str, Any]:
-    backend = _build_backend_ref(Split(mirror.target, mirror.port), namespace)
+def _build_mirror_filter(mirror: WeightedBackend, namespace: str) -> dict[str, Any]:
+    backend = _build_backend_ref(WeightedBackend(mirror.target, mirror.port), namespace)
     body: dict[str, Any] = {"backendRef": {"group": "", **backend}}
     if mirror.weight not in (None, 100):  # older CRDs lack the field
         body["percent"] = mirror.weight
     return {"type": "RequestMirror", "requestMirror": body}
 
 
-def get_backend_name(split: Split, namespace: str) -> tuple[str, str]:
+def get_backend_name(split: WeightedBackend, namespace: str) -> tuple[str, str]:
     """Return the backend Service's name and namespace, parsing an external DNS name."""
     target = split.target
     if not isinstance(target, External):

@@ -11,13 +11,13 @@ from typing import NamedTuple
 
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Ref
-from ingressctl.core import derived_rules
 from ingressctl.core.kinds import HTTP_ROUTE
-from ingressctl.core.model import ANY, Entry, Group, Match, Redirect, Route, Rule
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import ANY, GatewayRef, HostGroup, Match, Redirect, Route, Rule
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import derived_rules
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import host_matches
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api import implementations, route_attachment
 
 HTTP_PORT = 80
@@ -33,7 +33,9 @@ class Ports(NamedTuple):
     listeners: tuple[tuple[int, str], ...] = ()
     """The port and name of each listener that serves the hosts."""
 
-    def bind(self, entry: Entry, ports: tuple[int, ...], served_by: Implementation) -> list[Entry]:
+    def bind(
+        self, entry: GatewayRef, ports: tuple[int, ...], served_by: Implementation
+    ) -> list[GatewayRef]:
         """Return the parents for some ports, by listener name if a parentRef cannot have a port."""
         if served_by.lacks(Feature.PARENT_PORT):
             return [replace(entry, listener=name) for port, name in self.listeners if port in ports]
@@ -49,11 +51,11 @@ DEFAULT_PORTS = Ports((HTTP_PORT,), (HTTPS_PORT,), ((HTTP_PORT, "http"), (HTTPS_
 """The listeners assumed for a Gateway that is not in the snapshot, which are the chart's."""
 
 
-def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
+def apply(route: Route, reads: Reader) -> tuple[Route, tuple[Finding, ...]]:
     """Return the route with redirects, and findings about the Gateway's listeners."""
     if not route.https_redirect:
         return route, ()
-    groups: list[Group] = []
+    groups: list[HostGroup] = []
     findings: list[Finding] = []
     for group in route.groups:
         hosts = [host.name for host in group.hosts]
@@ -65,12 +67,12 @@ def apply(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
     return route.with_groups(tuple(groups)), tuple(findings)
 
 
-def is_public(group: Group) -> bool:
+def is_public(group: HostGroup) -> bool:
     """Return whether the group is bound to public Gateways only."""
     return all(entry.kind == "gateway" and entry.reach == "public" for entry in group.entries)
 
 
-def find_ports(entry: Entry, hosts: Iterable[str], namespace: str, reads: Reads) -> Ports:
+def find_ports(entry: GatewayRef, hosts: Iterable[str], namespace: str, reads: Reader) -> Ports:
     """Return the ports that serve the hosts. HTTPS counts only if it covers all of them."""
     listeners = route_attachment.list_own_listeners(entry.name, reads)
     if listeners is None:
@@ -89,11 +91,13 @@ def find_ports(entry: Entry, hosts: Iterable[str], namespace: str, reads: Reads)
     return Ports(tuple(sorted(http)), tuple(sorted(secure)), tuple(sorted(names)))
 
 
-def _split_by_scheme(group: Group, ports: dict[Entry, Ports], reads: Reads) -> Iterator[Group]:
+def _split_by_scheme(
+    group: HostGroup, ports: dict[GatewayRef, Ports], reads: Reader
+) -> Iterator[HostGroup]:
     """The redirect comes first, so that it exists before the group leaves the HTTP ports."""
     redirected = {entry: found for entry, found in ports.items() if found.http and found.https}
-    plain: list[Entry] = []
-    secure: list[Entry] = []
+    plain: list[GatewayRef] = []
+    secure: list[GatewayRef] = []
     for entry, found in redirected.items():
         served_by = implementations.load_configured(entry.name, reads)
         plain += found.bind(entry, found.http, served_by)
@@ -101,13 +105,13 @@ def _split_by_scheme(group: Group, ports: dict[Entry, Ports], reads: Reads) -> I
     if redirected:
         rules = _build_rules(group, next(iter(redirected.values())).redirect)
         suffix = f"{group.suffix}-{SUFFIX}".removeprefix("-")
-        yield Group(group.hosts, tuple(plain), rules, suffix)
+        yield HostGroup(group.hosts, tuple(plain), rules, suffix)
     yield replace(
         group, entries=(*secure, *(one for one in group.entries if one not in redirected))
     )
 
 
-def _build_rules(group: Group, redirect: Redirect) -> tuple[Rule, ...]:
+def _build_rules(group: HostGroup, redirect: Redirect) -> tuple[Rule, ...]:
     """Redirect only the group's own paths, because several owners may share its hosts."""
     paths = dict.fromkeys(match.path for rule in group.rules for match in rule.matches)
     matches = ANY if None in paths else tuple(map(Match, paths))
@@ -115,7 +119,7 @@ def _build_rules(group: Group, redirect: Redirect) -> tuple[Rule, ...]:
 
 
 def _report_ports(
-    owner: Ref, entry: Entry, hosts: list[str], ports: Ports, reads: Reads
+    owner: Ref, entry: GatewayRef, hosts: list[str], ports: Ports, reads: Reader
 ) -> Iterator[Finding]:
     """Only a controller that serves KIngresses can read Gateways and so knows other ports."""
     served_by = implementations.load_configured(entry.name, reads)
@@ -129,7 +133,7 @@ def _report_ports(
         yield Finding.of("IC4603", owner, gateway=entry.name)
 
 
-def report_missing_listener(owner: Ref, entry: Entry, hosts: Iterable[str]) -> Finding:
+def report_missing_listener(owner: Ref, entry: GatewayRef, hosts: Iterable[str]) -> Finding:
     """Return the finding for hosts that stay on plain HTTP."""
     return Finding.of(
         "IC4001",

@@ -11,7 +11,7 @@ from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import GATEWAY
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 HEADER_FILTERS = frozenset({"RequestHeaderModifier", "ResponseHeaderModifier"})
 STANDARD_FILTERS = HEADER_FILTERS | {"URLRewrite", "RequestRedirect", "RequestMirror", "CORS"}
@@ -36,7 +36,7 @@ class GatewayClass(NamedTuple):
         return self.omits(feature) or self.implementation.lacks(feature)
 
 
-def load_configured(entry: str, reads: Reads) -> Implementation:
+def load_configured(entry: str, reads: Reader) -> Implementation:
     """Return the implementation that the settings name for a Gateway. Raises ConfigError.
 
     Generated routes follow this setting and not the GatewayClass, so that an upgrade of ingressctl
@@ -46,7 +46,7 @@ def load_configured(entry: str, reads: Reads) -> Implementation:
     return gateway_features.BY_NAME[configmaps.find_gateway_implementation(text, entry)]
 
 
-def load_class(entry: str, reads: Reads) -> GatewayClass:
+def load_class(entry: str, reads: Reader) -> GatewayClass:
     """Return a Gateway's class. If the snapshot lacks it, its name indicates the implementation."""
     name, obj = _find_class(entry, reads)
     controller = (obj.get("spec") or {}).get("controllerName")
@@ -63,14 +63,14 @@ def load_class(entry: str, reads: Reads) -> GatewayClass:
     return GatewayClass(name, next(matching, gateway_features.GENERIC), names)
 
 
-def is_istio(entry: str, reads: Reads) -> bool:
+def is_istio(entry: str, reads: Reader) -> bool:
     """Return whether Istio serves a Gateway, judging by its class's controllerName or name."""
     class_name, known = _find_class(entry, reads)
     controller = str((known.get("spec") or {}).get("controllerName") or class_name)
     return controller.partition("/")[0] in ("istio", "istio.io")
 
 
-def _find_class(entry: str, reads: Reads) -> tuple[str, Raw]:
+def _find_class(entry: str, reads: Reader) -> tuple[str, Raw]:
     """Return the name of a Gateway's class and the GatewayClass, which is empty if unknown."""
     namespace, _, name = entry.partition("/")
     gateway = reads.get(Ref(*GATEWAY, namespace, name)) or {}

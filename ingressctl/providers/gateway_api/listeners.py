@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.table import host_matches
-from ingressctl.core.world import Kind
 
 LISTENER_SETS: tuple[Kind, ...] = (
     ("gateway.networking.k8s.io", "ListenerSet"),

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core import derived_rules
-from ingressctl.core.model import Group, Route
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.routing import derived_rules
 from ingressctl.core.values import replace
 
 MAX_RULES = 16
 
 
-def iter_groups(route: Route) -> Iterator[Group]:
+def iter_groups(route: Route) -> Iterator[HostGroup]:
     """Yield one group per HTTPRoute. The weighted rules stay in the original object."""
     for group in route.groups:
         if len(group.rules) <= MAX_RULES:
@@ -20,7 +20,7 @@ def iter_groups(route: Route) -> Iterator[Group]:
             yield from _split_group(group)
 
 
-def _split_group(group: Group) -> Iterator[Group]:
+def _split_group(group: HostGroup) -> Iterator[HostGroup]:
     """A tie between objects goes to the older one, so tags must outrank cookies explicitly."""
     yield replace(group, rules=tuple(rule for rule in group.rules if not rule.pinned))
     pinned = derived_rules.outrank_sticky_rules(tuple(rule for rule in group.rules if rule.pinned))

@@ -9,22 +9,22 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_limits
 from ingressctl.core import emitting, lowering
 from ingressctl.core.kinds import GATEWAY, REFERENCE_GRANT
-from ingressctl.core.model import Group, Route
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import (
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.provider import (
     EVERYTHING,
     EXTENDED,
     Capability,
-    Emission,
+    ProviderOutput,
+    Readiness,
     Traits,
-    Verdict,
-    nothing,
+    concat_outputs,
+    empty_output,
     reject_routes,
-    side_by_side,
 )
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.core.values import replace
-from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.gateway_api import (
     backends,
     cors,
@@ -68,10 +68,10 @@ class GatewayAPI:
 
     _limits = lowering.Limits(name, capabilities, mesh_ports=True)
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Return one HTTPRoute per host group."""
         if not routes:
-            return nothing()
+            return empty_output()
         lowered, losses = lowering.lower(routes, self._limits)
         findings = [*losses, *_check_reference_grants(lowered, reads)]
         lowered = tuple(_adapt_to_gateways(route, reads, findings) for route in lowered)
@@ -83,26 +83,26 @@ class GatewayAPI:
         for obj in objects:
             if violation := next(route_limits.find_http_route_violations(obj), ""):
                 return reject_routes(routes[0].owner, f"{ref_of(obj)}: {violation}")
-        return Emission(routes[0].owner, objects, findings=tuple(dict.fromkeys(findings)))
+        return ProviderOutput(routes[0].owner, objects, findings=tuple(dict.fromkeys(findings)))
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Concatenate the emissions, since owners share no objects."""
-        return side_by_side(emissions)
+        return concat_outputs(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from HTTPRoutes and their Gateways."""
         return read.build_table(objects, reads=reads)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return the first problem in the status of the route's HTTPRoutes, or ready."""
         for group in overflow.iter_groups(_adapt_to_gateways(route, reads, [])):
             verdict = status.check_readiness(route, emit.get_object_name(route, group), reads=reads)
             if verdict.ready is not True:
                 return verdict
-        return Verdict(True)
+        return Readiness(True)
 
 
-def _adapt_to_gateways(route: Route, reads: Reads, findings: list[Finding]) -> Route:
+def _adapt_to_gateways(route: Route, reads: Reader, findings: list[Finding]) -> Route:
     """Apply the settings that depend on what the Gateways offer, and add their findings."""
     for adapt in (_drop_sticky_rules, cors.drop_if_unsupported, https_redirect.apply):
         route, found = adapt(route, reads)
@@ -110,15 +110,15 @@ def _adapt_to_gateways(route: Route, reads: Reads, findings: list[Finding]) -> R
     return route
 
 
-def _load_implementation(group: Group, reads: Reads) -> Implementation:
+def _load_implementation(group: HostGroup, reads: Reader) -> Implementation:
     """Return the implementation that is configured for the group's Gateway. A mesh has none."""
     named = (implementations.load_configured(entry.name, reads) for entry in group.entries)
     return next((one for one in named if one.name), GENERIC)
 
 
-def _drop_sticky_rules(route: Route, reads: Reads) -> tuple[Route, tuple[Finding, ...]]:
+def _drop_sticky_rules(route: Route, reads: Reader) -> tuple[Route, tuple[Finding, ...]]:
     """Without filters on backendRefs, a gateway cannot set the cookie that these rules match."""
-    groups: list[Group] = []
+    groups: list[HostGroup] = []
     findings: list[Finding] = []
     for group in route.groups:
         kept = tuple(rule for rule in group.rules if rule.tag or not rule.pinned)
@@ -132,7 +132,9 @@ def _drop_sticky_rules(route: Route, reads: Reads) -> tuple[Route, tuple[Finding
     return route.with_groups(tuple(groups)), tuple(findings)
 
 
-def _build_http_route(route: Route, group: Group, reads: Reads, findings: list[Finding]) -> Raw:
+def _build_http_route(
+    route: Route, group: HostGroup, reads: Reader, findings: list[Finding]
+) -> Raw:
     obj = emit.build_http_route(route, group, regex_paths=route.regex_paths)
     served_by, spec = _load_implementation(group, reads), obj["spec"]
     losses: downgrade.Losses = {}
@@ -141,7 +143,7 @@ def _build_http_route(route: Route, group: Group, reads: Reads, findings: list[F
     return obj
 
 
-def _check_reference_grants(routes: tuple[Route, ...], reads: Reads) -> Iterator[Finding]:
+def _check_reference_grants(routes: tuple[Route, ...], reads: Reader) -> Iterator[Finding]:
     """Yield a finding for each cross-namespace backend that lacks a ReferenceGrant."""
     found: dict[tuple[Route, Ref], None] = {}
     for route in routes:

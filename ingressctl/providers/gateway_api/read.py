@@ -12,10 +12,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.model import MESH, Match, PathMatch, Service, Split
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost
-from ingressctl.core.world import Reads
+from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.gateway_api import (
     implementations,
     listeners,
@@ -62,11 +62,11 @@ class _HostBuilder:
 
 @dataclass(slots=True)
 class _TableBuilder:
-    reads: Reads
+    reads: Reader
     hosts: dict[ListenerHostKey, _HostBuilder] = field(default_factory=dict)
     profiles: dict[str, ImplementationProfile] = field(default_factory=dict)
     listeners: route_attachment.ListenerCache = field(default_factory=dict)
-    refusals: list[Refusal] = field(default_factory=list)
+    refusals: list[RejectedRoute] = field(default_factory=list)
     findings: dict[Finding, None] = field(default_factory=dict)
 
     def get_profile(self, entry: str) -> ImplementationProfile:
@@ -81,7 +81,7 @@ class _TableBuilder:
         return self.hosts.setdefault(key, _HostBuilder(owner=attached.owner))
 
 
-def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the HTTPRoutes and GRPCRoutes among `objects`."""
     builder = _TableBuilder(reads)
     routes = [obj for obj in objects if ref_of(obj)[:2] in (HTTP_ROUTE, GRPC_ROUTE)]
@@ -95,7 +95,7 @@ def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
     return Table("gateway_api", hosts, tuple(builder.refusals), tuple(builder.findings), known)
 
 
-def detect_profile(entry: str, reads: Reads) -> ImplementationProfile:
+def detect_profile(entry: str, reads: Reader) -> ImplementationProfile:
     """Return a Gateway's implementation profile, based on its class's controllerName."""
     if entry == MESH.name:
         return _MESH
@@ -105,12 +105,12 @@ def detect_profile(entry: str, reads: Reads) -> ImplementationProfile:
 def _add_route(obj: Raw, builder: _TableBuilder) -> None:
     by_entry: dict[str, tuple[TableRule, ...]] = {}
     for result in route_attachment.attach_route(obj, reads=builder.reads, cache=builder.listeners):
-        if isinstance(result, Refusal):
+        if isinstance(result, RejectedRoute):
             builder.refusals.append(result)
         elif isinstance(result, Finding):
             builder.findings[result] = None
         elif error := _find_error(obj, builder.get_profile(result.entry)):
-            builder.refusals.append(Refusal(ref_of(obj), result.entry, result.hosts, error))
+            builder.refusals.append(RejectedRoute(ref_of(obj), result.entry, result.hosts, error))
         else:
             if result.entry not in by_entry:
                 by_entry[result.entry] = _read_rules(obj, result.entry, builder)
@@ -174,7 +174,7 @@ def _build_host(
     rules, owner = _sort_rules(host, profile), host.owner
     if profile is _MESH and owner and all(rule.matches[0].never for rule in rules):
         # Clients in namespaces without a route of their own reach the Service directly.
-        split = Split(Service(owner.namespace, owner.name), port)
+        split = WeightedBackend(Service(owner.namespace, owner.name), port)
         rules += (TableRule(owner, "default", (_ANY,), (split,)),)
     listener = f"listener {' and '.join(host.listeners)} of Gateway {entry}"
     return VirtualHost(

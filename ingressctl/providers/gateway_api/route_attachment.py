@@ -13,9 +13,9 @@ from typing import Any, Literal
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.model import MESH
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, host_matches
-from ingressctl.core.world import Kind, Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
+from ingressctl.core.table import RejectedRoute, host_matches
 from ingressctl.providers.gateway_api import implementations, listeners, service_parents
 from ingressctl.providers.gateway_api.listeners import Listener
 
@@ -48,7 +48,7 @@ class Attachment:
     """Hostnames within `hosts` whose requests go to a more specific listener."""
 
 
-AttachmentResult = Attachment | Refusal | Finding
+AttachmentResult = Attachment | RejectedRoute | Finding
 
 
 ListenerCache = dict[Ref, list[Listener]]
@@ -56,7 +56,7 @@ ListenerCache = dict[Ref, list[Listener]]
 
 
 def attach_route(
-    route: Raw, *, reads: Reads, cache: ListenerCache | None = None
+    route: Raw, *, reads: Reader, cache: ListenerCache | None = None
 ) -> Iterator[AttachmentResult]:
     """Yield an attachment, a rejection or a finding for each parent's listeners."""
     cache = {} if cache is None else cache
@@ -73,7 +73,7 @@ def attach_route(
             yield Finding.of("IC3304", ref, what=f"parent {owner.kind} {owner.name}")
 
 
-def list_own_listeners(entry: str, reads: Reads) -> list[Listener] | None:
+def list_own_listeners(entry: str, reads: Reader) -> list[Listener] | None:
     """Return the listeners in a Gateway's own spec, or None if it is not in the snapshot."""
     namespace, _, name = entry.partition("/")
     gateway = reads.get(Ref(*GATEWAY, namespace, name))
@@ -86,7 +86,7 @@ def _resolve_parent(parent: Raw, route: Ref) -> Ref:
     return Ref(group, parent.get("kind") or "Gateway", namespace, str(parent.get("name")))
 
 
-def _attach_to_service(parent: Raw, ref: Ref, reads: Reads) -> Iterator[AttachmentResult]:
+def _attach_to_service(parent: Raw, ref: Ref, reads: Reader) -> Iterator[AttachmentResult]:
     service = _resolve_parent(parent, ref)._replace(group="")
     port = service_parents.resolve_port(parent, service, reads)
     yield Attachment(MESH.name, "", port, "", service_parents.list_hosts(service, reads), service)
@@ -96,7 +96,7 @@ def _attach_to_service(parent: Raw, ref: Ref, reads: Reads) -> Iterator[Attachme
 
 
 def _attach_to_gateway(
-    parent: Raw, ref: Ref, hostnames: tuple[str, ...], reads: Reads, cache: ListenerCache
+    parent: Raw, ref: Ref, hostnames: tuple[str, ...], reads: Reader, cache: ListenerCache
 ) -> Iterator[AttachmentResult]:
     owner = _resolve_parent(parent, ref)
     listener_set = None if owner[:2] == GATEWAY else reads.get(owner)
@@ -118,12 +118,12 @@ def _attach_to_gateway(
         reason = f"{name} has no listener {required}"
         if gateway and listener_set and not _is_allowed(owner, gateway, reads):
             reason = f"spec.allowedListeners of Gateway {entry} does not allow {name}"
-        yield Refusal(ref, entry, hostnames or ("*",), reason)
+        yield RejectedRoute(ref, entry, hostnames or ("*",), reason)
     for listener in chosen:
         yield from _attach_to_listener(listener, merged, entry, ref, hostnames, reads)
 
 
-def _iter_listener_sets(gateway: Raw, reads: Reads) -> Iterator[Raw]:
+def _iter_listener_sets(gateway: Raw, reads: Reader) -> Iterator[Raw]:
     if not (gateway.get("spec") or {}).get("allowedListeners"):
         return
     for obj in (obj for kind in listeners.LISTENER_SETS for obj in reads.list(kind)):
@@ -132,7 +132,7 @@ def _iter_listener_sets(gateway: Raw, reads: Reads) -> Iterator[Raw]:
             yield obj
 
 
-def _is_allowed(listener_set: Ref, gateway: Raw, reads: Reads) -> bool:
+def _is_allowed(listener_set: Ref, gateway: Raw, reads: Reader) -> bool:
     rule = ((gateway.get("spec") or {}).get("allowedListeners") or {}).get("namespaces") or {}
     namespace = ref_of(gateway).namespace
     return bool(rule.get("from")) and not _check_namespace(rule, listener_set, namespace, reads)
@@ -144,14 +144,14 @@ def _attach_to_listener(
     entry: str,
     ref: Ref,
     hostnames: tuple[str, ...],
-    reads: Reads,
+    reads: Reader,
 ) -> Iterator[AttachmentResult]:
     owner, hostname = listener.owner, str(listener.spec.get("hostname") or "")
     reason = listener.conflict or check_listener(listener.spec, ref, owner.namespace, reads)
     hosts = intersect_hostnames(hostname, hostnames)
     if reason or not hosts:
         reason = reason or f"admits only {hostname}"
-        yield Refusal(ref, entry, hostnames or ("*",), f"{listener} {reason}")
+        yield RejectedRoute(ref, entry, hostnames or ("*",), f"{listener} {reason}")
         return
     excluded = []
     for other in listeners.list_narrower(listener, merged):
@@ -159,7 +159,7 @@ def _attach_to_listener(
         is_shared = listener.protocol == "HTTP" and implementations.is_istio(entry, reads)
         taken = tuple(host for host in hosts if host_matches(other.hostname, host))
         if taken and (other.owner == owner or not is_shared):
-            yield Refusal(ref, entry, taken, f"{listener} is less specific than {other}")
+            yield RejectedRoute(ref, entry, taken, f"{listener} is less specific than {other}")
             hosts = tuple(host for host in hosts if host not in taken)
         if not is_shared and any(host_matches(host, other.hostname) for host in hosts):
             excluded.append(other.hostname)
@@ -175,7 +175,7 @@ def _is_selected(parent: Mapping[str, Any], listener: Mapping[str, Any]) -> bool
     )
 
 
-def check_listener(listener: Mapping[str, Any], ref: Ref, namespace: str, reads: Reads) -> str:
+def check_listener(listener: Mapping[str, Any], ref: Ref, namespace: str, reads: Reader) -> str:
     """Return why a listener of a Gateway in `namespace` rejects the route, or ""."""
     if listener.get("protocol") not in ("HTTP", "HTTPS"):
         return f"uses protocol {listener.get('protocol')}, which does not support {ref.kind}s"
@@ -186,7 +186,7 @@ def check_listener(listener: Mapping[str, Any], ref: Ref, namespace: str, reads:
     return _check_namespace(allowed.get("namespaces") or {}, ref, namespace, reads)
 
 
-def _check_namespace(rule: Mapping[str, Any], ref: Ref, namespace: str, reads: Reads) -> str:
+def _check_namespace(rule: Mapping[str, Any], ref: Ref, namespace: str, reads: Reader) -> str:
     source = rule.get("from") or "Same"
     if source == "All" or (source == "Same" and ref.namespace == namespace):
         return ""

@@ -17,10 +17,10 @@ from ingressctl.core.model import (
     RewriteHost,
     RewritePath,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
-from ingressctl.core.table import Refused, TableMatch, TableRule
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import InvalidBackend, TableMatch, TableRule
 from ingressctl.providers.gateway_api import backends, cors, implementations
 
 GRPC_ROUTE = ("gateway.networking.k8s.io", "GRPCRoute")
@@ -32,18 +32,18 @@ def list_specs(route: Raw) -> list[Raw]:
     return [{}] if rules is None and route.get("kind") == "HTTPRoute" else rules or []
 
 
-def read(route: Raw, reads: Reads, *, is_mesh: bool, is_istio: bool) -> Iterator[TableRule]:
+def read(route: Raw, reads: Reader, *, is_mesh: bool, is_istio: bool) -> Iterator[TableRule]:
     """Yield the rules in the order they are written."""
     ref = ref_of(route)
     read_match = _read_grpc_match if ref[:2] == GRPC_ROUTE else _read_match
     for index, rule in enumerate(list_specs(route)):
         found = tuple(backends.read(rule, ref, reads=reads, is_mesh=is_mesh, is_istio=is_istio))
-        splits = tuple(item for item in found if isinstance(item, Split))
-        refused = tuple(item for item in found if isinstance(item, Refused))
+        splits = tuple(item for item in found if isinstance(item, WeightedBackend))
+        refused = tuple(item for item in found if isinstance(item, InvalidBackend))
         backend_filters = tuple(
             tuple(_read_filters(backend))
             for backend, item in zip(rule.get("backendRefs") or (), found, strict=True)
-            if isinstance(item, Split)
+            if isinstance(item, WeightedBackend)
         )
         filters = tuple(_read_filters(rule))
         served = any(split.weight for split in (*splits, *(item.split for item in refused)))
@@ -163,7 +163,7 @@ def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
     )
 
 
-def _iter_unevaluated_features(rule: Raw, splits: Iterable[Split]) -> Iterator[str]:
+def _iter_unevaluated_features(rule: Raw, splits: Iterable[WeightedBackend]) -> Iterator[str]:
     kinds = {str(item.get("type")) for item in rule.get("filters") or ()}
     yield from sorted(kinds - implementations.STANDARD_FILTERS)
     for backend in rule.get("backendRefs") or ():

@@ -6,16 +6,16 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
-from ingressctl.core.model import Group
-from ingressctl.core.world import Reads
+from ingressctl.core.model import HostGroup
+from ingressctl.core.snapshot import Reader
 
 
-def build_parent_ref(group: Group) -> dict[str, Any]:
+def build_parent_ref(group: HostGroup) -> dict[str, Any]:
     """Return the parentRef of a group that is bound to a Service port."""
     return {"group": "", "kind": "Service", "name": get_name(group), "port": group.mesh_port}
 
 
-def get_name(group: Group) -> str:
+def get_name(group: HostGroup) -> str:
     """Return the name of the Service that a group is bound to."""
     return group.hosts[0].name.partition(".")[0]
 
@@ -25,7 +25,7 @@ def is_service(parent: Raw) -> bool:
     return parent.get("group") in ("", "core") and parent.get("kind") == "Service"
 
 
-def list_hosts(service: Ref, reads: Reads) -> tuple[str, ...]:
+def list_hosts(service: Ref, reads: Reader) -> tuple[str, ...]:
     """Return the Service's DNS names. A mesh ignores the route's own hostnames."""
     domain = reads.settings.cluster_domain
     return naming.with_short_forms(
@@ -33,7 +33,7 @@ def list_hosts(service: Ref, reads: Reads) -> tuple[str, ...]:
     )
 
 
-def resolve_port(parent: Raw, service: Ref, reads: Reads) -> int:
+def resolve_port(parent: Raw, service: Ref, reads: Reader) -> int:
     """Return the port that the parent selects by number or name, or 0 for all ports."""
     ports = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
     by_name = {port["name"]: port.get("port") for port in ports if port.get("name")}

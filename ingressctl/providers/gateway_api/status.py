@@ -8,38 +8,38 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Route
-from ingressctl.core.ports import Verdict
-from ingressctl.core.world import Reads
+from ingressctl.core.provider import Readiness
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import service_parents
 
-NO_PARENT = Verdict(False, "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0)
+NO_PARENT = Readiness(False, "ParentStatusNotAvailable", "HttpRouteNotReady", 1.0)
 REQUIRED_CONDITIONS = ("Accepted", "ResolvedRefs")
 
 
-def check_readiness(route: Route, name: str, *, reads: Reads) -> Verdict:
+def check_readiness(route: Route, name: str, *, reads: Reader) -> Readiness:
     """Return whether the named HTTPRoute is accepted by its Gateways."""
     obj = reads.get(Ref("gateway.networking.k8s.io", "HTTPRoute", route.ref.namespace, name))
     if obj is None or "status" not in obj:
-        return Verdict(True) if reads.assumes_ready(route.owner.ref) else NO_PARENT
+        return Readiness(True) if reads.assumes_ready(route.owner.ref) else NO_PARENT
     parents = (obj.get("status") or {}).get("parents") or ()
     if not parents:
         return NO_PARENT
-    if reads.differs(Switch.CURRENT_PARENT_STATUS):
+    if reads.is_enabled(Switch.CURRENT_PARENT_STATUS):
         return _check_parents(obj, route, parents)
     return _check_any_false(
         condition for parent in parents for condition in _get_conditions(parent)
     )
 
 
-def _check_any_false(conditions: Iterable[Mapping[str, Any]]) -> Verdict:
+def _check_any_false(conditions: Iterable[Mapping[str, Any]]) -> Readiness:
     """Fail on any False condition, as KServe does, whatever its parent or generation."""
     for condition in conditions:
         if condition.get("status") == "False":
             return _build_rejection(condition)
-    return Verdict(True)
+    return Readiness(True)
 
 
-def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Verdict:
+def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]]) -> Readiness:
     """Require current Accepted and ResolvedRefs conditions from the route's parents."""
     generation = (obj.get("metadata") or {}).get("generation")
     gateways = {
@@ -57,24 +57,26 @@ def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]])
         found = _check_parent(by_name[name], generation)
         if found.ready is not True:
             return found
-    return Verdict(True)
+    return Readiness(True)
 
 
-def _check_parent(parent: Mapping[str, Any], generation: object) -> Verdict:
+def _check_parent(parent: Mapping[str, Any], generation: object) -> Readiness:
     by_type = {str(item.get("type")): item for item in _get_conditions(parent)}
     for kind in REQUIRED_CONDITIONS:
         condition = by_type.get(kind)
         if condition is None:
-            return Verdict(False, f"{kind}NotReported", f"HTTPRoute has no {kind} condition", 1.0)
+            return Readiness(False, f"{kind}NotReported", f"HTTPRoute has no {kind} condition", 1.0)
         observed = condition.get("observedGeneration")
         if observed is not None and generation is not None and observed != generation:
             message = f"status is for generation {observed}, but the route is at {generation}"
-            return Verdict(None, "StatusOutdated", message, 1.0)
+            return Readiness(None, "StatusOutdated", message, 1.0)
         if condition.get("status") == "False":
             return _build_rejection(condition)
         if condition.get("status") != "True":
-            return Verdict(None, str(condition.get("reason") or kind), _get_message(condition), 1.0)
-    return Verdict(True)
+            return Readiness(
+                None, str(condition.get("reason") or kind), _get_message(condition), 1.0
+            )
+    return Readiness(True)
 
 
 def _format_parent_name(parent: Mapping[str, Any], route: Route) -> str:
@@ -86,8 +88,8 @@ def _get_conditions(parent: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
     return parent.get("conditions") or ()
 
 
-def _build_rejection(condition: Mapping[str, Any]) -> Verdict:
-    return Verdict(False, str(condition.get("reason") or ""), _get_message(condition), 1.0)
+def _build_rejection(condition: Mapping[str, Any]) -> Readiness:
+    return Readiness(False, str(condition.get("reason") or ""), _get_message(condition), 1.0)
 
 
 def _get_message(condition: Mapping[str, Any]) -> str:

@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 from ingressctl.core import emitting
-from ingressctl.core.model import Group, Match, Route, Rule, Service, Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import HostGroup, Match, Route, Rule, Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
 
 API_VERSION = "networking.k8s.io/v1"
 
@@ -39,7 +39,7 @@ def build_ingress(routes: tuple[Route, ...]) -> dict[str, Any]:
     return obj
 
 
-def _build_host_rules(group: Group) -> list[dict[str, Any]]:
+def _build_host_rules(group: HostGroup) -> list[dict[str, Any]]:
     paths = [path for rule in group.rules for path in _build_paths(rule)]
     return [{"host": host.name, "http": {"paths": paths}} for host in group.hosts if paths]
 
@@ -56,7 +56,7 @@ def _build_path_match(match: Match) -> dict[str, str]:
     return {"path": match.path.value, "pathType": kind}
 
 
-def _build_backend(split: Split) -> dict[str, Any]:
+def _build_backend(split: WeightedBackend) -> dict[str, Any]:
     target = split.target
     name = target.name if isinstance(target, Service) else target.host.partition(".")[0]
     return {"service": {"name": name, "port": {"number": split.port}}}

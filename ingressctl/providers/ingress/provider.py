@@ -7,10 +7,17 @@ from collections.abc import Iterable
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import lowering
 from ingressctl.core.model import Route
-from ingressctl.core.ports import Capability, Emission, Traits, Verdict, nothing, side_by_side
+from ingressctl.core.provider import (
+    Capability,
+    ProviderOutput,
+    Readiness,
+    Traits,
+    concat_outputs,
+    empty_output,
+)
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.core.values import replace
-from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.ingress import emit, read
 
 INGRESS: Kind = ("networking.k8s.io", "Ingress")
@@ -30,24 +37,24 @@ class Ingress:
     )
     capabilities: frozenset[Capability] = frozenset({"exact-path", "wildcard-host"})
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Return one Ingress for all of the owner's routes, and report dropped features."""
         limits = lowering.Limits(self.name, self.capabilities, backends=1)
         lowered, losses = lowering.lower(routes, limits)
         findings = emit.merge_findings(losses)
         if not any(route.groups for route in lowered):
-            return replace(nothing(), findings=findings)
-        return Emission(routes[0].owner, (emit.build_ingress(lowered),), findings=findings)
+            return replace(empty_output(), findings=findings)
+        return ProviderOutput(routes[0].owner, (emit.build_ingress(lowered),), findings=findings)
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Concatenate the emissions, since owners share no objects."""
-        return side_by_side(emissions)
+        return concat_outputs(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from Ingresses: exact paths first, then the longest prefix."""
         return read.build_table(objects, reads=reads)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return not ready if IngressClasses exist but the route's is not among them.
 
         An Ingress has no acceptance condition, so it is otherwise considered ready.
@@ -58,6 +65,6 @@ class Ingress:
         }
         absent = sorted(name for name in required if name and name not in known)
         if not known or not absent:
-            return Verdict(True)
+            return Readiness(True)
         message = f"IngressClass {absent[0]} does not exist, so no controller serves the Ingress"
-        return Verdict(False, "IngressClassNotFound", message, REQUEUE_SECONDS)
+        return Readiness(False, "IngressClassNotFound", message, REQUEUE_SECONDS)

@@ -12,10 +12,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_of, ref_of
-from ingressctl.core.model import Match, PathMatch, Service, Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import Match, PathMatch, Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.core.world import Reads
 
 INGRESS = ("networking.k8s.io", "Ingress")
 INGRESS_CLASS = ("networking.k8s.io", "IngressClass")
@@ -33,13 +33,13 @@ ROUTING_ANNOTATIONS = (
 
 @dataclass(slots=True)
 class _TableBuilder:
-    reads: Reads
+    reads: Reader
     rules: dict[tuple[str, str], list[TableRule]] = field(default_factory=dict)
     defaults: dict[tuple[str, str], list[TableRule]] = field(default_factory=dict)
     findings: dict[Finding, None] = field(default_factory=dict)
 
 
-def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the Ingresses among `objects`."""
     builder = _TableBuilder(reads)
     ingresses = [obj for obj in objects if ref_of(obj)[:2] == INGRESS]
@@ -65,7 +65,7 @@ def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
     return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
 
 
-def resolve_class(obj: Raw, reads: Reads) -> str:
+def resolve_class(obj: Raw, reads: Reader) -> str:
     """Return the class from the spec, the legacy annotation or the default, or ""."""
     named = (obj.get("spec") or {}).get("ingressClassName")
     named = named or annotations_of(obj).get(INGRESS_CLASS_ANNOTATION)
@@ -94,7 +94,7 @@ def _add_ingress(obj: Raw, builder: _TableBuilder) -> None:
             builder.findings[Finding.of("IC3304", ref, what=f"annotation {name}")] = None
 
 
-def _read_default_backend(spec: Mapping[str, Any], ref: Ref, reads: Reads) -> TableRule | None:
+def _read_default_backend(spec: Mapping[str, Any], ref: Ref, reads: Reader) -> TableRule | None:
     backend = spec.get("defaultBackend")
     if not backend:
         return None
@@ -103,7 +103,7 @@ def _read_default_backend(spec: Mapping[str, Any], ref: Ref, reads: Reads) -> Ta
     )
 
 
-def _read_paths(rule: Mapping[str, Any], name: str, ref: Ref, reads: Reads) -> Iterator[TableRule]:
+def _read_paths(rule: Mapping[str, Any], name: str, ref: Ref, reads: Reader) -> Iterator[TableRule]:
     for index, path in enumerate((rule.get("http") or {}).get("paths") or ()):
         kind = "exact" if path.get("pathType") == "Exact" else "prefix"
         match = Match(PathMatch(kind, str(path.get("path") or "/")))  # type: ignore[arg-type]
@@ -115,7 +115,9 @@ def _read_paths(rule: Mapping[str, Any], name: str, ref: Ref, reads: Reads) -> I
         )
 
 
-def _read_backend(backend: Mapping[str, Any], ref: Ref, reads: Reads) -> tuple[Split, ...]:
+def _read_backend(
+    backend: Mapping[str, Any], ref: Ref, reads: Reader
+) -> tuple[WeightedBackend, ...]:
     service = backend.get("service") or {}
     if not service:
         return ()
@@ -125,10 +127,10 @@ def _read_backend(backend: Mapping[str, Any], ref: Ref, reads: Reads) -> tuple[S
         number = _resolve_port_name(
             Ref("", "Service", ref.namespace, name), str(port["name"]), reads
         )
-    return (Split(Service(ref.namespace, name), number),)
+    return (WeightedBackend(Service(ref.namespace, name), number),)
 
 
-def _resolve_port_name(service: Ref, name: str, reads: Reads) -> int:
+def _resolve_port_name(service: Ref, name: str, reads: Reader) -> int:
     ports = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
     found = (int(port.get("port") or 0) for port in ports if port.get("name") == name)
     return next(found, 0)

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import VIRTUAL_SERVICE
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import gateways
 
 _STRING_MATCHES = ("uri", "scheme", "method", "authority")
@@ -18,7 +18,9 @@ _STRING_MATCH_MAPS = ("headers", "withoutHeaders", "queryParams")
 _NOT_INHERITED = frozenset({"delegate", "route", "redirect"})
 
 
-def expand(obj: Raw, reads: Reads, findings: dict[Finding, None]) -> Iterator[tuple[str, Raw, Ref]]:
+def expand(
+    obj: Raw, reads: Reader, findings: dict[Finding, None]
+) -> Iterator[tuple[str, Raw, Ref]]:
     """Yield each HTTP route's name, its body and the object that defines its destinations.
 
     A route keeps its `delegate` field only if the delegate is not in the snapshot.

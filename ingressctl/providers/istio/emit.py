@@ -13,28 +13,29 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import cors, emitting
+from ingressctl.core import emitting
 from ingressctl.core.model import (
     ACME_PATH,
     ANY,
     Cors,
-    Entry,
     External,
-    Group,
+    GatewayRef,
     Host,
+    HostGroup,
     Match,
     PathMatch,
-    Reach,
     RewriteHost,
     RewritePath,
     Route,
     Rule,
     SetHeaders,
-    Split,
+    Visibility,
+    WeightedBackend,
 )
 from ingressctl.core.naming import internal_host
+from ingressctl.core.routing import cors
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 
 API_VERSION = "networking.istio.io/v1beta1"
 
@@ -42,7 +43,7 @@ _REDIRECT_STATUS = 308
 """Unlike 301, it makes clients repeat a POST with its body."""
 
 
-def build_virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
+def build_virtual_service(route: Route, *, reads: Reader) -> dict[str, Any]:
     """Return the VirtualService for a route that has at least one group."""
     obj = emitting.frame(API_VERSION, "VirtualService", route)
     obj["spec"] = {
@@ -53,7 +54,7 @@ def build_virtual_service(route: Route, *, reads: Reads) -> dict[str, Any]:
     return obj
 
 
-def _build_http_routes(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
+def _build_http_routes(route: Route, reads: Reader) -> Iterator[dict[str, Any]]:
     if not (route.cors or route.https_redirect):
         yield from _build_forwarding_routes(route.groups, reads)
         return
@@ -65,7 +66,7 @@ def _build_http_routes(route: Route, reads: Reads) -> Iterator[dict[str, Any]]:
     yield from (http | policy for http in _build_forwarding_routes(public, reads))
 
 
-def _select_groups(groups: Iterable[Group], reach: Reach) -> list[Group]:
+def _select_groups(groups: Iterable[HostGroup], reach: Visibility) -> list[HostGroup]:
     """Restrict the groups to their public gateways, or to their local ones and the mesh."""
     return [
         replace(group, entries=entries)
@@ -92,7 +93,7 @@ def build_https_redirect(matches: Iterable[Raw], status: int) -> dict[str, Any]:
     return {"name": "https-redirect", "match": plain, "redirect": redirect}
 
 
-def _iter_group_matches(groups: Iterable[Group], reads: Reads) -> Iterator[Raw]:
+def _iter_group_matches(groups: Iterable[HostGroup], reads: Reader) -> Iterator[Raw]:
     """Yield matches that cover the groups' requests, and no other owner's on a shared host."""
     for group in groups:
         distinct = dict.fromkeys(match for rule in group.rules for match in rule.matches)
@@ -112,25 +113,25 @@ def _build_cors_policy(policy: Cors) -> dict[str, Any]:
     return {name: value for name, value in fields.items() if value}
 
 
-def _list_gateways(groups: tuple[Group, ...]) -> list[str]:
+def _list_gateways(groups: tuple[HostGroup, ...]) -> list[str]:
     return [format_gateway(entry) for group in groups if not group.dead for entry in group.entries]
 
 
-def format_gateway(entry: Entry) -> str:
+def format_gateway(entry: GatewayRef) -> str:
     """Return the gateway's name as written in a VirtualService."""
     return "mesh" if entry.kind == "mesh" else entry.name
 
 
-def _build_forwarding_routes(groups: Iterable[Group], reads: Reads) -> list[dict[str, Any]]:
+def _build_forwarding_routes(groups: Iterable[HostGroup], reads: Reader) -> list[dict[str, Any]]:
     """Return an HTTP route for each distinct rule, in order of first appearance."""
-    merged: dict[Rule, list[Group]] = {}
+    merged: dict[Rule, list[HostGroup]] = {}
     for group in groups:
         for rule in group.rules:
             merged.setdefault(rule, []).append(group)
     return [_build_http_route(rule, members, reads) for rule, members in merged.items()]
 
 
-def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str, Any]:
+def _build_http_route(rule: Rule, groups: list[HostGroup], reads: Reader) -> dict[str, Any]:
     http: dict[str, Any] = {
         "match": [
             entry
@@ -160,14 +161,16 @@ def _build_http_route(rule: Rule, groups: list[Group], reads: Reads) -> dict[str
     return http
 
 
-def _build_matches(group: Group, host: Host, match: Match, reads: Reads) -> list[dict[str, Any]]:
+def _build_matches(
+    group: HostGroup, host: Host, match: Match, reads: Reader
+) -> list[dict[str, Any]]:
     base: dict[str, Any] = {"gateways": [format_gateway(entry) for entry in group.entries]}
     if group.mesh_port:  # no authority: callers may use any name of the Service, or its IP
         base["port"] = group.mesh_port
     elif host.kind != "wildcard":
         base["authority"] = {
             "regex": build_authority_regex(
-                host.name, any_case=reads.differs(Switch.SHORT_CLUSTER_HOSTS)
+                host.name, any_case=reads.is_enabled(Switch.SHORT_CLUSTER_HOSTS)
             )
         }
     if match.headers:
@@ -215,7 +218,9 @@ def _build_headers(rule: Rule) -> dict[str, str]:
     return values
 
 
-def _build_destination(split: Split, reads: Reads, *, pinned: bool = False) -> dict[str, Any]:
+def _build_destination(
+    split: WeightedBackend, reads: Reader, *, pinned: bool = False
+) -> dict[str, Any]:
     target = split.target
     host = (
         target.host
@@ -231,7 +236,7 @@ def _build_destination(split: Split, reads: Reads, *, pinned: bool = False) -> d
     return body
 
 
-def _build_response_headers(split: Split) -> dict[str, Any]:
+def _build_response_headers(split: WeightedBackend) -> dict[str, Any]:
     operations = {}
     if split.response_headers:
         operations["set"] = dict(split.response_headers)
@@ -240,6 +245,6 @@ def _build_response_headers(split: Split) -> dict[str, Any]:
     return operations
 
 
-def _build_mirror(mirror: Split, reads: Reads) -> dict[str, Any]:
+def _build_mirror(mirror: WeightedBackend, reads: Reader) -> dict[str, Any]:
     backend = _build_destination(mirror, reads)
     return {"destination": backend["destination"], "percentage": {"value": backend["weight"]}}

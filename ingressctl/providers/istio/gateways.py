@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import host_matches
-from ingressctl.core.world import Kind, Reads
 
 GATEWAY: Kind = ("networking.istio.io", "Gateway")
 MESH = "mesh"
@@ -49,7 +49,7 @@ ASSUMED_SERVERS = (GatewayServer(0, "", (("*", "*"),)),)
 """The servers assumed for a Gateway that is not in the snapshot."""
 
 
-def find(name: str, reads: Reads) -> Raw | None:
+def find(name: str, reads: Reader) -> Raw | None:
     """Return the Gateway ``namespace/name``, or None."""
     namespace, _, bare = name.rpartition("/")
     return reads.get(Ref(*GATEWAY, namespace, bare))
@@ -115,7 +115,7 @@ def qualify_name(gateway: str, namespace: str) -> str:
     return f"{rest.partition('.')[0] or namespace}/{name}"
 
 
-def qualify_host(host: str, namespace: str, reads: Reads) -> str:
+def qualify_host(host: str, namespace: str, reads: Reader) -> str:
     """Expand a host without dots to an FQDN. Istio expands no other short names."""
     host = host.lower()
     if "." in host or host == "*":

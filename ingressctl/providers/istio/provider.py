@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import alias_service
 from ingressctl.core.kinds import ISTIO_GATEWAY
 from ingressctl.core.model import Route
-from ingressctl.core.ports import (
+from ingressctl.core.provider import (
     EVERYTHING,
     EXTENDED,
     Capability,
-    Emission,
+    ProviderOutput,
+    Readiness,
     Traits,
-    Verdict,
-    nothing,
-    side_by_side,
+    concat_outputs,
+    empty_output,
 )
+from ingressctl.core.routing import alias_service
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.istio import emit, read
 from ingressctl.providers.istio.knative.adapter import IstioAdapter
 
@@ -40,7 +40,7 @@ class Istio:
     capabilities: frozenset[Capability] = EVERYTHING | EXTENDED
     knative = IstioAdapter()
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Return each route's VirtualService and, if it has an alias, its Service."""
         objects: list[Raw] = []
         for route in routes:
@@ -48,16 +48,16 @@ class Istio:
                 objects.append(emit.build_virtual_service(route, reads=reads))
             if route.alias:
                 objects.append(alias_service.build(route))
-        return Emission(routes[0].owner, tuple(objects)) if routes else nothing()
+        return ProviderOutput(routes[0].owner, tuple(objects)) if routes else empty_output()
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Concatenate the emissions, since owners share no objects."""
-        return side_by_side(emissions)
+        return concat_outputs(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from VirtualServices."""
         return read.build_table(objects, reads=reads)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return ready, because VirtualServices report no acceptance status."""
-        return Verdict(True)
+        return Readiness(True)

@@ -18,9 +18,9 @@ from typing import Literal, NamedTuple
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.model import HeaderMatch, Match, Redirect
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import Refusal, Table, TableMatch, TableRule, VirtualHost, patterns
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
 from ingressctl.providers.istio.knative import aliases
@@ -41,11 +41,11 @@ class GatewayPort(NamedTuple):
 class _TableBuilder:
     """The state accumulated while reading VirtualServices."""
 
-    reads: Reads
+    reads: Reader
     rules: dict[tuple[GatewayPort, str], list[TableRule]] = field(default_factory=dict)
     redirects: dict[tuple[GatewayPort, str], str] = field(default_factory=dict)
     entries: dict[GatewayPort, dict[str, None]] = field(default_factory=dict)
-    refusals: list[Refusal] = field(default_factory=list)
+    refusals: list[RejectedRoute] = field(default_factory=list)
     findings: dict[Finding, None] = field(default_factory=dict)
     holders: dict[str, Ref] = field(default_factory=dict)
     """The VirtualService that owns each host in the mesh."""
@@ -56,7 +56,7 @@ class _TableBuilder:
 MESH_PORT = GatewayPort(MESH, 0, "")
 
 
-def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
+def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the VirtualServices among `objects`."""
     builder = _TableBuilder(reads, entries={MESH_PORT: {MESH: None}})
     known = tuple(dict.fromkeys(_get_entry(obj, reads) for obj in reads.list(gateways.GATEWAY)))
@@ -87,7 +87,7 @@ def build_table(objects: Iterable[Raw], *, reads: Reads) -> Table:
     return Table("istio", hosts, tuple(builder.refusals), tuple(builder.findings), known)
 
 
-def _get_entry(gateway: Raw, reads: Reads) -> str:
+def _get_entry(gateway: Raw, reads: Reader) -> str:
     """Return the name under which a Gateway's servers appear in the table."""
     ref = ref_of(gateway)
     return aliases.find_configured_gateway(gateway, reads) or f"{ref.namespace}/{ref.name}"
@@ -100,7 +100,7 @@ def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
     return (not created, created, str(meta.get("name")), str(meta.get("namespace")))
 
 
-def _list_hosts(obj: Raw, reads: Reads) -> list[str]:
+def _list_hosts(obj: Raw, reads: Reader) -> list[str]:
     namespace = ref_of(obj).namespace
     return [gateways.qualify_host(str(host), namespace, reads) for host in obj["spec"]["hosts"]]
 
@@ -138,7 +138,7 @@ def _add_gateway(entry: str, members: list[Raw], builder: _TableBuilder) -> None
             builder.rules.setdefault((port, host), []).extend(rules)
 
 
-def _find_proxy(selector: Mapping[str, str], reads: Reads) -> Workload:
+def _find_proxy(selector: Mapping[str, str], reads: Reader) -> Workload:
     """Look up the pods once for all Gateways that select them, such as one for each KIngress."""
     key = ("istio-proxy", *sorted(selector.items()))
     return reads.derived(key, lambda inner: workloads.find(selector, inner))
@@ -156,7 +156,7 @@ def _admit(
     if proxy.namespaces and not gateways.list_exports(obj) & {"*", *proxy.namespaces}:
         namespaces = " or ".join(sorted(proxy.namespaces))
         reason = f"exportTo does not include {namespaces}, where the pods of {entry} run"
-        builder.refusals.append(Refusal(ref, entry, tuple(hosts), reason))
+        builder.refusals.append(RejectedRoute(ref, entry, tuple(hosts), reason))
         return False
     if aliases.is_generated_binding(obj, gateways.find(entry, builder.reads)):
         return True
@@ -166,7 +166,7 @@ def _admit(
             continue
         reason = f"Gateway {entry} admits no host {host} from namespace {ref.namespace}"
         suffix = " on a server with the protocol of these routes" if matching else ""
-        builder.refusals.append(Refusal(ref, entry, (host,), reason + suffix))
+        builder.refusals.append(RejectedRoute(ref, entry, (host,), reason + suffix))
     return True
 
 
@@ -253,7 +253,7 @@ def _bind_mesh(ref: Ref, host: str, rules: list[TableRule], builder: _TableBuild
             builder.rules[MESH_PORT, name] = list(rules)
         else:
             reason = f"an older VirtualService already defines {name}; sidecars do not merge them"
-            builder.refusals.append(Refusal(ref, MESH, (name,), reason))
+            builder.refusals.append(RejectedRoute(ref, MESH, (name,), reason))
 
 
 def _resolve_rules(http: Iterable[TableRule], entry: str, port: int) -> list[TableRule]:

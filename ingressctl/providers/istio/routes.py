@@ -18,12 +18,12 @@ from ingressctl.core.model import (
     RewritePath,
     Service,
     SetHeaders,
-    Split,
     Target,
+    WeightedBackend,
 )
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
-from ingressctl.core.world import Reads
 from ingressctl.providers.istio import delegates, gateways, subsets
 from ingressctl.providers.istio.workloads import Workload
 
@@ -38,7 +38,7 @@ Findings = dict[Finding, None]
 
 
 def read_rules(
-    obj: Raw, *, reads: Reads, findings: Findings, proxy: Workload | None = None
+    obj: Raw, *, reads: Reader, findings: Findings, proxy: Workload | None = None
 ) -> tuple[TableRule, ...]:
     """Return a rule for each HTTP match. `proxy` describes the pods that evaluate the rules."""
     ref = ref_of(obj)
@@ -50,7 +50,7 @@ def read_rules(
 
 
 def read_stream_rules(
-    obj: Raw, section: str, *, reads: Reads, findings: Findings, proxy: Workload
+    obj: Raw, section: str, *, reads: Reader, findings: Findings, proxy: Workload
 ) -> Iterator[tuple[TableRule, list[str]]]:
     """Yield a rule for each match of the `tcp` or `tls` routes, with its SNI hosts."""
     ref = ref_of(obj)
@@ -67,7 +67,7 @@ def _read_route(
     route: Mapping[str, Any],
     name: str,
     ref: Ref,
-    reads: Reads,
+    reads: Reader,
     findings: Findings,
     *,
     proxy: Workload,
@@ -219,8 +219,8 @@ def _read_redirect(raw: Mapping[str, Any]) -> Redirect:
 
 
 def _read_splits(
-    route: Mapping[str, Any], ref: Ref, reads: Reads, findings: Findings
-) -> Iterator[Split]:
+    route: Mapping[str, Any], ref: Ref, reads: Reader, findings: Findings
+) -> Iterator[WeightedBackend]:
     backends = route.get("route") or ()
     for backend in backends:
         destination = backend.get("destination") or {}
@@ -233,7 +233,7 @@ def _read_splits(
         if weight is None and len(backends) > 1:
             weight = 0
         single = len(backends) == 1
-        yield Split(
+        yield WeightedBackend(
             target,
             port,
             None if single else int(weight or 0),
@@ -243,8 +243,8 @@ def _read_splits(
 
 
 def _read_mirrors(
-    route: Mapping[str, Any], ref: Ref, reads: Reads, findings: Findings
-) -> Iterator[tuple[Split, float]]:
+    route: Mapping[str, Any], ref: Ref, reads: Reader, findings: Findings
+) -> Iterator[tuple[WeightedBackend, float]]:
     for mirror in route.get("mirrors") or ():
         backend = {"destination": mirror.get("destination")}
         (split,) = _read_splits({"route": [backend]}, ref, reads, findings)
@@ -252,7 +252,7 @@ def _read_mirrors(
         yield split, 1.0 if percentage is None else (percentage.get("value") or 0) / 100
 
 
-def _resolve_target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Target:
+def _resolve_target(host: str, ref: Ref, reads: Reader, findings: Findings) -> Target:
     """Resolve a destination host. Istio expands only names without dots."""
     suffix = f".svc.{reads.settings.cluster_domain}"
     if host and "." not in host:
@@ -266,7 +266,7 @@ def _resolve_target(host: str, ref: Ref, reads: Reads, findings: Findings) -> Ta
     return External(host)
 
 
-def _get_single_port(target: Target, reads: Reads) -> int:
+def _get_single_port(target: Target, reads: Reader) -> int:
     """Return the port of a single-port Service, otherwise 0."""
     if not isinstance(target, Service):
         return 0

@@ -7,18 +7,18 @@ from dataclasses import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.model import Service, Split
-from ingressctl.core.outcome import Finding
-from ingressctl.core.table import NO_BACKEND, Refused, TableRule, patterns
-from ingressctl.core.world import Reads
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import NO_BACKEND, InvalidBackend, TableRule, patterns
 from ingressctl.providers.istio import gateways
 
 DESTINATION_RULE = ("networking.istio.io", "DestinationRule")
 
 
-def resolve(rule: TableRule, reads: Reads, findings: dict[Finding, None]) -> TableRule:
+def resolve(rule: TableRule, reads: Reader, findings: dict[Finding, None]) -> TableRule:
     """Mark the backends whose host has DestinationRules, none of which defines the subset."""
-    refused: dict[Split, Refused] = {}
+    refused: dict[WeightedBackend, InvalidBackend] = {}
     for split in rule.splits:
         if not split.subset:
             continue
@@ -37,14 +37,16 @@ def resolve(rule: TableRule, reads: Reads, findings: dict[Finding, None]) -> Tab
         if defined or has_service:
             findings[Finding.of("IC3320", rule.source, subset=split.subset, host=host)] = None
         if defined:
-            refused[split] = Refused(split, NO_BACKEND, f"subset {split.subset} is not defined")
+            refused[split] = InvalidBackend(
+                split, NO_BACKEND, f"subset {split.subset} is not defined"
+            )
     if not refused:
         return rule
     valid = tuple(split for split in rule.splits if split not in refused)
     return replace(rule, splits=valid, refused=tuple(refused.values()))
 
 
-def _index_subsets(reads: Reads) -> dict[str, set[str]]:
+def _index_subsets(reads: Reader) -> dict[str, set[str]]:
     index: dict[str, set[str]] = {}
     for obj in reads.list(DESTINATION_RULE):
         if not isinstance(spec := obj.get("spec"), dict):

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from ingressctl.api.refs import labels_of, ref_of
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 ROOT_NAMESPACE = "istio-system"
 
@@ -28,7 +28,7 @@ class Workload:
         return False if differs or self.has_all_labels else None
 
 
-def find(selector: Mapping[str, str], reads: Reads, namespace: str | None = None) -> Workload:
+def find(selector: Mapping[str, str], reads: Reader, namespace: str | None = None) -> Workload:
     """Describe the selected pods from their Deployments, or else from their Services."""
     known = frozenset({namespace} if namespace else ())
     if not selector:

@@ -15,8 +15,8 @@ from ingressctl.core.model import (
     Cors,
     External,
     Filter,
-    Group,
     Host,
+    HostGroup,
     Match,
     Redirect,
     RewriteHost,
@@ -24,9 +24,9 @@ from ingressctl.core.model import (
     Route,
     Rule,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.template.definition import Unit
 
 
@@ -45,7 +45,7 @@ def iter_contexts(routes: tuple[Route, ...], unit: Unit) -> Iterator[dict[str, A
 
 
 def _iter_group_contexts(
-    route: dict[str, Any], group: Group, unit: Unit, group_index: int
+    route: dict[str, Any], group: HostGroup, unit: Unit, group_index: int
 ) -> Iterator[dict[str, Any]]:
     variables = _convert_group(group, group_index)
     if unit == "group":
@@ -90,7 +90,7 @@ def _convert_cors(cors: Cors) -> dict[str, Any]:
     }
 
 
-def _convert_group(group: Group, index: int) -> dict[str, Any]:
+def _convert_group(group: HostGroup, index: int) -> dict[str, Any]:
     return {
         "index": index,
         "suffix": group.suffix,
@@ -150,7 +150,7 @@ def _convert_match(match: Match) -> dict[str, Any]:
     return {"path": path, "headers": headers, "method": match.method}
 
 
-def resolve_target_port(reads: Reads, namespace: str, service: str, port: int) -> int | str:
+def resolve_target_port(reads: Reader, namespace: str, service: str, port: int) -> int | str:
     """Return a Service port's name, or else its targetPort.
 
     Gateways that connect directly to endpoints (OpenShift) need this. If the Service does not
@@ -163,7 +163,7 @@ def resolve_target_port(reads: Reads, namespace: str, service: str, port: int) -
 
 
 def resolve_service_port(
-    reads: Reads, namespace: str, service: str, target: int | str
+    reads: Reader, namespace: str, service: str, target: int | str
 ) -> int | str:
     """Return the Service port for a pod port. The inverse of `resolve_target_port`."""
     for item in _get_ports(reads, namespace, service):
@@ -172,12 +172,12 @@ def resolve_service_port(
     return target
 
 
-def _get_ports(reads: Reads, namespace: str, service: str) -> Iterable[Mapping[str, Any]]:
+def _get_ports(reads: Reader, namespace: str, service: str) -> Iterable[Mapping[str, Any]]:
     obj = reads.get(Ref("", "Service", namespace, service)) or {}
     return (obj.get("spec") or {}).get("ports") or ()
 
 
-def _convert_split(split: Split) -> dict[str, Any]:
+def _convert_split(split: WeightedBackend) -> dict[str, Any]:
     target = split.target
     if isinstance(target, External):
         name, _, rest = target.host.partition(".")

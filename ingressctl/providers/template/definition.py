@@ -11,7 +11,7 @@ import yaml
 
 from ingressctl.api.formats import pydantic_errors
 from ingressctl.core.kinds import Resource
-from ingressctl.core.ports import Capability
+from ingressctl.core.provider import Capability
 
 Unit = Literal["owner", "route", "group", "host", "rule"]
 

@@ -13,10 +13,16 @@ from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import lowering
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Capability, Emission, Verdict, nothing, side_by_side
+from ingressctl.core.provider import (
+    Capability,
+    ProviderOutput,
+    Readiness,
+    concat_outputs,
+    empty_output,
+)
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.world import Kind, Reads
 from ingressctl.providers.template import context, definition, sandbox, table_reader
 from ingressctl.providers.template.definition import (
     Definition,
@@ -78,10 +84,10 @@ class TemplateProvider:
         self._templates = {name: templates[name] for name in sorted(templates) if name != READ}
         self._read = templates[READ]
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reads) -> Emission:
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Render one owner's objects. A template failure becomes an error finding."""
         if not routes:
-            return nothing()
+            return empty_output()
         limits = lowering.Limits(self.name, self.capabilities, self._definition.maxBackends)
         lowered, findings = lowering.lower(routes, limits)
         owner = routes[0].owner
@@ -89,8 +95,8 @@ class TemplateProvider:
             objects = tuple(self._render(lowered, _build_globals(reads)))
         except ProviderTemplateError as error:
             failed = Finding.of("IC4101", owner.ref, provider=self.name, text=str(error))
-            return Emission(owner, findings=(*findings, failed), failure=str(error))
-        return Emission(owner, objects, findings=findings)
+            return ProviderOutput(owner, findings=(*findings, failed), failure=str(error))
+        return ProviderOutput(owner, objects, findings=findings)
 
     def _render(
         self, routes: tuple[Route, ...], shared: Mapping[str, Any]
@@ -121,11 +127,11 @@ class TemplateProvider:
             raise ProviderTemplateError(f"{file}: {ref} is rendered twice")
         seen.add(ref)
 
-    def merge(self, emissions: Iterable[Emission]) -> Emission:
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
         """Concatenate the emissions, since owners share no objects."""
-        return side_by_side(emissions)
+        return concat_outputs(emissions)
 
-    def read(self, objects: Iterable[Raw], *, reads: Reads) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table by rendering read.yaml.j2 for each of the provider's objects."""
         matching = sorted((obj for obj in objects if ref_of(obj)[:2] in self.kinds), key=ref_of)
         file = f"{self._folder}/{READ}"
@@ -141,7 +147,7 @@ class TemplateProvider:
             described.append((ref_of(obj), _parse_documents(text, file)))
         return table_reader.build_table(self.name, described, file)
 
-    def readiness(self, route: Route, *, reads: Reads) -> Verdict:
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Check the conditions named in provider.yaml on each of the owner's objects."""
         for rule in self._definition.readiness:
             if not rule.condition:
@@ -153,10 +159,10 @@ class TemplateProvider:
                 verdict = table_reader.check_readiness(obj, rule)
                 if verdict.ready is not True:
                     return verdict
-        return Verdict(True)
+        return Readiness(True)
 
 
-def _build_globals(reads: Reads) -> dict[str, Any]:
+def _build_globals(reads: Reader) -> dict[str, Any]:
     """Return the variables that are available in every template."""
     return {
         "settings": {"clusterDomain": reads.settings.cluster_domain},

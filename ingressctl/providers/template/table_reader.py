@@ -31,11 +31,11 @@ from ingressctl.core.model import (
     RewritePath,
     Service,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
-from ingressctl.core.ports import Verdict
+from ingressctl.core.provider import Readiness
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.providers.template.definition import Readiness
+from ingressctl.providers.template import definition
 from ingressctl.providers.template.errors import ProviderTemplateError
 
 
@@ -140,7 +140,7 @@ def _build_table_rule(rule: _Rule, ref: Ref) -> TableRule:
         name=rule.name or ref.name,
         matches=(TableMatch(Match(path, headers, rule.match.method), prefix=rule.prefix),),
         splits=tuple(
-            Split(Service(item.namespace, item.service), item.port, item.weight)
+            WeightedBackend(Service(item.namespace, item.service), item.port, item.weight)
             for item in rule.backends
         ),
         filters=tuple(_build_filters(rule)),
@@ -158,7 +158,7 @@ def _build_filters(rule: _Rule) -> Iterable[Filter]:
         yield SetHeaders(tuple((item.name, item.value) for item in rule.setHeaders))
 
 
-def check_readiness(obj: Raw, rule: Readiness) -> Verdict:
+def check_readiness(obj: Raw, rule: definition.Readiness) -> Readiness:
     """Return an object's readiness from the condition named in provider.yaml."""
     found: Any = obj.get("status") or {}
     for part in filter(None, rule.list.split(".")):
@@ -169,10 +169,12 @@ def check_readiness(obj: Raw, rule: Readiness) -> Verdict:
     ]
     matching = [item for item in conditions if item.get("type") == rule.condition]
     if not matching:
-        return Verdict(
+        return Readiness(
             None, f"{rule.condition}NotReported", "no router has reported status yet", 1.0
         )
     failing = next((item for item in matching if item.get("status") != "True"), None)
     if failing is None:
-        return Verdict(True)
-    return Verdict(False, str(failing.get("reason") or ""), str(failing.get("message") or ""), 1.0)
+        return Readiness(True)
+    return Readiness(
+        False, str(failing.get("reason") or ""), str(failing.get("message") or ""), 1.0
+    )

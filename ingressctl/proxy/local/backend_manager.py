@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 from ingressctl.core.model import Service
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import replace
 from ingressctl.plan.explain import graph_resolver
@@ -14,7 +14,7 @@ from ingressctl.plan.explain.graph_resolver import ResolvedGraph
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import snapshot
-from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.providers.envoy.upstream.service_discovery import EndpointSliceResolver
 from ingressctl.proxy.local import backends, graph_routers
 from ingressctl.proxy.local.backends import Backend, LocalFacts
 from ingressctl.proxy.local.command_backends import CommandBackends

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ingressctl.core.model import External, Service
 from ingressctl.providers.envoy import names
-from ingressctl.providers.envoy.service_discovery import Address, EndpointSliceResolver
+from ingressctl.providers.envoy.upstream.service_discovery import Address, EndpointSliceResolver
 from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.proxy.local.graph_routers import RouterPool

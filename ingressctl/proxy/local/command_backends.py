@@ -13,10 +13,10 @@ from pathlib import Path
 from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.model import Service
-from ingressctl.core.world import World
-from ingressctl.providers.envoy import activator as activator_config
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import names, snapshot
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.activation import activator as activator_config
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local import envoy, scaling_specs
 from ingressctl.proxy.local.command_process import HOST
 from ingressctl.proxy.local.replica_set import ReplicaSet, Reporter
@@ -91,7 +91,7 @@ class CommandBackends:
         name = target.partition(".")[0]
         return "" if name in known else "".join(difflib.get_close_matches(name, known, n=1))
 
-    async def serve(self, services: Iterable[Service], world: World, namespace: str) -> None:
+    async def serve(self, services: Iterable[Service], world: Snapshot, namespace: str) -> None:
         """Serve those of the Services that have a command. Any others scale to zero once idle.
 
         `namespace` is Knative's. Raises ConfigError before it changes anything.

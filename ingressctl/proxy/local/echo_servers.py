@@ -15,7 +15,7 @@ from typing import Any
 
 from aiohttp import WSMsgType, web
 
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local import echo_h2
 
 HEADER_BYTES = 16 * 1024 * 1024

@@ -26,7 +26,7 @@ from ingressctl.api.formats import urls
 from ingressctl.core.model import Service
 from ingressctl.plan.explain import graph_resolver
 from ingressctl.plan.explain.graph_resolver import ResolvedGraph
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from ingressctl.proxy.local import envoy, launcher
 
 START_SECONDS = 20.0

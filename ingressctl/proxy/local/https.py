@@ -9,11 +9,11 @@ from ingressctl.api.formats.certificates import CHAIN_FIELD
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import names
-from ingressctl.providers.envoy.certificate_selection import LoadResult
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.security.certificate_selection import LoadResult
 from ingressctl.proxy.local import envoy
 
 DEFAULT_PORT = 8443
@@ -36,7 +36,7 @@ class LocalHttps:
         """Use this port, or a free one if it is 0. Raises EnvoyError."""
         self.port = envoy.claim_port(port, self._address, flag="--https-port")
 
-    def load_options(self, world: World, http_port: int) -> GatewayOptions:
+    def load_options(self, world: Snapshot, http_port: int) -> GatewayOptions:
         """Return the gateway's options for the current files."""
         if not self.port and any(map(_has_certificate, world.list(SECRET))):
             try:

@@ -16,8 +16,8 @@ from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import World
 from ingressctl.plan.explain.graph_resolver import strip_revision
 
 DEFAULT_MAX_REPLICAS = 4
@@ -30,7 +30,7 @@ class _Workload(NamedTuple):
     timeout: int | None = None
 
 
-def load_config(world: World, namespace: str) -> AutoscalerConfig:
+def load_config(world: Snapshot, namespace: str) -> AutoscalerConfig:
     """Return config-autoscaler, with an initial scale of 0 by default. Raises ConfigError."""
     ref = Ref("", "ConfigMap", namespace, autoscaler_config.NAME)
     data = (world.get(ref) or {}).get("data") or {}
@@ -41,7 +41,7 @@ def load_config(world: World, namespace: str) -> AutoscalerConfig:
     return config if "initial-scale" in data else replace(config, initial_scale=0)
 
 
-def find_spec(service: Service, world: World, config: AutoscalerConfig) -> ScalingSpec:
+def find_spec(service: Service, world: Snapshot, config: AutoscalerConfig) -> ScalingSpec:
     """Return a Service's settings, or the defaults if it has no workload. Raises ConfigError."""
     workload = next(_find_workloads(service, world), _Workload({}))
     values = _drop_foreign_target(workload.annotations)
@@ -57,7 +57,7 @@ def find_spec(service: Service, world: World, config: AutoscalerConfig) -> Scali
     return replace(result, max_scale=result.max_scale or max(DEFAULT_MAX_REPLICAS, *requested))
 
 
-def find_parent_name(service: Service, world: World) -> str:
+def find_parent_name(service: Service, world: Snapshot) -> str:
     """Return the name of the Knative Service or Configuration that a revision belongs to."""
     revision = world.get(Ref(*REVISION.identity, service.namespace, service.name)) or {}
     if name := labels_of(revision).get(keys.CONFIGURATION):
@@ -70,7 +70,7 @@ def find_parent_name(service: Service, world: World) -> str:
     return strip_revision(service).name
 
 
-def _find_workloads(service: Service, world: World) -> Iterator[_Workload]:
+def _find_workloads(service: Service, world: Snapshot) -> Iterator[_Workload]:
     """Yield the Service's Revision or Knative Service, then its InferenceService component."""
     if revision := world.get(Ref(*REVISION.identity, service.namespace, service.name)):
         yield _read_template(revision)

@@ -15,13 +15,13 @@ from datetime import UTC, datetime
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
-from ingressctl.core.outcome import Fault, Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding, ReconcileFailure
+from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import host_bindings, names, snapshot
-from ingressctl.providers.envoy.certificate_selection import LoadResult
+from ingressctl.providers.envoy.security.certificate_selection import LoadResult
 from ingressctl.proxy.local import backends, envoy, file_watcher, https, messages
 from ingressctl.proxy.local.backend_manager import BackendManager, LoadedInput
 from ingressctl.proxy.local.backends import Backend, LocalFacts
@@ -288,7 +288,7 @@ class UpRunner:
         settings = self._input.settings
         fresh = settings.fresh | self._input.manifests.fresh
         settings = replace(settings, provider="envoy", fresh=fresh)
-        reads = Reads(served.world, settings, providers=self._input.providers)
+        reads = Reader(served.world, settings, providers=self._input.providers)
         tags = await asyncio.to_thread(
             tag_routes.find_in_snapshot, served.routes, reads, now=datetime.now(UTC)
         )
@@ -385,7 +385,9 @@ def _describe_echo_failure(error: OSError) -> InputProblem:
     )
 
 
-def _describe_reconcile_failure(served: ServedRoutes, ref: Ref, error: Fault) -> InputProblem:
+def _describe_reconcile_failure(
+    served: ServedRoutes, ref: Ref, error: ReconcileFailure
+) -> InputProblem:
     """Convert a reconcile error into a problem, with the matching finding's remedy."""
     path = f"{error.path}: " if error.path else ""
     remedies = (

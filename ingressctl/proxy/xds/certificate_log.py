@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from datetime import UTC, datetime
 
-from ingressctl.providers.envoy.certificate_selection import LoadResult
+from ingressctl.providers.envoy.security.certificate_selection import LoadResult
 
 LOG = logging.getLogger("ingressctl.xds")
 

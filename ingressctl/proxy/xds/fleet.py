@@ -20,15 +20,15 @@ import msgspec
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Service
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.values import replace
-from ingressctl.core.world import World
 from ingressctl.providers.envoy import last_valid, names, snapshot
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.host_bindings import HostKey
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
-from ingressctl.providers.envoy.service_discovery import EndpointSliceResolver
+from ingressctl.providers.envoy.upstream.service_discovery import EndpointSliceResolver
 from ingressctl.proxy.xds.certificate_log import log_certificate
 from ingressctl.proxy.xds.credentials import TlsCredentials
 from ingressctl.proxy.xds.drain import DrainMonitor
@@ -104,7 +104,7 @@ class EnvoyFleet:
         )
         self._complete = asyncio.Event()
         self._requeue: Callable[[Ref], None] = _ignore
-        self._world = World({})
+        self._world = Snapshot({})
         self._facts = EndpointSliceResolver(self._world)
         self._resources = snapshot.SnapshotBuilder(
             self._facts,
@@ -127,7 +127,7 @@ class EnvoyFleet:
         self._removed: dict[Service, _RemovedBackend] = {}
         self._waiting: dict[Ref, set[Service]] = {}
 
-    def start(self, world: World, wake: Callable[[Ref], None]) -> None:
+    def start(self, world: Snapshot, wake: Callable[[Ref], None]) -> None:
         """Attach the live cluster snapshot and the callback that requeues an owner."""
         self._requeue = wake
         self._world = world
@@ -188,7 +188,7 @@ class EnvoyFleet:
             await self._server.stop()
 
     def set_routes(
-        self, owner: Ref, routes: tuple[Route, ...], keep: Keep, *, hosts: Iterable[str]
+        self, owner: Ref, routes: tuple[Route, ...], keep: PrunePolicy, *, hosts: Iterable[str]
     ) -> None:
         """Replace the owner's routes, retaining the previous ones that `keep` selects.
 
@@ -200,12 +200,12 @@ class EnvoyFleet:
     def forget(self, owner: Ref) -> None:
         """Remove the routes of a deleted owner."""
         self._inherited.remove_owner(owner)
-        self._stage_routes(owner, (), Keep())
+        self._stage_routes(owner, (), PrunePolicy())
 
-    def _stage_routes(self, owner: Ref, routes: tuple[Route, ...], keep: Keep) -> None:
+    def _stage_routes(self, owner: Ref, routes: tuple[Route, ...], keep: PrunePolicy) -> None:
         self._waiting.pop(owner, None)
         old = self._pending.get(owner, self._resources.get_routes(owner))
-        new = keep.among(old, routes)
+        new = keep.merge(old, routes)
         if new != old:
             self._pending[owner] = new
         if new != old or self._inherited.has_released:

@@ -14,7 +14,7 @@ from typing import cast
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Service, Target
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.snapshot import Key
 
@@ -42,16 +42,16 @@ class InheritedRoutes:
     def __bool__(self) -> bool:
         return bool(self._tables)
 
-    def record(self, owner: Ref, keep: Keep, hosts: Iterable[str]) -> None:
+    def record(self, owner: Ref, keep: PrunePolicy, hosts: Iterable[str]) -> None:
         """Record a reconcile of an owner that may have been served at `hosts`.
 
         If the owner is now cluster-local, the public tables of those hosts are not retained.
         """
         self._release(owner)
-        if keep.hidden:
+        if keep.remove_public:
             for host in hosts:
                 self._exclude(names.format_route_configuration(names.PUBLIC, host))
-        if not keep.holds_any:
+        if not keep.retains_any:
             self._known.add(owner)
         elif owner not in self._known:
             inherited = (name for name in _list_table_names(hosts) if name not in self._excluded)

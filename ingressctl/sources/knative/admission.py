@@ -16,10 +16,10 @@ from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of, controller_of, labels_of, uid_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.core.world import World
 from ingressctl.sources.knative import config_maps
 
 KINDS = tuple(("serving.knative.dev", kind) for kind in validation.KINDS)
@@ -30,7 +30,7 @@ UNKNOWN_DEFAULTS = replace(
 UNKNOWN_AUTOSCALER = AutoscalerConfig(pod_autoscaler_class="", allow_zero_initial_scale=True)
 
 
-def admit(obj: Raw, *, old: Raw | None, world: World, settings: Settings) -> Admitted | None:
+def admit(obj: Raw, *, old: Raw | None, world: Snapshot, settings: Settings) -> Admitted | None:
     """Default and validate a manifest. Return None if a ConfigMap is invalid."""
     if controller_of(obj) or _is_stored(obj, old):
         return Admitted(obj, ())
@@ -77,7 +77,7 @@ def _is_stored(obj: Raw, old: Raw | None) -> bool:
     return is_unchanged and bool(uid_of(obj) or obj.get("status"))
 
 
-def _load_config(world: World, settings: Settings) -> validation.Config:
+def _load_config(world: Snapshot, settings: Settings) -> validation.Config:
     defaults = config_maps.read_data(serving_config.DEFAULTS, world, settings)
     autoscaler = config_maps.read_data(autoscaler_config.NAME, world, settings)
     return validation.Config(

@@ -7,8 +7,9 @@ from dataclasses import dataclass
 
 from ingressctl.api.formats import go_values
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import conditions, knative_hosts
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.child_ingress import Tls
 from ingressctl.sources.knative.reconciliation import (

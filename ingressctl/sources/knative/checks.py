@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Ref, is_alias
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, Split
-from ingressctl.core.outcome import Finding
+from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
@@ -25,7 +25,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
             continue  # the DomainMapping's reconciler has reported the claim
         if finding := domain_mappings.check_claim(ref, context.reads):
             yield finding
-    if context.world.holds(KNATIVE_SERVICE):
+    if context.world.has_any(KNATIVE_SERVICE):
         local = dict(gateways.find(context.reads).local)
         yield from _check_local_gateway(context, local)
         yield from _check_forwarded_hosts(context, local)
@@ -80,12 +80,14 @@ def _may_be_served(request: Request, context: CheckContext) -> bool:
     short = request.bare_host.removesuffix(f".{context.settings.cluster_domain}").removesuffix(
         ".svc"
     )
-    return context.world.holds(KNATIVE_SERVICE, short.partition(".")[2]) or any(
+    return context.world.has_any(KNATIVE_SERVICE, short.partition(".")[2]) or any(
         next(route_tables.load(name, context).candidates(request), None) for name in _PROVIDERS
     )
 
 
-def _list_foreign_backends(context: CheckContext) -> Iterator[tuple[TableRule, Split, str]]:
+def _list_foreign_backends(
+    context: CheckContext,
+) -> Iterator[tuple[TableRule, WeightedBackend, str]]:
     """Yield the backends of user-written routes, each with the Host that it receives."""
     rules = (
         (rule, host.hosts[0])

@@ -9,9 +9,10 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.refs import Raw, annotations_of, ref_of
-from ingressctl.core import conditions, knative_hosts
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import KINGRESS
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.reconciliation import (
     Reconciliation,
     get_annotation,
@@ -53,7 +54,7 @@ def inherit_annotations(owner: Raw) -> dict[str, str]:
     return {key: text for key, text in annotations_of(owner).items() if key not in _NOT_INHERITED}
 
 
-def select_class(owner: Raw, stored: Raw | None, reads: Reads) -> str:
+def select_class(owner: Raw, stored: Raw | None, reads: Reader) -> str:
     """Return the annotated class, the configured one, or else a default."""
     return (
         get_annotation(owner, _CLASS)
@@ -69,7 +70,7 @@ def _select_default_class(current: str, served: Collection[str] | None) -> str:
     return next(iter(served)) if served and len(served) == 1 else _DEFAULT_CLASS
 
 
-def build_spec(owner: Raw, rules: list[Raw], tls: Tls, reads: Reads) -> Raw:
+def build_spec(owner: Raw, rules: list[Raw], tls: Tls, reads: Reader) -> Raw:
     """Return a KIngress spec. Raises HttpOptionError."""
     annotated = get_annotation(owner, _HTTP_PROTOCOL)
     if annotated and annotated.lower() not in _HTTP_OPTIONS:

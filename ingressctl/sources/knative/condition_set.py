@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, cast
 
 from ingressctl.api import limits
-from ingressctl.core.conditions import Status
+from ingressctl.core.status.conditions import Status
 
 READY = "Ready"
 
@@ -14,8 +14,8 @@ READY = "Ready"
 class ConditionSet:
     """The conditions of one object during one reconcile. `dependents` determine Ready.
 
-    Unlike in `core.conditions.Conditions`, Ready is updated by every call of `set`, so the order
-    of the calls decides which reason it reports.
+    Unlike in `core.status.conditions.Conditions`, Ready is updated by every call of `set`, so the
+    order of the calls decides which reason it reports.
     """
 
     def __init__(self, dependents: tuple[str, ...], stored: Iterable[Mapping[str, Any]]) -> None:

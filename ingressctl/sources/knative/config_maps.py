@@ -18,9 +18,9 @@ from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import CONFIG_MAP
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     serving_config.DEFAULTS: serving_config.parse_defaults,
@@ -43,12 +43,12 @@ _EXPECTED_VALUES = {
 """The expected format of a value, keyed by the Go parser named in Knative's error message."""
 
 
-def find(name: str, world: World, settings: Settings) -> Raw | None:
+def find(name: str, world: Snapshot, settings: Settings) -> Raw | None:
     """Return one of Knative's ConfigMaps, or None."""
     return world.get(Ref(*CONFIG_MAP, settings.knative_namespace, name))
 
 
-def read_data(name: str, world: World, settings: Settings) -> Mapping[str, str] | None:
+def read_data(name: str, world: Snapshot, settings: Settings) -> Mapping[str, str] | None:
     """Return the data of one of Knative's ConfigMaps, or None if it is missing."""
     obj = find(name, world, settings)
     return None if obj is None else obj.get("data") or {}

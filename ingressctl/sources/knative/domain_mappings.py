@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core import knative_hosts, model, naming
-from ingressctl.core.outcome import Finding
+from ingressctl.core import model, naming
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import DOMAIN_MAPPING
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative import gateways, traffic
 from ingressctl.sources.knative.domain_mapping import claims, kingress
 from ingressctl.sources.knative.domain_mapping.reference import Backend
@@ -15,7 +16,7 @@ from ingressctl.sources.knative.domain_mapping.reference import Backend
 KIND = DOMAIN_MAPPING.identity
 
 
-def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
+def build_route(obj: Raw, *, reads: Reader) -> model.Route | None:
     """Return the route, or None if there is no target or another namespace has the domain."""
     ref, target = ref_of(obj), get_spec(obj).get("ref")
     name = target.get("name") if isinstance(target, dict) else None
@@ -28,9 +29,9 @@ def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
         name, naming.internal_host(name, ref.namespace, reads.settings.cluster_domain)
     )
     (rule,) = kingress.build_spec(traffic.drop_annotations(obj), backend, reads)["rules"]
-    group = model.Group(
+    group = model.HostGroup(
         tuple(map(model.Host, rule["hosts"])),
-        tuple(model.Entry("gateway", gateway) for gateway, _ in gateways.find(reads).public),
+        tuple(model.GatewayRef("gateway", gateway) for gateway, _ in gateways.find(reads).public),
         tuple(map(_convert_path, rule["http"]["paths"])),
     )
     return model.Route(ref._replace(name=traffic.get_route_name(ref)), owner_of(obj), (group,))
@@ -38,7 +39,7 @@ def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
 
 def _convert_path(path: Raw) -> model.Rule:
     splits = tuple(
-        model.Split(
+        model.WeightedBackend(
             model.Service(split["serviceNamespace"], split["serviceName"]),
             split["servicePort"],
             split["percent"],
@@ -50,7 +51,7 @@ def _convert_path(path: Raw) -> model.Rule:
     return model.Rule("mapping", splits, filters=filters, retries=model.Retries(0))
 
 
-def check_claim(ref: Ref, reads: Reads) -> Finding | None:
+def check_claim(ref: Ref, reads: Reader) -> Finding | None:
     """Report a DomainMapping whose namespace is not known to hold its domain."""
     holder = claims.find_holder(ref.name, reads)
     is_automatic = knative_hosts.load_network_config(reads).creates_claims

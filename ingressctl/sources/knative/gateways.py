@@ -17,7 +17,7 @@ from ingressctl.api.formats.selectors import EVERYTHING
 from ingressctl.api.knative import ingresses, istio_config, network_config
 from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Ref
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 GATEWAY_API_CLASS = ingresses.expand_class("gateway-api")
 ISTIO_CLASS = ingresses.expand_class("istio")
@@ -31,13 +31,13 @@ class KnativeGateways:
     local: tuple[tuple[str, str], ...]
 
 
-def find(reads: Reads) -> KnativeGateways:
+def find(reads: Reader) -> KnativeGateways:
     """Return the gateways for the ingress class in config-network."""
     network = reads.config(reads.settings.knative_namespace, "config-network", "ingress-class")
     return _find_for_class(network or "", reads)
 
 
-def find_in_use(reads: Reads) -> KnativeGateways:
+def find_in_use(reads: Reader) -> KnativeGateways:
     """Return the gateways of the default class, then those of the classes that KIngresses name."""
     named = (name for name in (ISTIO_CLASS, GATEWAY_API_CLASS) if is_class_in_use(name, reads))
     found = (find(reads), *(_find_for_class(name, reads) for name in named))
@@ -47,12 +47,12 @@ def find_in_use(reads: Reads) -> KnativeGateways:
     )
 
 
-def is_class_in_use(name: str, reads: Reads) -> bool:
+def is_class_in_use(name: str, reads: Reader) -> bool:
     """Return whether any KIngress has the ingress class."""
     return ingresses.expand_class(name) in map(ingresses.get_class, reads.list(ingresses.KIND))
 
 
-def _find_for_class(ingress_class: str, reads: Reads) -> KnativeGateways:
+def _find_for_class(ingress_class: str, reads: Reader) -> KnativeGateways:
     if ingress_class == GATEWAY_API_CLASS:
         return _parse_gateway_api_config(
             _read_configmap("config-gateway", reads), reads.settings.cluster_domain
@@ -64,7 +64,7 @@ def _find_for_class(ingress_class: str, reads: Reads) -> KnativeGateways:
     )
 
 
-def _read_configmap(name: str, reads: Reads) -> network_config.Pairs:
+def _read_configmap(name: str, reads: Reader) -> network_config.Pairs:
     obj = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))
     return network_config.to_pairs((obj or {}).get("data"))
 

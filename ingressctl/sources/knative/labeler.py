@@ -21,7 +21,7 @@ from ingressctl.api.refs import (
     ref_of,
     version_of,
 )
-from ingressctl.core.outcome import Patch
+from ingressctl.core.results.outcome import Patch
 from ingressctl.core.serving.resources import CONFIGURATION, KINGRESS, KSERVICE, REVISION, ROUTE
 from ingressctl.sources.knative.reconciliation import Reconciliation, get_readiness
 

@@ -13,27 +13,29 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Host
-from ingressctl.core.outcome import Fault, Keep, Outcome
 from ingressctl.core.passes import ownership
-from ingressctl.core.world import Claim, Claimant, Reads
+from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
+from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.sources.knative import traffic
 
 PROVIDER = "envoy"
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the routes of a Knative Service. No objects or status are written."""
     try:
         route = traffic.build_route(obj, reads=reads)
-    except (naming.NameFault, configmaps.ConfigError) as error:
-        return Outcome(faults=(Fault(str(error), "routes"),), keep=Keep(everything=True))
+    except (naming.InvalidNameError, configmaps.ConfigError) as error:
+        return Outcome(
+            errors=(ReconcileFailure(str(error), "routes"),), keep=PrunePolicy(everything=True)
+        )
     if route is None:
         return Outcome(provider=PROVIDER)
     kept = route.filter_hosts(lambda host: not _is_lost(host, route.owner, reads))
     return Outcome(routes=(kept,), provider=PROVIDER)
 
 
-def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Claim the public hosts of a Knative Service that Envoy routes without a KIngress."""
     settings, owner = reads.settings, owner_of(obj)
     is_second_hop = settings.provider == PROVIDER and settings.ingress_classes == frozenset()
@@ -41,7 +43,7 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
         return ()
     try:
         route = traffic.build_route(obj, reads=reads)
-    except (naming.NameFault, configmaps.ConfigError):
+    except (naming.InvalidNameError, configmaps.ConfigError):
         return ()
     public = (host for host in (route.hosts() if route else ()) if host.reach == "public")
     return tuple(_build_claim(host, owner) for host in dict.fromkeys(public))
@@ -55,9 +57,9 @@ def _build_claim(host: Host, owner: Owner) -> Claim:
     return Claim(owner.ref, ownership.SERVED + host.name.lower(), False, owner.created)
 
 
-def _is_lost(host: Host, owner: Owner, reads: Reads) -> bool:
+def _is_lost(host: Host, owner: Owner, reads: Reader) -> bool:
     """Return whether the host belongs to an InferenceService or graph in another namespace."""
-    if host.reach != "public" or not reads.differs(Switch.EXCLUSIVE_HOSTS):
+    if host.reach != "public" or not reads.is_enabled(Switch.EXCLUSIVE_HOSTS):
         return False
     rival, rank = (
         ownership.find_service_claim(host.name.lower(), reads),

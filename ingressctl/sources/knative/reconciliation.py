@@ -7,11 +7,11 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
-from ingressctl.core import conditions
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Child, Event, Fault, Finding, Outcome, Patch
-from ingressctl.core.shared_objects import Finalizers, SharedChanges
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Child, Event, Finding, Outcome, Patch, ReconcileFailure
+from ingressctl.core.results.shared_objects import Finalizers, SharedChanges
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.condition_set import READY, ConditionSet
 
 
@@ -26,7 +26,7 @@ class NotOwnedError(Exception):
 class Reconciliation:
     """One reconcile of one object. `dependents` are the conditions that determine Ready."""
 
-    def __init__(self, obj: Raw, dependents: tuple[str, ...], reads: Reads, now: datetime) -> None:
+    def __init__(self, obj: Raw, dependents: tuple[str, ...], reads: Reader, now: datetime) -> None:
         self.obj, self.reads, self.now = obj, reads, now
         self.owner = owner_of(obj)
         self.name, self.namespace = self.owner.ref.name, self.owner.ref.namespace
@@ -41,7 +41,7 @@ class Reconciliation:
         self.patches: list[Patch] = []
         self.events: list[Event] = []
         self.findings: list[Finding] = []
-        self.faults: list[Fault] = []
+        self.errors: list[ReconcileFailure] = []
         self.shared = SharedChanges()
         self.finalizers = Finalizers()
         self._delay: float | None = None
@@ -105,20 +105,20 @@ class Reconciliation:
             status["observedGeneration"] = generation
         return Outcome(
             children=tuple(self.children),
-            gone=tuple(self.obsolete),
+            deletes=tuple(self.obsolete),
             patches=tuple(self.patches),
             objects=(),
             status=status,
             events=tuple(self.events),
             findings=tuple(self.findings),
-            faults=tuple(self.faults),
-            again=self._delay,
+            errors=tuple(self.errors),
+            requeue_after=self._delay,
             shared=self.shared,
             finalizers=self.finalizers,
         )
 
 
-def read_config_map(name: str, reads: Reads) -> Mapping[str, str]:
+def read_config_map(name: str, reads: Reader) -> Mapping[str, str]:
     """Return the data of one of Knative's ConfigMaps. A missing ConfigMap has none."""
     config_map = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))
     return (config_map or {}).get("data") or {}

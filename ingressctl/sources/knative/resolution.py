@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Kind, Raw, labels_of
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 
 CONFIGURATION: Kind = ("serving.knative.dev", "Configuration")
 REVISION: Kind = ("serving.knative.dev", "Revision")

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
-from ingressctl.core import conditions
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.core.world import World
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative import resolution
 
 ROUTE: Kind = ("serving.knative.dev", "Route")
@@ -24,11 +24,11 @@ def check(context: CheckContext) -> Iterator[Finding]:
     for ref, route in context.list_objects(ROUTE):
         if "serving" in context.settings.write and ref in context.steps:
             yield from _check_route(route, controller_ref(route) or ref, world)
-        elif ref.namespace in namespaces and world.holds(resolution.CONFIGURATION, ref.namespace):
+        elif ref.namespace in namespaces and world.has_any(resolution.CONFIGURATION, ref.namespace):
             yield from _check_route(route, ref, world)
 
 
-def _check_route(route: Raw, subject: Ref, world: World) -> Iterator[Finding]:
+def _check_route(route: Raw, subject: Ref, world: Snapshot) -> Iterator[Finding]:
     find = partial(_find, world, subject.namespace)
     is_served = bool((route.get("status") or {}).get("traffic"))
     service = labels_of(route).get(resolution.SERVICE_LABEL)
@@ -59,5 +59,5 @@ def _describe_failure(target: Raw, find: resolution.Find) -> str:
     return " ".join(message.removesuffix(".").split())
 
 
-def _find(world: World, namespace: str, kind: Kind, name: str) -> Raw | None:
+def _find(world: Snapshot, namespace: str, kind: Kind, name: str) -> Raw | None:
     return world.get(Ref(*kind, namespace, name))

@@ -7,10 +7,10 @@ from datetime import datetime
 
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, is_terminating
-from ingressctl.core.outcome import Fault, Keep, Outcome
+from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Source
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.condition_set import READY
 from ingressctl.sources.knative.reconciliation import Reconciliation
 
@@ -18,7 +18,7 @@ from ingressctl.sources.knative.reconciliation import Reconciliation
 def enforce(source: Source) -> Source:
     """Return the source with a reconciler that first checks the limits."""
 
-    def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
         violation = limits.find_violation(obj)
         if violation is None:
             return source.reconcile(obj, reads=reads, now=now)
@@ -29,12 +29,14 @@ def enforce(source: Source) -> Source:
     return replace(source, reconcile=reconcile)
 
 
-def _reject(obj: Raw, violation: limits.Violation, reads: Reads, now: datetime) -> Outcome:
-    fault = Fault(str(violation), "admission", violation.path)
+def _reject(obj: Raw, violation: limits.Violation, reads: Reader, now: datetime) -> Outcome:
+    fault = ReconcileFailure(str(violation), "admission", violation.path)
     if "serving" not in reads.settings.write:  # the status is Knative's
-        keep = Keep(everything=True, frozen=True, hidden=cluster_local.is_marked_private(obj))
-        return Outcome(faults=(fault,), keep=keep)
+        keep = PrunePolicy(
+            everything=True, frozen=True, remove_public=cluster_local.is_marked_private(obj)
+        )
+        return Outcome(errors=(fault,), keep=keep)
     state = Reconciliation(obj, (READY,), reads, now)
     state.conditions.set(READY, "False", limits.REASON, f"{violation} ({limits.REMEDY})")
-    state.faults.append(fault)
+    state.errors.append(fault)
     return state.finish()

@@ -5,19 +5,19 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import KSERVICE
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks, visibility
 from ingressctl.sources.knative.canary_edits import actions
 from ingressctl.sources.knative.service import reconcile as service_reconcile
 from ingressctl.sources.knative.service.source import PERMISSIONS
 
 
-def _reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def _reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Manage the Service's children in place of Knative, or else only route to its revisions."""
     if "serving" in reads.settings.write:
         return service_reconcile.reconcile(obj, reads=reads, now=now)

@@ -14,9 +14,10 @@ from functools import partial
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
-from ingressctl.core import conditions, model
+from ingressctl.core import model
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.world import Kind, Reads
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative import gateways, resolution
 from ingressctl.sources.knative.resolution import TrafficTarget
 from ingressctl.sources.knative.route import kingress
@@ -24,10 +25,10 @@ from ingressctl.sources.knative.route import kingress
 HTTP1_PORT, H2C_PORT = 80, 81
 
 
-def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
+def build_route(obj: Raw, *, reads: Reader) -> model.Route | None:
     """Return the route of a Knative Service, or None if it has no revision yet.
 
-    Raises NameFault or ConfigError.
+    Raises InvalidNameError or ConfigError.
     """
     # Pinning the targets keeps the shares of a rollout, which status.traffic lists separately.
     targets = [replace(target, is_latest=False) for target in resolve_targets(obj, reads=reads)]
@@ -43,7 +44,7 @@ def build_route(obj: Raw, *, reads: Reads) -> model.Route | None:
     return model.Route(ref._replace(name=get_route_name(ref)), owner_of(obj), groups)
 
 
-def is_known_to_be_unserved(obj: Raw, reads: Reads) -> bool:
+def is_known_to_be_unserved(obj: Raw, reads: Reader) -> bool:
     """Return whether Serving's own reconcilers have run on an object and created no KIngress."""
     if "serving" not in reads.settings.write or not obj.get("status"):
         return False
@@ -60,7 +61,7 @@ def get_route_name(service: Ref) -> str:
     return f"{service.name}-ingress"
 
 
-def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
+def resolve_targets(obj: Raw, *, reads: Reader) -> tuple[TrafficTarget, ...]:
     """Resolve a Service's traffic targets to revisions, skipping those that have none."""
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
@@ -74,7 +75,7 @@ def resolve_targets(obj: Raw, *, reads: Reads) -> tuple[TrafficTarget, ...]:
     return resolution.resolve(entries, partial(_predict_child, obj, reads)).targets
 
 
-def _predict_child(service: Raw, reads: Reads, kind: Kind, name: str) -> Raw:
+def _predict_child(service: Raw, reads: Reader, kind: Kind, name: str) -> Raw:
     """Stand in for a Service's Configuration or Revision, which snapshots rarely include."""
     if kind == resolution.CONFIGURATION:
         return {
@@ -88,7 +89,7 @@ def _predict_child(service: Raw, reads: Reads, kind: Kind, name: str) -> Raw:
     }
 
 
-def get_latest_ready_revision(obj: Raw, *, reads: Reads) -> str:
+def get_latest_ready_revision(obj: Raw, *, reads: Reader) -> str:
     """Return the latest ready revision from status, or a predicted one if assumed ready."""
     name = str((obj.get("status") or {}).get("latestReadyRevisionName") or "")
     assumed = filter(None, (ref_of(obj), controller_ref(obj)))
@@ -120,21 +121,21 @@ class _RuleConverter:
         self._reason = f"traffic of {service}"
         # The envoy provider speaks plain HTTP to revisions, even with system-internal-tls.
         self._ports = {one.revision: H2C_PORT if one.is_h2c else HTTP1_PORT for one in targets}
-        self._public = tuple(model.Entry("gateway", name) for name, _ in known.public)
-        local = (model.Entry("gateway", name, reach="local") for name, _ in known.local)
+        self._public = tuple(model.GatewayRef("gateway", name) for name, _ in known.public)
+        local = (model.GatewayRef("gateway", name, reach="local") for name, _ in known.local)
         self._local = (*local, model.MESH)
 
-    def build_group(self, rule: Raw, tag: str) -> model.Group:
+    def build_group(self, rule: Raw, tag: str) -> model.HostGroup:
         rules = tuple(self._build_rule(path, tag) for path in rule["http"]["paths"])
         full, *short = sorted(rule["hosts"], key=len, reverse=True)
         if rule["visibility"] != ingresses.CLUSTER_LOCAL:
             host = model.Host(full, origin="tag" if tag else "template")
-            return model.Group((host,), self._public, rules)
+            return model.HostGroup((host,), self._public, rules)
         hosts = (
             model.Host(full, "exact", "local", "internal"),
             *(model.Host(name, "short", "local", "internal") for name in short),
         )
-        return model.Group(hosts, self._local, rules)
+        return model.HostGroup(hosts, self._local, rules)
 
     def _build_rule(self, path: Raw, host_tag: str) -> model.Rule:
         header_tag = (path.get("headers") or {}).get(kingress.TAG_HEADER, {}).get("exact", "")
@@ -151,8 +152,8 @@ class _RuleConverter:
             tag=tag,
         )
 
-    def _build_split(self, split: Raw, tag: str) -> model.Split:
-        return model.Split(
+    def _build_split(self, split: Raw, tag: str) -> model.WeightedBackend:
+        return model.WeightedBackend(
             model.Service(split["serviceNamespace"], split["serviceName"]),
             self._ports[split["serviceName"]],
             split["percent"],

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY
 from ingressctl.api.refs import Raw, controller_of
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.serving import resources
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.source.visibility_mistakes import LabeledObject
-from ingressctl.core.world import Reads
 
 _GENERATING_GROUPS = ("serving.kserve.io", "serving.knative.dev")
 
@@ -24,7 +24,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
                 yield from check_object(obj, context.reads)
 
 
-def check_object(obj: Raw, _: Reads) -> Iterator[Finding]:
+def check_object(obj: Raw, _: Reader) -> Iterator[Finding]:
     """Report ignored visibility settings. Those that an object inherits count for its owner."""
     group = str((controller_of(obj) or {}).get("apiVersion")).partition("/")[0]
     if group not in _GENERATING_GROUPS:

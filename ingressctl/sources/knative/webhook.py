@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-from ingressctl.api.admission import Admitted, Refusal
+from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.admission.refusals import take_errors
 from ingressctl.api.knative import autoscaler_config, autoscaling_admission, serving_config
 from ingressctl.api.knative.admission import defaulting, networking, users, validation, warnings
@@ -18,11 +18,11 @@ from ingressctl.api.knative.admission.fields import Node, WrongTypeError
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Kind, Raw, controller_of, ref_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Admit
-from ingressctl.core.world import Reads, World
 from ingressctl.sources.knative import admission, config_maps
 
 _Review = Callable[[Raw, Raw | None, validation.Config], Admitted]
@@ -35,7 +35,7 @@ class ServingWebhook:
 
     resources: tuple[Resource, ...]
     admission: Mapping[Kind, Admit]
-    record_user: Callable[[Raw, Raw | None, str, Reads], Raw]
+    record_user: Callable[[Raw, Raw | None, str, Reader], Raw]
     """Given the defaulted object and the old one, adds the requesting user's name."""
     check_config_map: Callable[[Raw], Iterable[Finding]]
     """Checks a ConfigMap in Knative's namespace."""
@@ -75,7 +75,7 @@ def _review_serverless_service(obj: Raw, *_: object) -> Admitted:
 
 
 def _admit(
-    review: _Review, obj: Raw, *, old: Raw | None, world: World, settings: Settings
+    review: _Review, obj: Raw, *, old: Raw | None, world: Snapshot, settings: Settings
 ) -> Admitted:
     """While a ConfigMap is invalid, apply the rules that do not need it, and store no defaults."""
     config, problems = _load_config(world, settings)
@@ -87,7 +87,7 @@ def _admit(
     return Admitted(stored, result.refusals, (*problems, *result.warnings), warnings.CODE)
 
 
-def _record_user(obj: Raw, old: Raw | None, user: str, reads: Reads) -> Raw:
+def _record_user(obj: Raw, old: Raw | None, user: str, reads: Reader) -> Raw:
     """Name the user who creates an object or changes its spec."""
     if not user or ref_of(obj).group != resources.KSERVICE.group or not users.is_tracked(obj):
         return obj
@@ -100,7 +100,7 @@ def _record_user(obj: Raw, old: Raw | None, user: str, reads: Reads) -> Raw:
     return users.record(obj, user, is_create=False)
 
 
-def _load_config(world: World, settings: Settings) -> tuple[validation.Config, list[Refusal]]:
+def _load_config(world: Snapshot, settings: Settings) -> tuple[validation.Config, list[FieldError]]:
     """Return the configuration, and a warning for each ConfigMap that had to be ignored."""
     read = partial(config_maps.read_data, world=world, settings=settings)
     defaults, autoscaler = admission.UNKNOWN_DEFAULTS, admission.UNKNOWN_AUTOSCALER
@@ -117,9 +117,9 @@ def _load_config(world: World, settings: Settings) -> tuple[validation.Config, l
     return validation.Config(defaults, features, autoscaler, settings.cluster_domain), problems
 
 
-def _report_ignored(name: str, error: ConfigError, settings: Settings) -> Refusal:
+def _report_ignored(name: str, error: ConfigError, settings: Settings) -> FieldError:
     message = f"only partly validated, because {name} is invalid: {error}"
-    return Refusal(message, "", f"fix ConfigMap {settings.knative_namespace}/{name}")
+    return FieldError(message, "", f"fix ConfigMap {settings.knative_namespace}/{name}")
 
 
 _REVIEWS: Mapping[Resource, _Review] = {

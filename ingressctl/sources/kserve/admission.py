@@ -10,7 +10,7 @@ from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Kind, Reads, World
+from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.sources.kserve.common import configuration, deployment_modes, public_access
 from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.podspec import placeholders
@@ -22,11 +22,11 @@ RUNTIMES: tuple[Kind, ...] = (
 
 
 def admit(
-    obj: Raw, *, old: Raw | None, world: World, settings: Settings
+    obj: Raw, *, old: Raw | None, world: Snapshot, settings: Settings
 ) -> admission.Admitted | None:
     """Default and validate an object. Return None if KServe's ConfigMap is invalid."""
     if violation := placeholders.find_limit_violation(obj):
-        refusal = admission.Refusal(str(violation), violation.path, "simplify the templates")
+        refusal = admission.FieldError(str(violation), violation.path, "simplify the templates")
         return admission.Admitted(obj, (refusal,))
     try:
         return admission.admit(
@@ -34,14 +34,14 @@ def admit(
             old=old,
             operation="create" if old is None else "update",
             config=_read_config(world, settings),
-            differs=settings.compat.differs,
+            differs=settings.compat.is_enabled,
             peers=_list_peers(obj, world),
         )
     except configmaps.ConfigError:
         return None
 
 
-def find_service_errors(obj: Raw, reads: Reads) -> tuple[admission.Refusal, ...]:
+def find_service_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, ...]:
     """Return the errors for which the reconciler would reject an InferenceService."""
     try:
         service = InferenceService(obj)
@@ -51,12 +51,12 @@ def find_service_errors(obj: Raw, reads: Reads) -> tuple[admission.Refusal, ...]
         return ()  # both are reported separately
 
 
-def find_graph_errors(obj: Raw, reads: Reads) -> tuple[admission.Refusal, ...]:
+def find_graph_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, ...]:
     """Return the errors, beyond those of `admit`, for which the reconciler would reject a graph."""
     return tuple(public_access.find_errors(annotations_of(obj)))
 
 
-def _read_config(world: World, settings: Settings) -> dict[str, str]:
+def _read_config(world: Snapshot, settings: Settings) -> dict[str, str]:
     ref = Ref("", "ConfigMap", settings.config_namespace, configuration.NAME)
     obj = world.get(ref)
     if obj is None:
@@ -65,7 +65,7 @@ def _read_config(world: World, settings: Settings) -> dict[str, str]:
     return {str(key): str(value) for key, value in data.items()}
 
 
-def _list_peers(obj: Raw, world: World) -> Iterator[Raw]:
+def _list_peers(obj: Raw, world: Snapshot) -> Iterator[Raw]:
     """Return the other objects that validation needs.
 
     A graph is checked against other graphs for cycles. Runtimes and InferenceServices are checked

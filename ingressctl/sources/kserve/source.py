@@ -7,12 +7,12 @@ from typing import Any
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, Resource
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Cell, Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
 from ingressctl.core.source.pod_mutation import PODS
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.checks import configuration, replacement, runner, visibility
@@ -60,7 +60,7 @@ def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
     return cell
 
 
-def _list_canary_services(obj: Raw, reads: Reads) -> set[str]:
+def _list_canary_services(obj: Raw, reads: Reader) -> set[str]:
     service = views.get_view(obj, reads.world)
     return set(map(service.canary_name, service.canaries))
 

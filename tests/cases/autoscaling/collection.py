@@ -19,7 +19,7 @@ from ingressctl.core.autoscaling.collector import Collector, Usage
 from ingressctl.core.autoscaling.decision import Decision, History, Recommendation
 from ingressctl.core.autoscaling.runtime import Pod, ScalingRequest, ScrapeTarget
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from tests.cases.autoscaling import decisions, settings
 from tests.unit.sources.pod_autoscaler.cluster import Cluster
 
@@ -84,7 +84,7 @@ class Lifecycle:
         self.settings = {"target_burst_capacity": 0, **decider}
         self.obj, self.requeued, self.now = Cluster().autoscaler, [], 0
         self.runtime = AutoscalerRuntime(
-            World({}),
+            Snapshot({}),
             Settings(),
             requeue=self.requeued.append,
             expedite=self.requeued.append,

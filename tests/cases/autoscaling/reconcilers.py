@@ -8,13 +8,13 @@ from dataclasses import replace
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.cluster.autoscaler import scraper
 from ingressctl.cluster.controller import probe_client
-from ingressctl.core import conditions
 from ingressctl.core.autoscaling import runtime
 from ingressctl.core.autoscaling.decision import Decision
-from ingressctl.core.differences import Compat
-from ingressctl.core.probes import ProbeResult
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace as replace_value
 from ingressctl.sources.knative.metric import reconcile as metric_reconciler
 from ingressctl.sources.knative.pod_autoscaler import kpa
@@ -129,7 +129,7 @@ def describe_requeue(cluster, outcome, expected):
         conditions.get_status(status, "Active")
         for status in (cluster.autoscaler["status"], outcome.status)
     )
-    delay, limit = outcome.again, expected.get("requeue_after_s")
+    delay, limit = outcome.requeue_after, expected.get("requeue_after_s")
     if delay is None and limit is not None and before != after:
         delay = 0
     is_in_time = None not in (delay, limit) and delay <= limit + 1
@@ -255,7 +255,7 @@ def run_metric_status(case):
     metric = cluster.add_child(resources.METRIC)
     outcome = metric_reconciler.reconcile(metric, reads=cluster.read(), now=NOW)
     ready = {"reason": "", "message": "", **conditions.get_condition(outcome.status, "Ready")}
-    return {"ready": ready, "returned_error": bool(outcome.faults)}
+    return {"ready": ready, "returned_error": bool(outcome.errors)}
 
 
 def run_activator_probe(case):

@@ -11,10 +11,9 @@ import msgspec
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.istio.knative import virtual_services
+from ingressctl.reconcile import pipeline, registry
 from tests import tls
 from tests.cases.kingress import runner
 from tests.cases.kingress.runner import Case
@@ -127,14 +126,14 @@ def check_rejected_update(case: Case) -> list[str]:
 
 
 def check_serverless_service(case: Case) -> list[str]:
-    reconcile = engine.SOURCES[ref_of(case.ingress)[:2]]
-    result = engine.reconcile_one(
+    reconcile = pipeline.SOURCES[ref_of(case.ingress)[:2]]
+    result = pipeline.reconcile_one(
         case.ingress,
         reconcile,
-        World.of(case.objects),
+        Snapshot.of(case.objects),
         case.settings,
         now=runner.NOW,
         providers=registry.load_providers(),
     )
-    written = (*result.settlement.created, *result.settlement.changed)
+    written = (*result.changes.created, *result.changes.changed)
     return runner.compare_objects(case.expected, written)

@@ -21,7 +21,10 @@ from ingressctl.core.model import External
 from ingressctl.providers.envoy import config_dump, names, snapshot
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import GatewayOptions
-from ingressctl.providers.envoy.service_discovery import ENDPOINT_SLICE, EndpointSliceResolver
+from ingressctl.providers.envoy.upstream.service_discovery import (
+    ENDPOINT_SLICE,
+    EndpointSliceResolver,
+)
 from tests import tls
 from tests.cases import comparison
 from tests.cases.kingress import runner

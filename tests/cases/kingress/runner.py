@@ -19,14 +19,14 @@ import yaml
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress.adapter import HasPassed, Probe, Translation
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import kinds, registry
-from ingressctl.plan.apply import planner
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.resources import kinds
+from ingressctl.reconcile.writes import planner
 from ingressctl.sources.knative.ingress import reconcile as source
 from ingressctl.sources.knative.ingress.readiness import Readiness
 from tests.cases import comparison
@@ -71,8 +71,8 @@ class Case:
     def adapter(self) -> adapters.Adapter:
         return registry.load_providers()[PROVIDERS[self.run.suite]].knative
 
-    def reads(self) -> Reads:
-        return Reads(World.of(self.objects), self.settings, providers=registry.load_providers())
+    def reads(self) -> Reader:
+        return Reader(Snapshot.of(self.objects), self.settings, providers=registry.load_providers())
 
 
 class InjectedGateways:
@@ -109,13 +109,13 @@ def translate(case: Case, passed: bool | HasPassed = True) -> Translation:
 
 def reconcile(
     case: Case, passed: bool | HasPassed | InjectedGateways = True
-) -> tuple[engine.ReconcileResult, planner.WritePlan]:
+) -> tuple[pipeline.ReconcileResult, planner.WritePlan]:
     """Run the source once and plan its writes, with only the suite's class enabled."""
     gateways = passed if isinstance(passed, InjectedGateways) else InjectedGateways(passed)
     name = PROVIDERS[case.run.suite]
-    world, providers = World.of(case.objects), {name: registry.load_providers()[name]}
+    world, providers = Snapshot.of(case.objects), {name: registry.load_providers()[name]}
     run = partial(source.reconcile_with, gateways=gateways)
-    result = engine.reconcile_one(
+    result = pipeline.reconcile_one(
         case.ingress, run, world, case.settings, now=NOW, providers=providers
     )
     plan = planner.build_plan(

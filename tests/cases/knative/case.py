@@ -9,7 +9,7 @@ from typing import Any
 import yaml
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from tests.cases import comparison
 from tests.cases.case_loader import CaseRun
 
@@ -53,11 +53,13 @@ class Case:
         nanoseconds = self.get_spec("Clock").get("nowNanoseconds", 0)
         return datetime.fromtimestamp(0, UTC) + timedelta(microseconds=nanoseconds // 1000)
 
-    def reads(self, *extra: dict[str, Any]) -> Reads:
+    def reads(self, *extra: dict[str, Any]) -> Reader:
         objects = [obj for obj in (*self.inputs, *extra) if obj["apiVersion"] != "cases/v1"]
-        return Reads(World.of(objects), Settings(knative_namespace="knative-testing"), providers={})
+        return Reader(
+            Snapshot.of(objects), Settings(knative_namespace="knative-testing"), providers={}
+        )
 
-    def reads_with_network(self, settings: dict[str, str]) -> Reads:
+    def reads_with_network(self, settings: dict[str, str]) -> Reader:
         """Return a reader in which config-network has additional settings."""
         metadata = {"name": "config-network", "namespace": "knative-testing"}
         data = {**self.get_config("config-network"), **settings}

@@ -7,7 +7,8 @@ import msgspec
 from ingressctl.api.knative import ingress_validation, ingresses, names
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import annotations_of, labels_of, ref_of
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
+from ingressctl.core.routing import knative_hosts
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.domain_mapping import kingress, reconcile, reference
 from ingressctl.sources.knative.reconciliation import Reconciliation
@@ -31,7 +32,7 @@ def evaluate(case: Case) -> list[str]:
     compute = next(one for prefix, one in COMPUTATIONS.items() if case.name.startswith(prefix))
     try:
         actual = compute(case)
-    except (ConfigError, naming.NameFault, ingresses.IngressTypeError) as error:
+    except (ConfigError, naming.InvalidNameError, ingresses.IngressTypeError) as error:
         return [] if case.error else [f"unexpected error: {error}"]
     if case.error:
         return [f"expected an error: {case.error['match']}"]

@@ -25,13 +25,12 @@ from ingressctl.api.refs import (
 )
 from ingressctl.core import values
 from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.world import Kind, Reads, World
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.knative import domain_mappings
 from ingressctl.sources.knative.route import rollout
 from tests.cases import comparison
@@ -64,7 +63,7 @@ class Excerpt:
         given = select_observed((*applied, *comparison.parse_documents(entry.get("observe"))))
         return replace(self, observed=self.observed.difference(map(ref_of, applied)) | given)
 
-    def complete(self, world: World, settings: Settings) -> World:
+    def complete(self, world: Snapshot, settings: Settings) -> Snapshot:
         """Add the specs, domain claims and ingress class that the case leaves out."""
         added = [_fill_in(obj) for obj in world if ref_of(obj) in self.observed]
         if self.omits_claims:
@@ -73,10 +72,12 @@ class Excerpt:
 
     def list_sources(self) -> Mapping[Kind, Reconcile]:
         """Return the reconcilers of Knative's kinds."""
-        sources = {**engine.SERVING, KINGRESS: engine.SOURCES[KINGRESS]}
+        sources = {**pipeline.SERVING, KINGRESS: pipeline.SOURCES[KINGRESS]}
         return {kind: functools.partial(self._reconcile, one) for kind, one in sources.items()}
 
-    def _reconcile(self, reconcile: Reconcile, obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+    def _reconcile(
+        self, reconcile: Reconcile, obj: Raw, *, reads: Reader, now: datetime
+    ) -> Outcome:
         ref = ref_of(obj)
         if ref not in self.observed:
             return reconcile(obj, reads=reads, now=now)
@@ -84,7 +85,7 @@ class Excerpt:
             return Outcome(objects=())  # new Revisions would contradict the given status
         return values.replace(reconcile(obj, reads=reads, now=now), status=None)
 
-    def list_subjects(self, world: World) -> list[Raw]:
+    def list_subjects(self, world: Snapshot) -> list[Raw]:
         """Return the objects that `status` and `error` describe, in the order of the input."""
         for kind in (MAPPING, SERVICE, ROUTE, CONFIGURATION):
             if found := [obj for obj in world.list(kind) if ref_of(obj) not in self.observed]:
@@ -141,7 +142,7 @@ def _fill_in(obj: Raw) -> Raw:
     return obj
 
 
-def _grant_claims(world: World) -> Iterator[Raw]:
+def _grant_claims(world: Snapshot) -> Iterator[Raw]:
     claim = resources.DOMAIN_CLAIM
     newest_first = sorted(world.list(MAPPING), key=lambda obj: owner_of(obj).created, reverse=True)
     for name, namespace in {ref.name: ref.namespace for ref in map(ref_of, newest_first)}.items():
@@ -154,7 +155,7 @@ def _grant_claims(world: World) -> Iterator[Raw]:
             }
 
 
-def _select_class(world: World, settings: Settings) -> Iterator[Raw]:
+def _select_class(world: Snapshot, settings: Settings) -> Iterator[Raw]:
     """Yield config-network with the ingress class of the provider under test, if there is one."""
     if adapter := adapters.list_adapters(registry.load_providers()).get(settings.provider):
         metadata = {"namespace": settings.knative_namespace, "name": "config-network"}
@@ -164,14 +165,14 @@ def _select_class(world: World, settings: Settings) -> Iterator[Raw]:
         yield {**config, "data": data}
 
 
-def assume_infrastructure(world: World, settings: Settings) -> Settings:
+def assume_infrastructure(world: Snapshot, settings: Settings) -> Settings:
     """Assume that pods and gateways become ready. Routes and DomainMappings wait for children."""
-    kinds = (kind for kind in (*engine.SERVING, KINGRESS) if kind not in ROUTING_KINDS)
+    kinds = (kind for kind in (*pipeline.SERVING, KINGRESS) if kind not in ROUTING_KINDS)
     fresh = frozenset(ref_of(obj) for kind in kinds for obj in world.list(kind))
     return replace(settings, write=settings.write | {"serving"}, fresh=fresh)
 
 
-def report_certificates(world: World) -> World:
+def report_certificates(world: Snapshot) -> Snapshot:
     """Give each requested Certificate the status of the case's Certificate for the same names.
 
     Cases cannot know the generated name of a Certificate.
@@ -192,7 +193,7 @@ def _get_names(certificate: Raw) -> tuple[str, frozenset[str]]:
     return ref_of(certificate).namespace, frozenset(names)
 
 
-def select_compared(world: World, expected: Iterable[Raw]) -> Iterator[Raw]:
+def select_compared(world: Snapshot, expected: Iterable[Raw]) -> Iterator[Raw]:
     """Yield the KIngresses and all objects of the expected kinds.
 
     The class and rollout annotations, which Knative always adds, count if the case states them.

@@ -38,7 +38,7 @@ def _name_certificates(case: Case) -> Case:
 def _check_ingress(case: Case) -> list[str]:
     try:
         actual = _build_ingress(case)
-    except (naming.NameFault, child_ingress.HttpOptionError) as error:
+    except (naming.InvalidNameError, child_ingress.HttpOptionError) as error:
         return [] if case.error else [f"unexpected error: {error}"]
     if case.error:
         return [f"expected an error: {case.error['match']}"]

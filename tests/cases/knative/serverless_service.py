@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ingressctl.core.differences import KSERVE
-from ingressctl.core.world import Reads
+from ingressctl.core.compat.differences import KSERVE
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, reconcile, services
 from tests.cases import comparison
@@ -18,7 +18,7 @@ SKIPPED: dict[str, str] = {}
 class _UpstreamCase(Case):
     """The cases record Knative's handling of missing Endpoints, and its test namespace."""
 
-    def reads(self, *extra) -> Reads:
+    def reads(self, *extra) -> Reader:
         reads = super().reads(*extra)
         activator = f"{reads.settings.knative_namespace}/activator-service"
         reads.settings = replace(reads.settings, compat=KSERVE, activator_service=activator)

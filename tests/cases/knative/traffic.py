@@ -7,7 +7,7 @@ import json
 import msgspec
 
 from ingressctl.api.refs import Ref, labels_of, ref_of
-from ingressctl.core import knative_hosts
+from ingressctl.core.routing import knative_hosts
 from ingressctl.sources.knative import resolution
 from ingressctl.sources.knative.route import hosts, rollout, status
 from tests.cases import comparison

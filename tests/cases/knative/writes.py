@@ -11,7 +11,7 @@ import json
 import re
 
 from ingressctl.api.refs import is_alias, ref_of
-from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline
 from tests.cases import comparison
 from tests.cases.knative.case import Case
 
@@ -40,12 +40,14 @@ def _run(case: Case, reconcile):
     settings = dataclasses.replace(reads.settings, write=frozenset({"serving"}))
 
     def reconcile_in(world, current):
-        return engine.reconcile_one(current, reconcile, world, settings, now=case.now, providers={})
+        return pipeline.reconcile_one(
+            current, reconcile, world, settings, now=case.now, providers={}
+        )
 
     steps = [reconcile_in(reads.world, obj)]
     first = steps[0]
     if first.shared.created or _has_interim_alias(first):
-        written = (*first.shared.created, *first.settlement.created, *first.settlement.changed)
+        written = (*first.shared.created, *first.changes.created, *first.changes.changed)
         steps.append(reconcile_in(reads.world.overlay(written), {**obj, "status": first.status}))
     return steps
 
@@ -87,12 +89,12 @@ def _select_fields(obj):
 
 def _has_interim_alias(step) -> bool:
     desired = {child.ref: child.body for child in step.outcome.children}
-    return any(is_alias(obj) != is_alias(desired[ref_of(obj)]) for obj in step.settlement.changed)
+    return any(is_alias(obj) != is_alias(desired[ref_of(obj)]) for obj in step.changes.changed)
 
 
 def _collect_writes(steps):
     verbs, written = {}, []
-    for result in (part for step in steps for part in (step.shared, step.settlement)):
+    for result in (part for step in steps for part in (step.shared, step.changes)):
         written += (*result.created, *result.changed)
         verbs |= {_get_key(ref_of(obj)): "create" for obj in result.created}
         verbs |= {_get_key(ref_of(obj)): "update" for obj in result.changed}

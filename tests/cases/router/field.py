@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import ref_of
-from ingressctl.core.differences import Compat
-from ingressctl.core.world import World
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.snapshot import Snapshot
 from tests.cases import comparison, field_state
 from tests.cases.field_state import State
 from tests.cases.router import fast_clock, field_assertions, http_reader, in_process
@@ -71,7 +71,7 @@ def _render_config(request: Mapping[str, Any], state: State) -> RouterConfig:
     if "graph" in request:
         own = comparison.parse_documents(request["graph"])
         others = [obj for obj in state.before if ref_of(obj)[:2] != inferencegraphs.KIND]
-        world = World.of([*others, *own])
+        world = Snapshot.of([*others, *own])
         state = field_state.converge("request", world, state.settings, workloads=True)
     (rendered,) = iter_router_configs(state)
     return rendered

@@ -12,7 +12,7 @@ import orjson
 from ingressctl.api.admission import graphs as admission
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.client.http_client import HttpClient
 from ingressctl.dataplane.http.server.http_server import HttpServer
 from ingressctl.dataplane.router import graph_settings
@@ -38,7 +38,7 @@ def list_errors(graph: dict[str, Any], compat: Compat) -> list[str]:
 def list_warnings(graph: dict[str, Any], compat: Compat) -> list[str]:
     """Return the warnings that the router logs at startup."""
     spec = _parse_spec(graph)
-    return [warning.message for warning in admission.warnings(spec, differs=compat.differs)]
+    return [warning.message for warning in admission.warnings(spec, differs=compat.is_enabled)]
 
 
 @asynccontextmanager

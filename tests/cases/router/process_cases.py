@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
-from ingressctl.core.differences import Compat
-from ingressctl.core.world import World
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.snapshot import Snapshot
 from tests.cases import field_stage, field_state, stages
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import case_client, field, field_assertions, processes
@@ -30,7 +30,7 @@ STOP_KEYS = frozenset(
 def evaluate(run: CaseRun) -> list[str]:
     """Run the case and return its failures."""
     spec = field_stage.parse_assert_block(run.expect["assert"])["router"]
-    world = World.of(field_stage.load_input(run, {}))
+    world = Snapshot.of(field_stage.load_input(run, {}))
     state = field_state.converge("input", world, stages.settings_of(run), workloads=True)
     (rendered,) = field.iter_router_configs(state)
     return asyncio.run(_run_case(spec, rendered, state.settings.compat))

@@ -12,7 +12,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from tests.ports import allocate_port
 
 START_TIMEOUT_SECONDS = 20.0

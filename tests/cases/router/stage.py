@@ -13,7 +13,7 @@ from typing import Any
 import uvloop
 
 from ingressctl.api.formats import gjson
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import assertions, case_client, in_process, processes
 from tests.cases.router.stubs import Services
@@ -29,7 +29,7 @@ def evaluate(run: CaseRun) -> list[str]:
     """Run the case and return its failures."""
     compat = Compat.parse(run.compat)
     if "conditions" in run.case:
-        return check_conditions(run.case["conditions"], typed=compat.differs("IG-D34"))
+        return check_conditions(run.case["conditions"], typed=compat.is_enabled("IG-D34"))
     plan = {**run.case["router"], **run.expect}
     unknown = set(plan) - KEYS
     assert not unknown, f"router: unknown keys {sorted(unknown)}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from tests.unit.api.admission.builders import (
     canary,
     canary_service,

@@ -7,8 +7,8 @@ import json
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
-from ingressctl.core.world import World
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline
 from ingressctl.sources.kserve.common import initial_scale
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -33,12 +33,12 @@ def reconcile(obj, *others, source=kserve.reconcile_routes, data=None, **ingress
     config = builders.config("Standard")
     ingress = builders.INGRESS | {"ingressDomain": "shop.test"} | ingress
     config["data"].update({"ingress": json.dumps(ingress)} | (data or {}))
-    world = World.of((config, obj, *others))
-    return engine.reconcile_one(obj, source, world, builders.settings("kserve"), now=builders.NOW)
+    world = Snapshot.of((config, obj, *others))
+    return pipeline.reconcile_one(obj, source, world, builders.settings("kserve"), now=builders.NOW)
 
 
 def get_spec(result, kind, name="iris"):
-    objects = {(obj["kind"], obj["metadata"]["name"]): obj for obj in result.settlement.created}
+    objects = {(obj["kind"], obj["metadata"]["name"]): obj for obj in result.changes.created}
     return objects[kind, name]["spec"]
 
 
@@ -62,7 +62,7 @@ def test_additional_hosts_need_a_matching_knative_domain(domain, expected):
 def test_virtual_service_is_optional():
     obj = service(annotations=KNATIVE)
     result = reconcile(obj, disableIstioVirtualHost=True)
-    assert result.settlement.is_empty
+    assert result.changes.is_empty
     assert result.status["url"] == obj["status"]["components"]["predictor"]["url"]
 
 
@@ -104,7 +104,7 @@ def test_invalid_config_creates_no_routes(ingress, message):
     result = reconcile(service(), **ingress)
     (error,) = result.errors
     assert message in error.message
-    assert result.settlement.is_empty
+    assert result.changes.is_empty
 
 
 @pytest.mark.parametrize(("disabled", "expected"), [(False, {"request": "45s"}), (True, None)])
@@ -121,7 +121,7 @@ def test_ingress_is_ready_unless_a_route_condition_is_false(resolved):
         {"type": "ResolvedRefs", "status": resolved},
     ]
     status = {"parents": [{"conditions": conditions}]}
-    routes = [{**route, "status": status} for route in reconcile(service()).settlement.created]
+    routes = [{**route, "status": status} for route in reconcile(service()).changes.created]
     result = reconcile(service(), owned("Service", "iris-predictor"), *routes)
     assert condition(result, "IngressReady")["status"] == resolved
 
@@ -138,7 +138,7 @@ def test_address_of_a_headless_service_has_its_http_port(ports, expected):
         result.status["address"]["url"]
         == f"http://iris-predictor.team-a.svc.cluster.local:{expected}"
     )
-    assert result.settlement.is_empty
+    assert result.changes.is_empty
 
 
 @pytest.mark.parametrize(("headless", "expected"), [(True, "None"), (False, None)])
@@ -151,7 +151,7 @@ def test_config_makes_services_headless(headless, expected):
 def test_modelmesh_service_only_gets_its_mode_recorded():
     result = reconcile(service(annotations={MODE_ANNOTATION: "ModelMesh"}), source=kserve.reconcile)
     assert result.status["deploymentMode"] == "ModelMesh"
-    assert result.settlement.is_empty
+    assert result.changes.is_empty
 
 
 def test_unknown_mode_in_the_status_is_an_error():
@@ -181,7 +181,7 @@ def test_stop_deletes_the_stable_and_canary_deployments():
     )
     names = {"iris-predictor", "iris-blue-predictor"}
     result = reconcile(obj, *(owned("Deployment", name) for name in names), source=kserve.reconcile)
-    assert {ref.name for ref in result.settlement.deleted} == names
+    assert {ref.name for ref in result.changes.deleted} == names
     assert condition(result, "CanaryPredictorReady")["reason"] == "Stopped"
 
 

@@ -12,12 +12,12 @@ from ingressctl.cli import plugins
 from ingressctl.core import findings
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Access, Installation
-from ingressctl.core.world import World
-from ingressctl.plan import kinds, rbac
 from ingressctl.plan.checks import runner
 from ingressctl.plan.installation import access, controllers
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.resources import kinds, rbac
 from tests.cli.cli_runner import run
 from tests.cli.fakeapi import FakeApi
 from tests.unit.findings.objects import config, gateway
@@ -99,7 +99,7 @@ HEALTHY = {
 
 def check(*, absent=(), webhooks=(webhook(),), denied=(), slices=None, **changes):  # noqa: B008
     """Return the installation's messages by code, after replacing or removing (None) objects."""
-    world = World.of(filter(None, (HEALTHY | changes).values()))
+    world = Snapshot.of(filter(None, (HEALTHY | changes).values()))
     listed = frozenset(kinds.BY_IDENTITY)
     settings = Settings(assume="ready", absent=frozenset(absent), listed=listed)
     found = controllers.find(world)
@@ -247,7 +247,7 @@ def test_check_says_what_the_user_may_not_find_out(tmp_path):
 
 
 def test_a_missing_serving_crd_points_to_the_projects_own():
-    world = World.of([controller(*STANDALONE, "--knative-serving"), CONFIG])
+    world = Snapshot.of([controller(*STANDALONE, "--knative-serving"), CONFIG])
     settings = Settings(absent=frozenset({("serving.knative.dev", "Route")}))
     simulation = engine.run(world, settings, now=datetime(2026, 1, 1, tzinfo=UTC))
     installed = Installation(controllers.find(world), {}, ())

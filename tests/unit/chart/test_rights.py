@@ -11,11 +11,12 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Part, Settings
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.permissions import READ
-from ingressctl.core.world import Kind
-from ingressctl.plan import kinds, rbac
 from ingressctl.plan.simulate import engine
-from ingressctl.providers.envoy import service_discovery
+from ingressctl.providers.envoy.upstream import service_discovery
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.sources import registry
 from tests import worlds
 from tools import chart
@@ -48,14 +49,14 @@ each_part = pytest.mark.parametrize("write", [ROUTES, BOTH], ids=["routes", "bot
 
 
 @cache
-def steps(provider: str, write: frozenset[Part]) -> tuple[engine.ReconcileResult, ...]:
+def steps(provider: str, write: frozenset[Part]) -> tuple[pipeline.ReconcileResult, ...]:
     """First passes over worlds of both modes, with what they looked at and would write.
 
     Stored objects of an owner that wants none of them any more are among them.
     """
     settings = Settings(provider=provider, write=write, assume="ready")
     given = {provider: PROVIDERS[provider]}
-    found: list[engine.ReconcileResult] = []
+    found: list[pipeline.ReconcileResult] = []
     for seed in range(WORLDS):
         world = worlds.generate(seed, graphs=True).world.overlay(
             [FETCHED_ELSEWHERE, STORAGE_CONTAINER]
@@ -107,10 +108,10 @@ def test_what_is_looked_at_is_what_may_be_read(provider: str, write: frozenset[P
         assert with_verb(verb, granted(provider, write)) == expected
 
 
-def _written(step: engine.ReconcileResult, write: frozenset[Part]) -> Iterator[Ref]:
+def _written(step: pipeline.ReconcileResult, write: frozenset[Part]) -> Iterator[Ref]:
     """What a step writes: objects of others are only laid into the picture."""
     laid = {child.ref for child in step.outcome.children if child.part not in write}
-    objects = (*step.settlement.created, *step.settlement.changed)
+    objects = (*step.changes.created, *step.changes.changed)
     return (ref for ref in map(ref_of, objects) if ref not in laid)
 
 
@@ -118,7 +119,7 @@ def _written(step: engine.ReconcileResult, write: frozenset[Part]) -> Iterator[R
 @each_part
 def test_what_is_written_may_be_written(provider: str, write: frozenset[Part]) -> None:
     given = granted(provider, write)
-    made = [step.settlement for step in steps(provider, write)]
+    made = [step.changes for step in steps(provider, write)]
     written = {ref[:2] for step in steps(provider, write) for ref in _written(step, write)}
     assert written or not PROVIDERS[provider].kinds
     assert written <= with_verb("create", given)

@@ -15,7 +15,7 @@ import yaml
 
 from ingressctl import __version__
 from ingressctl.core.settings import Part
-from ingressctl.plan import rbac
+from ingressctl.reconcile.resources import rbac
 from tests.unit.chart import files
 
 SCHEMA: dict[str, Any] = json.loads((files.CHART / "values.schema.json").read_text("utf-8"))

@@ -8,20 +8,20 @@ from pathlib import Path
 import pytest
 
 from ingressctl.api.switches import Switch
-from ingressctl.core import differences
-from ingressctl.core.differences import BETTER, KSERVE, Compat, UnknownSwitchError
+from ingressctl.core.compat import differences
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat, UnknownSwitchError
 
 
 def test_kserve_is_all_off_and_better_all_on() -> None:
-    assert not any(KSERVE.differs(row.id) for row in differences.TABLE)
-    assert all(BETTER.differs(row.id) for row in differences.TABLE)
+    assert not any(KSERVE.is_enabled(row.id) for row in differences.TABLE)
+    assert all(BETTER.is_enabled(row.id) for row in differences.TABLE)
 
 
 def test_an_alias_switches_its_whole_row() -> None:
     compat = Compat.parse("kserve,+F47")
-    assert compat.differs("Q4")
-    assert not compat.differs("Q5")
-    assert not Compat.parse("better,-Q4").differs("F47")
+    assert compat.is_enabled("Q4")
+    assert not compat.is_enabled("Q5")
+    assert not Compat.parse("better,-Q4").is_enabled("F47")
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_refuses_what_it_does_not_know(text: str) -> None:
 
 
 def test_what_always_holds_cannot_be_switched_off() -> None:
-    assert KSERVE.differs("F110")
+    assert KSERVE.is_enabled("F110")
     assert Compat.parse("kserve,+F110").on == KSERVE.on
     with pytest.raises(UnknownSwitchError, match="cannot be switched off"):
         Compat.parse("better,-Q8")
@@ -81,7 +81,7 @@ def test_every_row_says_what_and_why() -> None:
 def test_names_and_ids_select_the_same_switch() -> None:
     for row in differences.TABLE:
         assert Compat.parse(f"kserve,+{row.name}").on == {row.id}
-    assert not Compat.parse("better,-Q7").differs(Switch.PRUNE_STALE_ROUTES)
+    assert not Compat.parse("better,-Q7").is_enabled(Switch.PRUNE_STALE_ROUTES)
 
 
 def test_every_constant_is_described() -> None:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 
 
-def reads(domains: dict[str, str] | None = None, network: dict[str, str] | None = None) -> Reads:
+def reads(domains: dict[str, str] | None = None, network: dict[str, str] | None = None) -> Reader:
     maps = {"config-domain": domains, "config-network": network}
     objects = [
         {
@@ -22,10 +23,10 @@ def reads(domains: dict[str, str] | None = None, network: dict[str, str] | None 
         for name, data in maps.items()
         if data is not None
     ]
-    return Reads(World.of(objects), Settings(), providers={})
+    return Reader(Snapshot.of(objects), Settings(), providers={})
 
 
-def host(reads: Reads, labels: dict[str, str] | None = None, tag: str = "") -> str:
+def host(reads: Reader, labels: dict[str, str] | None = None, tag: str = "") -> str:
     return knative_hosts.render_host(
         "iris-predictor", "team-a", labels=labels or {}, annotations={}, reads=reads, tag=tag
     )
@@ -88,9 +89,9 @@ def test_legacy_spelling_of_the_network_map() -> None:
 
 
 def test_faults_name_what_is_wrong() -> None:
-    with pytest.raises(naming.NameFault, match="domain-template"):
+    with pytest.raises(naming.InvalidNameError, match="domain-template"):
         host(reads({"x.org": ""}, {"domain-template": "{{.Nmae}}.{{.Domain}}"}))
-    with pytest.raises(naming.NameFault, match="63"):
+    with pytest.raises(naming.InvalidNameError, match="63"):
         host(reads({"x.org": ""}), tag="t" * 60)
     with pytest.raises(ConfigError, match=r"x\.org"):
         host(reads({"x.org": "selector: [a]"}))

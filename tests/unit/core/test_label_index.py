@@ -5,8 +5,8 @@ import random
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Reads, World
 
 SELECTORS = ({"a": "1"}, {"a": "2", "b": "1"}, {"b": "2"}, {})
 
@@ -16,7 +16,7 @@ def test_lists_and_their_dependents_follow_every_change():
     for _ in range(300):
         before = []
         for index, labels in enumerate(SELECTORS):
-            reads = Reads(store, Settings(), providers={})
+            reads = Reader(store, Settings(), providers={})
             before.append(reads.list(SERVICE, "x", labels))
             store.dependencies.record(Ref("", "Reader", "", str(index)), reads.lookups)
         labels = {name: chance.choice("12") for name in "ab" if chance.random() < 0.7}
@@ -29,5 +29,5 @@ def test_lists_and_their_dependents_follow_every_change():
         affected = store.apply_changes([(ref_of(obj), obj if chance.random() < 0.8 else None)])
         for index, labels in enumerate(SELECTORS):
             after = store.list(SERVICE, "x", labels)
-            assert after == World.of(store).list(SERVICE, "x", labels)
+            assert after == Snapshot.of(store).list(SERVICE, "x", labels)
             assert after == before[index] or Ref("", "Reader", "", str(index)) in affected

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.differences import BETTER, Compat
+from ingressctl.core.compat.differences import BETTER, Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.objects import Obj, config, knative, standard
@@ -21,12 +21,12 @@ HOST = "a-b-c.example.com"
 OLD, NEW = "2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"
 
 
-def run(*objects: Obj, compat: Compat = BETTER) -> World:
+def run(*objects: Obj, compat: Compat = BETTER) -> Snapshot:
     settings = Settings(compat=compat, assume="ready")
-    return engine.run(World.of(objects), settings, now=NOW, sources=SOURCES).world
+    return engine.run(Snapshot.of(objects), settings, now=NOW, sources=SOURCES).world
 
 
-def service(world: World, namespace: str, name: str) -> Raw:
+def service(world: Snapshot, namespace: str, name: str) -> Raw:
     found = world.get(Ref("serving.kserve.io", "InferenceService", namespace, name))
     assert found is not None
     return found
@@ -37,7 +37,7 @@ def condition(obj: Raw) -> dict[str, Any]:
     return next(item for item in conditions if item["type"] == "IngressReady")
 
 
-def hosts(world: World, namespace: str, name: str) -> list[str]:
+def hosts(world: Snapshot, namespace: str, name: str) -> list[str]:
     obj = world.get(Ref("networking.k8s.io", "Ingress", namespace, name))
     return [rule["host"] for rule in (obj or {"spec": {"rules": []}})["spec"]["rules"]]
 

@@ -7,18 +7,18 @@ import zlib
 import pytest
 
 from ingressctl.api.refs import owner_of
-from ingressctl.core import route_record
 from ingressctl.core.model import (
-    Entry,
     External,
-    Group,
+    GatewayRef,
     Host,
+    HostGroup,
     RewriteHost,
     Route,
     Rule,
     Service,
-    Split,
+    WeightedBackend,
 )
+from ingressctl.core.status import route_record
 from tests.apiserver import builders
 
 IRIS = builders.service("iris", uid="uid-1")
@@ -41,10 +41,15 @@ RELEASED = b"""[{
 
 
 def build_routes(namespace="team-a", host="iris.example.com"):
-    splits = (Split(Service(namespace, "model"), 80), Split(External("next.test"), 81))
+    splits = (
+        WeightedBackend(Service(namespace, "model"), 80),
+        WeightedBackend(External("next.test"), 81),
+    )
     rule = Rule("predict", splits, filters=(RewriteHost("inner"),))
     owner = owner_of(IRIS)
-    return (Route(owner.ref, owner, (Group((Host(host),), (Entry("gateway"),), (rule,)),)),)
+    return (
+        Route(owner.ref, owner, (HostGroup((Host(host),), (GatewayRef("gateway"),), (rule,)),)),
+    )
 
 
 def pack(data):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Claim, Lookup, Reads, World, precedence
+from ingressctl.core.snapshot import Claim, Lookup, Reader, Snapshot, precedence
 
 CONFIG = Ref("", "ConfigMap", "a", "c")
 
@@ -19,7 +19,7 @@ def config(name: str, namespace: str = "a", **labels: str) -> Raw:
 
 
 def test_lists_by_namespace_and_labels_in_a_fixed_order() -> None:
-    world = World.of([config("b", x="1"), config("a"), config("z", "b", x="1")])
+    world = Snapshot.of([config("b", x="1"), config("a"), config("z", "b", x="1")])
     kind = ("", "ConfigMap")
     names = [obj["metadata"]["name"] for obj in world.list(kind)]
     assert names == ["a", "b", "z"]
@@ -28,7 +28,7 @@ def test_lists_by_namespace_and_labels_in_a_fixed_order() -> None:
 
 
 def test_an_overlay_leaves_the_world_below_alone() -> None:
-    below = World.of([config("c")])
+    below = Snapshot.of([config("c")])
     above = below.overlay([{**config("c"), "data": {"k": "w"}}, config("d")], without=[])
     assert below.get(CONFIG) == config("c")
     assert (above.get(CONFIG) or {})["data"] == {"k": "w"}
@@ -36,7 +36,7 @@ def test_an_overlay_leaves_the_world_below_alone() -> None:
 
 
 def test_misses_are_remembered_as_hits_are() -> None:
-    reads = Reads(World.of([config("c")]), Settings(), providers={})
+    reads = Reader(Snapshot.of([config("c")]), Settings(), providers={})
     reads.get(CONFIG)
     reads.get(CONFIG._replace(name="absent"))
     assert reads.config("a", "c", "k") == "v"

@@ -9,10 +9,10 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.core import findings as table
-from ingressctl.core.differences import Compat
-from ingressctl.core.outcome import Finding
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph
@@ -44,7 +44,7 @@ def found(
     objects: Iterable[Raw], compat: str, write: frozenset[Part] = frozenset({"routes"})
 ) -> tuple[Finding, ...]:
     settings = Settings(compat=Compat.parse(compat), write=write)
-    world = World.of(objects)
+    world = Snapshot.of(objects)
     after = engine.run(world, settings, now=NOW, sources=SOURCES)
     return runner.collect_findings(after, base=world, settings=settings)
 

@@ -8,7 +8,7 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
-from ingressctl.plan import cache_filter
+from ingressctl.reconcile.resources import cache_filter
 
 
 def config(ingress: str) -> Raw:

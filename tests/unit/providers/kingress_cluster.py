@@ -5,12 +5,11 @@ from dataclasses import replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
-from ingressctl.core import conditions
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.knative.ingress import reconcile
 from tests.cases.kingress.runner import NOW, InjectedGateways
 from tests.unit.providers.objects import read
@@ -52,7 +51,7 @@ class KIngressCluster:
         metadata["annotations"] = class_name | dict(annotations)
         obj = {"apiVersion": ingresses.API_VERSION, "kind": "Ingress", "metadata": metadata}
         self.ref = ref_of(obj)
-        self.world = World.of([*objects, obj])
+        self.world = Snapshot.of([*objects, obj])
 
     def store(self, *objects):
         self.world = self.world.overlay(objects)
@@ -67,10 +66,10 @@ class KIngressCluster:
         """Reconcile once. `passed` is a bool, or a function of a probe's key and version."""
         gateways, obj = InjectedGateways(passed), self.world.get(ref or self.ref)
         run = functools.partial(reconcile.reconcile_with, gateways=gateways)
-        self.result = engine.reconcile_one(obj, run, self.world, self.settings, now=NOW)
+        self.result = pipeline.reconcile_one(obj, run, self.world, self.settings, now=NOW)
         self.probes = gateways.probes
         self.store({**obj, "status": self.result.status or obj.get("status")})
-        for changes in (self.result.shared, self.result.settlement):
+        for changes in (self.result.shared, self.result.changes):
             written = (*changes.created, *changes.changed)
             self.world = self.world.overlay(written, without=changes.deleted)
 
@@ -80,7 +79,7 @@ class KIngressCluster:
         observed, self.settings = self.settings, replace(self.settings, assume="ready")
         for _ in range(3):
             self.step(passed=True)
-        assert self.result.settlement.is_empty
+        assert self.result.changes.is_empty
         self.settings = observed
 
     def delete(self):

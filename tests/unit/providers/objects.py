@@ -8,10 +8,10 @@ import yaml
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.model import External, Service
-from ingressctl.core.ports import Provider
+from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
-from ingressctl.core.world import Reads, World
 
 
 def objects(text: str) -> list[Raw]:
@@ -24,7 +24,7 @@ def read(provider: Provider, *manifests: str | Raw) -> Table:
     found = [
         obj for item in manifests for obj in (objects(item) if isinstance(item, str) else [item])
     ]
-    return provider.read(found, reads=Reads(World.of(found), Settings(), providers={}))
+    return provider.read(found, reads=Reader(Snapshot.of(found), Settings(), providers={}))
 
 
 def route_request(
@@ -38,7 +38,7 @@ def route_request(
 ) -> Hop | NoRoute:
     """Route a request for ``host/path`` through a gateway."""
     host, slash, path = url.partition("/")
-    return table.answer(Request(method, host, slash + path or "/", headers or {}, entry, **more))
+    return table.match(Request(method, host, slash + path or "/", headers or {}, entry, **more))
 
 
 def get_destination(result: Hop | NoRoute) -> Any:

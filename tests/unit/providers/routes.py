@@ -5,9 +5,9 @@ from __future__ import annotations
 from ingressctl.api.refs import Owner, Raw, Ref
 from ingressctl.core.model import (
     ANY,
-    Entry,
-    Group,
+    GatewayRef,
     Host,
+    HostGroup,
     Match,
     PathMatch,
     RewritePath,
@@ -15,19 +15,19 @@ from ingressctl.core.model import (
     Rule,
     Service,
     SetHeaders,
-    Split,
+    WeightedBackend,
 )
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 
 REF = Ref("serving.kserve.io", "InferenceService", "team-a", "iris")
 OWNER = Owner(REF, "u-1", "serving.kserve.io/v1beta1")
 HEADERS = SetHeaders((("KServe-Isvc-Name", "iris"), ("KServe-Isvc-Namespace", "team-a")))
-GATEWAY = (Entry("gateway", "kserve/kserve-ingress-gateway"),)
+GATEWAY = (GatewayRef("gateway", "kserve/kserve-ingress-gateway"),)
 
 
-def split(name: str, weight: int | None = None, port: int = 80) -> Split:
-    return Split(Service("team-a", name), port, weight)
+def split(name: str, weight: int | None = None, port: int = 80) -> WeightedBackend:
+    return WeightedBackend(Service("team-a", name), port, weight)
 
 
 EXPLAIN = Rule(
@@ -52,12 +52,12 @@ ROUTE = Route(
     REF,
     OWNER,
     (
-        Group(
+        HostGroup(
             (Host("iris-team-a.example.com"), Host("iris.other.org", origin="additional")),
             GATEWAY,
             (EXPLAIN, PREDICT),
         ),
-        Group((Host("example.com", origin="shared"),), GATEWAY, (BELOW,), "path"),
+        HostGroup((Host("example.com", origin="shared"),), GATEWAY, (BELOW,), "path"),
     ),
     labels=(("team", "a"),),
     annotations=(("note", "yes: 1"),),
@@ -73,5 +73,5 @@ def service(name: str, *, port: int = 80, target: int = 8080) -> Raw:
     }
 
 
-def reads(*objects: Raw) -> Reads:
-    return Reads(World.of(objects), Settings(), providers={})
+def reads(*objects: Raw) -> Reader:
+    return Reader(Snapshot.of(objects), Settings(), providers={})

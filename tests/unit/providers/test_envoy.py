@@ -14,11 +14,12 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings
 from ingressctl.core.model import External, Host, Route, Service, Tls
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads, World
 from ingressctl.providers import envoy
-from ingressctl.providers.envoy import host_bindings, names, snapshot, table_reader
-from ingressctl.providers.envoy.service_discovery import (
+from ingressctl.providers.envoy import host_bindings, names, snapshot
+from ingressctl.providers.envoy.routing import table_reader
+from ingressctl.providers.envoy.upstream.service_discovery import (
     Address,
     EndpointSliceResolver,
     NullResolver,
@@ -27,7 +28,7 @@ from tests.envoy import route_builders
 
 labels = st.from_regex(r"[a-z]([-a-z0-9]{0,8}[a-z0-9])?", fullmatch=True)
 hosts = st.lists(labels, min_size=1, max_size=4).map(".".join)
-READS = Reads(World.of(()), Settings(), providers={})
+READS = Reader(Snapshot.of(()), Settings(), providers={})
 
 
 @given(labels, labels, st.integers(1, 65535), st.booleans())
@@ -192,14 +193,16 @@ def service_of(name: str, *ports: dict[str, Any]) -> Raw:
 def test_addresses_come_from_slices_by_port(
     port: dict[str, Any], slice_ports: list[dict[str, Any]], wanted: int
 ) -> None:
-    facts = EndpointSliceResolver.of(World.of([service_of("m", port), slice_of("m", *slice_ports)]))
+    facts = EndpointSliceResolver.of(
+        Snapshot.of([service_of("m", port), slice_of("m", *slice_ports)])
+    )
     found = facts.addresses(Service("ns", "m"), 80)
     assert found == ((Address("10.0.0.1", wanted),) if wanted else ())
 
 
 def test_endpoints_that_are_not_ready_get_nothing() -> None:
     port = {"name": "http", "port": 80}
-    world = World.of([service_of("m", port), slice_of("m", port, ready=False)])
+    world = Snapshot.of([service_of("m", port), slice_of("m", port, ready=False)])
     assert EndpointSliceResolver.of(world).addresses(Service("ns", "m"), 80) == ()
 
 
@@ -215,7 +218,7 @@ def test_endpoints_that_are_not_ready_get_nothing() -> None:
     ],
 )
 def test_the_protocol_of_a_port_is_its_own_word(port: dict[str, Any], h2: bool) -> None:
-    facts = EndpointSliceResolver.of(World.of([service_of("m", port)]))
+    facts = EndpointSliceResolver.of(Snapshot.of([service_of("m", port)]))
     assert facts.h2(Service("ns", "m"), 80) is h2
 
 
@@ -223,12 +226,12 @@ def test_another_protocol_moves_the_routes_to_another_cluster() -> None:
     """The facts of a port change: its tables follow, although their routes did not."""
     route = route_builders.route("m", route_builders.group("m.org", route_builders.to("m")))
     book = snapshot.SnapshotBuilder(
-        EndpointSliceResolver.of(World.of([service_of("m", {"port": 80})])), port=1
+        EndpointSliceResolver.of(Snapshot.of([service_of("m", {"port": 80})])), port=1
     )
     owned = {route.owner.ref: (route,)}
     book.replace(owned, book.facts)
     port = {"port": 80, "appProtocol": "grpc"}
-    changes = book.replace(owned, EndpointSliceResolver.of(World.of([service_of("m", port)])))
+    changes = book.replace(owned, EndpointSliceResolver.of(Snapshot.of([service_of("m", port)])))
     assert {key for key, body in changes.items() if body is None} == {
         (names.CLUSTER, "ns/m:80"),
         (names.ENDPOINTS, "ns/m:80"),

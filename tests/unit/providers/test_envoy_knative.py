@@ -7,11 +7,11 @@ from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import DEFAULTS
-from ingressctl.providers.envoy.service_discovery import Address
+from ingressctl.providers.envoy.upstream.service_discovery import Address
 from tests import tls
 from tests.envoy import fleet
 from tests.envoy import kingresses as build
@@ -90,7 +90,7 @@ def test_hosts_are_probed_where_clients_reach_them():
 
 
 def load_options(data, **settings):
-    world = World.of([build.config_map("config-kourier", data)])
+    world = Snapshot.of([build.config_map("config-kourier", data)])
     return GatewayConfig(DEFAULTS, Settings(**settings)).load(world)
 
 

@@ -8,8 +8,9 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import Service
 from ingressctl.core.settings import Settings
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.providers.envoy import listeners, names, snapshot
-from ingressctl.providers.envoy.service_discovery import Address, EndpointSliceResolver
+from ingressctl.providers.envoy import names, snapshot
+from ingressctl.providers.envoy.listener import listeners
+from ingressctl.providers.envoy.upstream.service_discovery import Address, EndpointSliceResolver
 from tests.envoy import route_builders
 
 M = Service("ns", "m")

@@ -7,7 +7,7 @@ import pytest
 from ingressctl.core import findings
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from ingressctl.providers.gateway_api import provider
@@ -67,7 +67,7 @@ def build_explainer():
 def simulate(*stored, **ingress):
     """Return the HTTPRoutes and the messages of the findings, by code."""
     domain = objects.config_map("config-domain", {"example.com": ""})
-    world = World.of([*stored, domain, config(**objects.INGRESS | ingress)])
+    world = Snapshot.of([*stored, domain, config(**objects.INGRESS | ingress)])
     settings = Settings(provider="gateway_api", assume="ready", write=BOTH)
     result = engine.run(world, settings, now=NOW)
     reported = {}

@@ -74,7 +74,7 @@ def test_traffic_moves_only_after_the_new_backend_answers():
     for _ in range(3):
         cluster.step(lambda _, version, passed=passed: version == passed)
         cluster.step()  # as after a restart
-        assert cluster.result.settlement.is_empty
+        assert cluster.result.changes.is_empty
         assert cluster.ready["status"] == "Unknown"
         (probe,) = cluster.probes
         history.append((probe.version[:-64], probe.paths, send(cluster)))

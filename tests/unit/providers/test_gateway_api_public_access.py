@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.core.model import MESH, Cors, Group, Host
+from ingressctl.core.model import MESH, Cors, Host, HostGroup
 from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import provider
 from tests.unit.plan.simulate.simulation import Simulation, service
@@ -90,7 +90,7 @@ def test_preflight_requests_of_allowed_origins_end_at_the_gateway(origin, expect
 
 def test_mesh_routes_get_neither():
     host = Host("iris-predictor.team-a.svc.cluster.local", reach="local")
-    mesh = replace(ROUTE, groups=(Group((host,), (replace(MESH, port=80),), (PREDICT,)),))
+    mesh = replace(ROUTE, groups=(HostGroup((host,), (replace(MESH, port=80),), (PREDICT,)),))
     configured = replace(mesh, cors=POLICY, https_redirect=True)
     assert provider.emit((configured,), reads=reads()) == provider.emit((mesh,), reads=reads())
 

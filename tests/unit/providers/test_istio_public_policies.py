@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.model import MESH, Cors, Entry, Group, Host
+from ingressctl.core.model import MESH, Cors, GatewayRef, Host, HostGroup
 from ingressctl.core.values import replace
 from ingressctl.plan.describe import route_rows
 from ingressctl.providers.istio import provider
@@ -15,9 +15,9 @@ PUBLIC, LOCAL = routes.GATEWAY[0].name, "knative-serving/knative-local-gateway"
 HOST, INTERNAL_HOST = "iris-team-a.example.com", "iris.team-a.svc.cluster.local"
 SPLIT = {"iris-predictor": 0.8, "iris-v2-predictor": 0.2}
 CORS = Cors(("https://app.example.com", "https://*.my-lab.org:8443"))
-INTERNAL = Group(
+INTERNAL = HostGroup(
     (Host(INTERNAL_HOST, reach="local"),),
-    (Entry("gateway", LOCAL, reach="local"), MESH),
+    (GatewayRef("gateway", LOCAL, reach="local"), MESH),
     routes.ROUTE.groups[0].rules,
 )
 ROUTE = routes.ROUTE.with_groups((INTERNAL, *routes.ROUTE.groups))

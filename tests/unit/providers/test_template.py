@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.cli import templates
 from ingressctl.core import findings
-from ingressctl.core.model import Group, Host, Match, PathMatch, Route
+from ingressctl.core.model import Host, HostGroup, Match, PathMatch, Route
 from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.core.values import replace
 from ingressctl.providers.template import provider as template
@@ -26,7 +26,7 @@ def messages(provider: TemplateProvider, route: Route) -> list[str]:
 def answer(provider: TemplateProvider, host: str, path: str) -> Hop | NoRoute:
     reads = routes.reads(routes.service("iris-predictor"), routes.service("iris-v2-predictor"))
     emission = provider.emit((routes.ROUTE,), reads=reads)
-    return provider.read(emission.objects, reads=reads).answer(Request("POST", host, path))
+    return provider.read(emission.objects, reads=reads).match(Request("POST", host, path))
 
 
 def backends(hop: Hop | NoRoute) -> dict[str, int | None]:
@@ -117,7 +117,7 @@ def test_traefik_tells_that_timeouts_are_lost() -> None:
 def test_a_private_host_makes_no_object_of_a_public_gateway(name: str) -> None:
     local = replace(routes.GATEWAY[0], reach="local")
     host = Host("iris.team-a.svc.cluster.local", reach="local")
-    private = routes.ROUTE.with_groups((Group((host,), (local,), (routes.PREDICT,)),))
+    private = routes.ROUTE.with_groups((HostGroup((host,), (local,), (routes.PREDICT,)),))
     emission = SHIPPED[name].emit((private,), reads=routes.reads())
     assert emission.objects == ()
     assert "in-cluster host iris.team-a.svc.cluster.local" in messages(SHIPPED[name], private)[0]

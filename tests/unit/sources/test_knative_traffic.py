@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.model import Group, Route, Service
+from ingressctl.core.model import HostGroup, Route, Service
 from ingressctl.core.settings import Assume, Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.knative import traffic
 
 
@@ -40,11 +40,11 @@ def service(
 
 
 def made(obj: Raw, *others: Raw, assume: Assume = "observed") -> Route | None:
-    reads = Reads(World.of([DOMAIN, *others]), Settings(assume=assume), providers={})
+    reads = Reader(Snapshot.of([DOMAIN, *others]), Settings(assume=assume), providers={})
     return traffic.build_route(obj, reads=reads)
 
 
-def shares(group: Group) -> dict[str, int | None]:
+def shares(group: HostGroup) -> dict[str, int | None]:
     found = {}
     for split in group.rules[-1].splits:
         assert isinstance(split.target, Service)
@@ -52,7 +52,7 @@ def shares(group: Group) -> dict[str, int | None]:
     return found
 
 
-def groups(route: Route | None) -> dict[str, Group]:
+def groups(route: Route | None) -> dict[str, HostGroup]:
     assert route is not None
     return {group.hosts[0].name: group for group in route.groups}
 
@@ -181,5 +181,5 @@ def test_what_a_fresh_object_makes_is_assumed_ready_with_it() -> None:
     obj = service(status={})
     obj = {**obj, "metadata": {**obj["metadata"], "ownerReferences": [owner]}}
     fresh = Settings(fresh=frozenset({Ref("serving.kserve.io", "InferenceService", "ns", "m")}))
-    made_now = traffic.build_route(obj, reads=Reads(World.of([DOMAIN]), fresh, providers={}))
+    made_now = traffic.build_route(obj, reads=Reader(Snapshot.of([DOMAIN]), fresh, providers={}))
     assert shares(groups(made_now)["m.ns.x.org"]) == {"m-00001": 100}

@@ -6,10 +6,10 @@ import pytest
 
 from ingressctl.api.knative import ingresses
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.providers.istio import provider
+from ingressctl.reconcile import registry
 from tests.unit.providers.istio_knative.builders import config_map
 from tests.unit.providers.objects import read, route_request
 
@@ -26,7 +26,7 @@ def simulate(enabled="true", private="iris-private", ingress_class="istio"):
     given = [config_map("config-network", {"enable-mesh-pod-addressability": enabled}), service]
     settings = Settings(ingress_classes=frozenset({ingresses.expand_class(ingress_class)}))
     now, providers = datetime(2026, 1, 1, tzinfo=UTC), registry.load_providers()
-    world = engine.run(World.of(given), settings, now=now, providers=providers).world
+    world = engine.run(Snapshot.of(given), settings, now=now, providers=providers).world
     return [obj for obj in world if obj not in given]
 
 

@@ -7,15 +7,15 @@ import json
 import sys
 from importlib import import_module, util
 
-from ingressctl.api.admission import Admitted, Refusal
+from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.refs import owner_of, ref_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.model import Entry, Group, Host, Route, Rule, Service, Split
-from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.model import GatewayRef, Host, HostGroup, Route, Rule, Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.snapshot import Claim, Claimant
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
-from ingressctl.core.world import Claim, Claimant
 
 WEBSITES = Resource("example.com", "Website", "websites", ("v1",))
 
@@ -24,18 +24,18 @@ def reconcile(obj, *, reads, now):
     ref, host = ref_of(obj), obj["spec"]["host"]
     if reads.claims(host)[0].holder != ref:
         return Outcome()
-    rule = Rule("all", (Split(Service(ref.namespace, ref.name), 80),))
-    group = Group((Host(host),), (Entry("gateway", "web/public"),), (rule,))
+    rule = Rule("all", (WeightedBackend(Service(ref.namespace, ref.name), 80),))
+    group = HostGroup((Host(host),), (GatewayRef("gateway", "web/public"),), (rule,))
     status = {"url": f"http://{host}", "conditions": [{"type": "Ready", "status": "True"}]}
     return Outcome(routes=(Route(ref, owner_of(obj), (group,)),), provider="istio", status=status)
 
 
 def list_claims(obj, reads):
-    return (Claim(ref_of(obj), obj["spec"]["host"], holds=False, created=""),)
+    return (Claim(ref_of(obj), obj["spec"]["host"], is_serving_host=False, created=""),)
 
 
 def admit(obj, *, old, world, settings):
-    refusal = Refusal("the host has no domain", "spec.host", "add a domain")
+    refusal = FieldError("the host has no domain", "spec.host", "add a domain")
     return Admitted(obj, () if "." in obj["spec"]["host"] else (refusal,))
 
 
@@ -69,7 +69,7 @@ def register():
 
 
 def print_permissions():
-    rbac = import_module("ingressctl.plan.rbac")
+    rbac = import_module("ingressctl.reconcile.resources.rbac")
     roles = rbac.list_roles(())
     verbs = {
         rule.resource: rule.verbs

@@ -19,7 +19,7 @@ from ingressctl.api.admission.graphs import (
     structure,
     workload,
 )
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -29,7 +29,7 @@ __all__ = ["validate_for_router", "validate_object", "warnings"]
 warnings = ineffective.find_warnings
 
 
-def validate_for_router(spec: Spec, *, differs: Differs) -> tuple[Refusal, ...]:
+def validate_for_router(spec: Spec, *, differs: Differs) -> tuple[FieldError, ...]:
     """Return the errors that prevent the router from starting with this graph."""
     unresolved = resolution.validate(spec) if differs(Switch.GRAPH_VALIDATE_URLS) else ()
     return (
@@ -39,7 +39,7 @@ def validate_for_router(spec: Spec, *, differs: Differs) -> tuple[Refusal, ...]:
     )
 
 
-def _validate_spec(spec: Spec, differs: Differs) -> Iterator[Refusal]:
+def _validate_spec(spec: Spec, differs: Differs) -> Iterator[FieldError]:
     yield from structure.validate(spec, differs=differs)
     yield from steps.validate(spec, differs=differs)
     yield from extensions.validate(spec)
@@ -52,7 +52,7 @@ def validate_object(
     config: Mapping[str, str],
     differs: Differs,
     peers: Iterable[Raw],
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Yield the reasons to reject an InferenceGraph. `peers` holds the existing graphs."""
     metadata, status = new.get("metadata") or {}, new.get("status") or {}
     name, annotations = str(metadata.get("name", "")), metadata.get("annotations") or {}

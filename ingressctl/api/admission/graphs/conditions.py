@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import gjson
 from ingressctl.api.switches import Switch
 
@@ -30,12 +30,12 @@ CONDITION_HINT = (
 )
 
 
-def validate(location: StepLocation) -> Iterator[Refusal]:
+def validate(location: StepLocation) -> Iterator[FieldError]:
     """Reject a condition that is not a valid gjson path."""
     try:
         gjson.parse(location.step.condition)
     except gjson.InvalidConditionError as error:
-        yield Refusal(
+        yield FieldError(
             f"{location} has a condition that is not a valid gjson path: {error}",
             f"{location.path}.condition",
             "use a path such as instances.0.kind or predictions.#(score>0.5)",
@@ -43,13 +43,13 @@ def validate(location: StepLocation) -> Iterator[Refusal]:
         )
 
 
-def find_misleading(location: StepLocation) -> Iterator[Refusal]:
+def find_misleading(location: StepLocation) -> Iterator[FieldError]:
     """Warn about a condition that does not test what it appears to test."""
     text = location.step.condition.strip()
     compares = bool(_COMPARES.search(_strip_brackets(text)))
     reason = BARE_COMPARISON_MESSAGE if compares else _explain_misleading(text)
     if reason:
-        yield Refusal(
+        yield FieldError(
             f"{location} has the condition {location.step.condition!r}: {reason}",
             f"{location.path}.condition",
             f"use [@this].#({text})" if compares else CONDITION_HINT,

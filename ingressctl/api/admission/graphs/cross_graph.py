@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ingressctl.api import limits
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve.inferencegraphs import KIND
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -31,7 +31,7 @@ Link = tuple[str, Ref]
 """The field path of a reference to another graph, and that graph."""
 
 
-def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
+def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[FieldError]:
     """Yield an error for each step of `new` that leads back to `new`."""
     if not any(_may_be_graph(target) for _, target in _iter_targets(new)):
         return  # spares most graphs the cost of reading others
@@ -41,7 +41,7 @@ def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
     by_host = index_by_host(graphs.values())
     callers = _map_callers(start, graphs, by_host)
     if callers is None:
-        yield Refusal(
+        yield FieldError(
             f"spec.nodes calls graphs whose specs have more than {MAX_CALLED_BYTES:,} bytes in all",
             "spec.nodes",
             limits.REMEDY,
@@ -54,7 +54,7 @@ def find_cycles(new: Raw, peers: Iterable[Raw]) -> Iterator[Refusal]:
         while chain[-1] != start:
             chain.append(next_hops[chain[-1]])
         cycle = " -> ".join(f"{ref.namespace}/{ref.name}" for ref in chain)
-        yield Refusal(
+        yield FieldError(
             f"{path} closes a loop of graphs: {cycle}; a request would never finish",
             path,
             "target a service, or a graph that does not call this one",

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import conditions, locations, structure
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.formats import durations
 from ingressctl.api.kserve.inferencegraphs import Spec, Step
 from ingressctl.api.switches import Switch
@@ -24,7 +24,7 @@ _HTTP_CALL_FIELDS = ("appProtocol", "concurrency")
 """Fields that apply to HTTP calls, and so not to a step that targets a node."""
 
 
-def find_warnings(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+def find_warnings(spec: Spec, *, differs: Differs) -> Iterator[FieldError]:
     """Yield a warning for each part of the graph that has no effect."""
     if not differs(Switch.GRAPH_WARNINGS):
         return
@@ -40,7 +40,7 @@ def find_warnings(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
             yield from conditions.find_misleading(location)
 
 
-def _check_ignored_fields(location: StepLocation) -> Iterator[Refusal]:
+def _check_ignored_fields(location: StepLocation) -> Iterator[FieldError]:
     step = location.step
     for field, kinds in _ROUTER_TYPES_BY_FIELD.items():
         value = getattr(step, field)
@@ -56,11 +56,11 @@ def _check_ignored_fields(location: StepLocation) -> Iterator[Refusal]:
                 yield _warn_no_effect(location, field, "on a step that is a node", "its own steps")
 
 
-def _check_empty_header_lists(holder: Spec | Step, subject: str, path: str) -> Iterator[Refusal]:
+def _check_empty_header_lists(holder: Spec | Step, subject: str, path: str) -> Iterator[FieldError]:
     """Warn about empty header lists. The lists are additive, so an empty one blocks nothing."""
     for field in ("requestHeaders", "responseHeaders"):
         if getattr(holder, field) == []:
-            yield Refusal(
+            yield FieldError(
                 f"{field} of {subject} is empty: it neither forwards nor blocks any header",
                 f"{path}.{field}",
                 "remove it, or list header names such as X-Trace-.*",
@@ -68,14 +68,14 @@ def _check_empty_header_lists(holder: Spec | Step, subject: str, path: str) -> I
             )
 
 
-def _check_fallback_target(location: StepLocation) -> Iterator[Refusal]:
+def _check_fallback_target(location: StepLocation) -> Iterator[FieldError]:
     """Warn about a fallback to the step's own target, unless the step overrides the path."""
     step, fallback = location.step, location.step.fallback
     if fallback is None or step.path:
         return
     for field in locations.TARGET_FIELDS:
         if getattr(fallback, field) and getattr(fallback, field) == getattr(step, field):
-            yield Refusal(
+            yield FieldError(
                 f"the fallback of {location} has the same target as the step itself",
                 f"{location.path}.fallback.{field}",
                 "choose another target, or use retries: {attempts: 1} instead",
@@ -84,11 +84,11 @@ def _check_fallback_target(location: StepLocation) -> Iterator[Refusal]:
             return
 
 
-def _check_step_timeout(location: StepLocation, limit: int | None) -> Iterator[Refusal]:
+def _check_step_timeout(location: StepLocation, limit: int | None) -> Iterator[FieldError]:
     """Warn about a step timeout that exceeds the graph's timeout."""
     value = durations.parse_seconds(location.step.timeout)
     if value is not None and limit is not None and 0 < limit < value:
-        yield Refusal(
+        yield FieldError(
             f"timeout of {location} is {location.step.timeout}, longer than spec.timeout, "
             f"which ends every request after {limit}s",
             f"{location.path}.timeout",
@@ -101,8 +101,10 @@ def _add_article(kind: str) -> str:
     return f"an {kind}" if kind == "Ensemble" else f"a {kind}"
 
 
-def _warn_no_effect(location: StepLocation, field: str, context: str, applies_to: str) -> Refusal:
-    return Refusal(
+def _warn_no_effect(
+    location: StepLocation, field: str, context: str, applies_to: str
+) -> FieldError:
+    return FieldError(
         f"{field} of {location} has no effect {context}",
         f"{location.path}.{field}",
         f"remove it; it only applies to {applies_to}",

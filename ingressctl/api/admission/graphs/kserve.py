@@ -12,14 +12,14 @@ from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import locations
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.inferencegraphs import ROOT, Node, Spec
 from ingressctl.api.switches import Switch
 
 _NAME = re.compile(r"[a-z]([-a-z0-9]*[a-z0-9])?")
 
 
-def validate(name: str, spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+def validate(name: str, spec: Spec, *, differs: Differs) -> Iterator[FieldError]:
     """Yield every error that KServe's webhook would report."""
     yield from _validate_name(name)
     yield from validate_root(spec)
@@ -33,9 +33,9 @@ def validate(name: str, spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
             yield from _validate_weight_total(node_name, node, differs)
 
 
-def _validate_name(name: str) -> Iterator[Refusal]:
+def _validate_name(name: str) -> Iterator[FieldError]:
     if not _NAME.fullmatch(name):
-        yield Refusal(
+        yield FieldError(
             f'the InferenceGraph "{name}" is invalid: its name must consist of lower case '
             "alphanumeric characters or '-', begin with a letter and not end with '-' "
             f"({_NAME.pattern})",
@@ -44,10 +44,10 @@ def _validate_name(name: str) -> Iterator[Refusal]:
         )
 
 
-def validate_root(spec: Spec, difference: str = "") -> Iterator[Refusal]:
+def validate_root(spec: Spec, difference: str = "") -> Iterator[FieldError]:
     """Require a node named `root`."""
     if ROOT not in spec.nodes:
-        yield Refusal(
+        yield FieldError(
             f"root node not found: the graph needs an entry node named {ROOT}",
             "spec.nodes",
             f"name the entry node {ROOT}",
@@ -55,18 +55,18 @@ def validate_root(spec: Spec, difference: str = "") -> Iterator[Refusal]:
         )
 
 
-def _validate_step_names(name: str, node: Node) -> Iterator[Refusal]:
+def _validate_step_names(name: str, node: Node) -> Iterator[FieldError]:
     seen = Counter(step.name for step in node.steps or () if step.name)
     for step, count in seen.items():
         if count > 1:
-            yield Refusal(
+            yield FieldError(
                 f'node "{name}" contains more than one step with name "{step}"',
                 f"{locations.format_node_path(name)}.steps",
                 "give each step of a node its own name",
             )
 
 
-def _validate_target(location: StepLocation) -> Iterator[Refusal]:
+def _validate_target(location: StepLocation) -> Iterator[FieldError]:
     step = location.step
     set_fields = [
         field
@@ -74,13 +74,13 @@ def _validate_target(location: StepLocation) -> Iterator[Refusal]:
         if getattr(step, field)
     ]
     if not set_fields:
-        yield Refusal(
+        yield FieldError(
             f"{location} does not specify an inference target",
             location.path,
             "set one of nodeName, serviceName, serviceUrl and graphName",
         )
     if len(set_fields) > 1:
-        yield Refusal(
+        yield FieldError(
             f"{location} specifies more than one of nodeName, serviceName, serviceUrl and "
             f"graphName: {', '.join(set_fields)}",
             location.path,
@@ -88,11 +88,11 @@ def _validate_target(location: StepLocation) -> Iterator[Refusal]:
         )
 
 
-def validate_weights_present(name: str, node: Node, difference: str = "") -> Iterator[Refusal]:
+def validate_weights_present(name: str, node: Node, difference: str = "") -> Iterator[FieldError]:
     """Require a weight on every step of a Splitter."""
     for location in locations.iter_node_steps(name, node):
         if location.step.weight is None:
-            yield Refusal(
+            yield FieldError(
                 f"{location} is missing the 'Weight' that every Splitter step needs",
                 f"{location.path}.weight",
                 "set weight to the step's percentage of the traffic",
@@ -100,12 +100,12 @@ def validate_weights_present(name: str, node: Node, difference: str = "") -> Ite
             )
 
 
-def _validate_weight_total(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
+def _validate_weight_total(name: str, node: Node, differs: Differs) -> Iterator[FieldError]:
     if not node.steps and differs(Switch.GRAPH_REQUIRE_STEPS):
         return  # already reported as a node without steps
     total = sum(step.weight or 0 for step in node.steps or ())
     if total != 100:
-        yield Refusal(
+        yield FieldError(
             f'Splitter "{name}": the sum of traffic weights for all routing targets should be 100, '
             f"got {total}",
             f"{locations.format_node_path(name)}.steps",

@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission.graphs import locations
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.kserve.inferencegraphs import Fallback, Spec, Step
 from ingressctl.api.switches import Switch
 
 KINDS = {"serviceName": "an InferenceService", "graphName": "an InferenceGraph"}
 
 
-def validate(spec: Spec) -> Iterator[Refusal]:
+def validate(spec: Spec) -> Iterator[FieldError]:
     """Reject every step and fallback that the router could not call."""
     for location in locations.iter_steps(spec):
         yield from _validate_target(location.step, location.path, str(location))
@@ -26,11 +26,11 @@ def validate(spec: Spec) -> Iterator[Refusal]:
             )
 
 
-def _validate_target(step: Step, path: str, subject: str) -> Iterator[Refusal]:
+def _validate_target(step: Step, path: str, subject: str) -> Iterator[FieldError]:
     if step.nodeName or step.serviceUrl or step.serviceName or step.graphName:
         yield from _validate_resolved(step, path, subject)
         return
-    yield Refusal(
+    yield FieldError(
         f"{subject} has no target",
         path,
         "set serviceUrl, such as http://host:8080/path, or a nodeName",
@@ -38,13 +38,13 @@ def _validate_target(step: Step, path: str, subject: str) -> Iterator[Refusal]:
     )
 
 
-def _validate_resolved(target: Step | Fallback, path: str, subject: str) -> Iterator[Refusal]:
+def _validate_resolved(target: Step | Fallback, path: str, subject: str) -> Iterator[FieldError]:
     if target.nodeName or target.serviceUrl:
         return
     for field, kind in KINDS.items():
         name = getattr(target, field)
         if name:
-            yield Refusal(
+            yield FieldError(
                 f"{subject} refers to {kind}, which only the controller can resolve: {name!r}",
                 f"{path}.{field}",
                 "set serviceUrl, such as http://host:8080/path",

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api import dns
 from ingressctl.api.admission.graphs import conditions, kserve, locations
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve.inferencegraphs import Node, Spec
 from ingressctl.api.switches import Switch
@@ -15,7 +15,7 @@ from ingressctl.api.switches import Switch
 DATA_VALUES = ("", "$request", "$response")
 
 
-def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+def validate(spec: Spec, *, differs: Differs) -> Iterator[FieldError]:
     """Validate each node and step in isolation."""
     for name, node in locations.iter_nodes(spec):
         if node.routerType == "Splitter":
@@ -28,10 +28,10 @@ def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
         yield from _validate_step(location, differs)
 
 
-def _validate_step(location: StepLocation, differs: Differs) -> Iterator[Refusal]:
+def _validate_step(location: StepLocation, differs: Differs) -> Iterator[FieldError]:
     step = location.step
     if differs(Switch.GRAPH_VALIDATE_STEP_DATA) and step.data not in DATA_VALUES:
-        yield Refusal(
+        yield FieldError(
             f"{location} has data {step.data!r}: it must be $request or $response",
             f"{location.path}.data",
             "use $response for the previous step's response, or $request for the request",
@@ -43,7 +43,7 @@ def _validate_step(location: StepLocation, differs: Differs) -> Iterator[Refusal
         and location.index == 0
         and step.condition
     ):
-        yield Refusal(
+        yield FieldError(
             f"{location} has a condition, but the first step of a Sequence has no previous "
             "response to test",
             f"{location.path}.condition",
@@ -60,11 +60,11 @@ def _validate_step(location: StepLocation, differs: Differs) -> Iterator[Refusal
         )
 
 
-def validate_url(text: str, path: str, subject: str) -> Iterator[Refusal]:
+def validate_url(text: str, path: str, subject: str) -> Iterator[FieldError]:
     """Require an http or https URL with a host."""
     problem = find_url_error(text)
     if problem:
-        yield Refusal(
+        yield FieldError(
             f"{subject} cannot call {urls.redact(text)!r}: {problem}",
             path,
             "use a URL such as http://host:8080/path",
@@ -83,11 +83,11 @@ def find_url_error(text: str) -> str:
     return ""
 
 
-def validate_service_name(name: str, path: str, subject: str) -> Iterator[Refusal]:
+def validate_service_name(name: str, path: str, subject: str) -> Iterator[FieldError]:
     """Require a serviceName that is a DNS label."""
     problem = dns.label_fault(name)
     if problem:
-        yield Refusal(
+        yield FieldError(
             f"{subject} has the invalid serviceName {name!r}: {problem}",
             path,
             "use the name of an InferenceService in this namespace",
@@ -95,12 +95,12 @@ def validate_service_name(name: str, path: str, subject: str) -> Iterator[Refusa
         )
 
 
-def _validate_weight_range(name: str, node: Node, differs: Differs) -> Iterator[Refusal]:
+def _validate_weight_range(name: str, node: Node, differs: Differs) -> Iterator[FieldError]:
     if not differs(Switch.GRAPH_VALIDATE_WEIGHTS):
         return
     for location in locations.iter_node_steps(name, node):
         if location.step.weight is not None and not 0 <= location.step.weight <= 100:
-            yield Refusal(
+            yield FieldError(
                 f"{location} has the weight {location.step.weight}: it must be between 0 and 100",
                 f"{location.path}.weight",
                 "use an integer from 0 to 100",
@@ -108,7 +108,7 @@ def _validate_weight_range(name: str, node: Node, differs: Differs) -> Iterator[
             )
 
 
-def validate_runnable(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+def validate_runnable(spec: Spec, *, differs: Differs) -> Iterator[FieldError]:
     """Require a root node and usable Splitter weights, without which the router cannot run."""
     if differs(Switch.ROUTER_REQUIRE_ROOT):
         yield from kserve.validate_root(spec, Switch.ROUTER_REQUIRE_ROOT)
@@ -121,7 +121,7 @@ def validate_runnable(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
             )
             yield from missing
             if not missing and not sum(max(step.weight or 0, 0) for step in node.steps):
-                yield Refusal(
+                yield FieldError(
                     f'no step of Splitter "{name}" has a weight above 0',
                     f"{locations.format_node_path(name)}.steps",
                     "give at least one step a positive weight",
@@ -129,7 +129,7 @@ def validate_runnable(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
                 )
 
 
-def _validate_ensemble_keys(name: str, node: Node) -> Iterator[Refusal]:
+def _validate_ensemble_keys(name: str, node: Node) -> Iterator[FieldError]:
     """Reject a step name that collides with an unnamed step's response key, its index."""
     taken = {
         str(location.index)
@@ -138,7 +138,7 @@ def _validate_ensemble_keys(name: str, node: Node) -> Iterator[Refusal]:
     }
     for location in locations.iter_node_steps(name, node):
         if location.step.name in taken:
-            yield Refusal(
+            yield FieldError(
                 f"{location} has a name equal to the index of an unnamed step: one response would "
                 "overwrite the other",
                 f"{location.path}.name",
@@ -147,7 +147,7 @@ def _validate_ensemble_keys(name: str, node: Node) -> Iterator[Refusal]:
             )
 
 
-def _validate_single_default(name: str, node: Node) -> Iterator[Refusal]:
+def _validate_single_default(name: str, node: Node) -> Iterator[FieldError]:
     """Allow at most one default step, which is one without a condition, in a Switch."""
     unconditional = [
         location
@@ -155,7 +155,7 @@ def _validate_single_default(name: str, node: Node) -> Iterator[Refusal]:
         if not location.step.condition
     ]
     for location in unconditional[1:]:
-        yield Refusal(
+        yield FieldError(
             f"{location} has no condition, and neither has step {unconditional[0].index}: "
             "only one can be the default of a Switch",
             f"{location.path}.condition",

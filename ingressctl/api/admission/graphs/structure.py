@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.admission.graphs import locations
 from ingressctl.api.admission.graphs.locations import StepLocation
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.kserve.inferencegraphs import ROOT, Spec
 from ingressctl.api.switches import Switch
 
@@ -23,7 +23,7 @@ Edge = tuple[StepLocation, str, str]
 """A step, the path of its nodeName field, and the name of the target node."""
 
 
-def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
+def validate(spec: Spec, *, differs: Differs) -> Iterator[FieldError]:
     """Reject empty nodes, dangling references, cycles and oversized graphs."""
     if differs(Switch.GRAPH_REQUIRE_STEPS):
         yield from _find_empty_nodes(spec)
@@ -36,7 +36,7 @@ def validate(spec: Spec, *, differs: Differs) -> Iterator[Refusal]:
             yield from _validate_size(spec, order)
 
 
-def find_unreachable(spec: Spec) -> Iterator[Refusal]:
+def find_unreachable(spec: Spec) -> Iterator[FieldError]:
     """Yield a warning for each node that cannot be reached from the root."""
     reached, pending = {ROOT}, [ROOT]
     while pending:
@@ -46,7 +46,7 @@ def find_unreachable(spec: Spec) -> Iterator[Refusal]:
                 pending.append(target)
     for name, _ in locations.iter_nodes(spec):
         if name not in reached:
-            yield Refusal(
+            yield FieldError(
                 f'node "{name}" is never reached: no step reachable from {ROOT} refers to it',
                 locations.format_node_path(name),
                 "remove it, or refer to it in a step's nodeName",
@@ -67,10 +67,10 @@ def iter_edges(spec: Spec, name: str) -> Iterator[Edge]:
             yield location, f"{location.path}.fallback.nodeName", fallback.nodeName
 
 
-def _find_empty_nodes(spec: Spec) -> Iterator[Refusal]:
+def _find_empty_nodes(spec: Spec) -> Iterator[FieldError]:
     for name, node in locations.iter_nodes(spec):
         if not node.steps:
-            yield Refusal(
+            yield FieldError(
                 f'node "{name}" has no steps, so it cannot produce a response',
                 f"{locations.format_node_path(name)}.steps",
                 "add a step, or remove the node",
@@ -78,11 +78,11 @@ def _find_empty_nodes(spec: Spec) -> Iterator[Refusal]:
             )
 
 
-def _find_dangling_references(spec: Spec) -> Iterator[Refusal]:
+def _find_dangling_references(spec: Spec) -> Iterator[FieldError]:
     for name, _ in locations.iter_nodes(spec):
         for location, path, target in iter_edges(spec, name):
             if target not in spec.nodes:
-                yield Refusal(
+                yield FieldError(
                     f'{location} names the node "{target}", which the graph does not have',
                     path,
                     f"use one of {_format_names(spec.nodes)}, or add the node",
@@ -95,10 +95,10 @@ def _format_names(names: Iterable[str]) -> str:
     return ", ".join(known[:8]) + (" ..." if len(known) > 8 else "")
 
 
-def _sort_topologically(spec: Spec) -> tuple[list[str], list[Refusal]]:
+def _sort_topologically(spec: Spec) -> tuple[list[str], list[FieldError]]:
     """Return the nodes with targets before their callers, and an error for each cycle."""
     order: list[str] = []
-    loops: list[Refusal] = []
+    loops: list[FieldError] = []
     done: set[str] = set()
     for start in [ROOT, *sorted(spec.nodes)]:
         if start not in done and start in spec.nodes:
@@ -107,7 +107,7 @@ def _sort_topologically(spec: Spec) -> tuple[list[str], list[Refusal]]:
 
 
 def _walk_from(
-    start: str, spec: Spec, done: set[str], order: list[str], loops: list[Refusal]
+    start: str, spec: Spec, done: set[str], order: list[str], loops: list[FieldError]
 ) -> None:
     chain = {start: iter_edges(spec, start)}  # insertion order makes this the DFS stack
     while chain:
@@ -124,10 +124,10 @@ def _walk_from(
             order.append(name)
 
 
-def _reject_cycle(location: StepLocation, path: str, chain: list[str], target: str) -> Refusal:
+def _reject_cycle(location: StepLocation, path: str, chain: list[str], target: str) -> FieldError:
     names = [*chain[chain.index(target) :], target]
     cycle = " -> ".join(names if len(names) <= 12 else [*names[:6], "...", *names[-5:]])
-    return Refusal(
+    return FieldError(
         f"{location} closes a loop: {cycle}; a request would never finish",
         path,
         "target a service, or a node that does not lead back to this one",
@@ -135,7 +135,7 @@ def _reject_cycle(location: StepLocation, path: str, chain: list[str], target: s
     )
 
 
-def _validate_size(spec: Spec, order: list[str]) -> Iterator[Refusal]:
+def _validate_size(spec: Spec, order: list[str]) -> Iterator[FieldError]:
     """Check the depth and call count. `order` lists targets before their callers."""
     depth: dict[str, int] = {}
     calls: dict[str, int] = {}
@@ -144,14 +144,14 @@ def _validate_size(spec: Spec, order: list[str]) -> Iterator[Refusal]:
         depth[name] = 1 + max((depth[target] for target in inner), default=0)
         calls[name] = _count_calls(spec, name, calls)
     if depth.get(ROOT, 0) > MAX_DEPTH:
-        yield Refusal(
+        yield FieldError(
             f"nodes are nested {depth[ROOT]} levels deep; the limit is {MAX_DEPTH}",
             "spec.nodes",
             "merge single-step nodes into their parents",
             Switch.GRAPH_REJECT_CYCLES,
         )
     if calls.get(ROOT, 0) > MAX_CALLS:
-        yield Refusal(
+        yield FieldError(
             f"one request could cause more than {MAX_CALLS} calls, because reused nodes "
             "are nested inside other reused nodes",
             "spec.nodes",

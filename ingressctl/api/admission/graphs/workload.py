@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
 from ingressctl.api.admission import names
-from ingressctl.api.admission.refusals import Differs, Refusal
+from ingressctl.api.admission.refusals import Differs, FieldError
 from ingressctl.api.admission.scaling import CLASS_ANNOTATION, KNATIVE_CLASS_ANNOTATION
 from ingressctl.api.kserve.derived_names import APP_PREFIX, list_for_workload
 from ingressctl.api.kserve.inferencegraphs import Spec
@@ -21,10 +21,10 @@ _TIMEOUTS = ("serverRead", "serverWrite", "serverIdle", "serviceClient")
 
 def validate(
     name: str, spec: Spec, annotations: Mapping[str, str], mode: str, *, differs: Differs
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Reject settings that cannot be deployed in the graph's mode."""
     if differs(Switch.GRAPH_VALIDATE_NAME) and len(name) > MAX_NAME_LENGTH:
-        yield Refusal(
+        yield FieldError(
             f"the name has {len(name)} characters; the limit is {MAX_NAME_LENGTH}, because it must "
             f"fit in a label value with the prefix {APP_PREFIX}",
             "metadata.name",
@@ -41,7 +41,7 @@ def validate(
         yield from _validate_metric(spec, annotations, mode)
 
 
-def _validate_timeouts(spec: Spec) -> Iterator[Refusal]:
+def _validate_timeouts(spec: Spec) -> Iterator[FieldError]:
     timeouts = {"spec.timeout": spec.timeout}
     if spec.routerTimeouts is not None:
         timeouts |= {
@@ -50,7 +50,7 @@ def _validate_timeouts(spec: Spec) -> Iterator[Refusal]:
         }
     for path, seconds in timeouts.items():
         if seconds is not None and seconds < 0:
-            yield Refusal(
+            yield FieldError(
                 f"{path} must not be negative, got {seconds}",
                 path,
                 "use a number of seconds; 0 means no limit",
@@ -58,15 +58,15 @@ def _validate_timeouts(spec: Spec) -> Iterator[Refusal]:
             )
 
 
-def _validate_replicas(spec: Spec) -> Iterator[Refusal]:
+def _validate_replicas(spec: Spec) -> Iterator[FieldError]:
     minimum = 1 if spec.minReplicas is None else spec.minReplicas
     maximum = spec.maxReplicas or 0
     for field, number in (("minReplicas", minimum), ("maxReplicas", maximum)):
         if number < 0:
             text = f"spec.{field} must not be negative, got {number}"
-            yield Refusal(text, f"spec.{field}", "use 0 or more", Switch.GRAPH_VALIDATE_NUMBERS)
+            yield FieldError(text, f"spec.{field}", "use 0 or more", Switch.GRAPH_VALIDATE_NUMBERS)
     if 0 < maximum < minimum:
-        yield Refusal(
+        yield FieldError(
             f"spec.maxReplicas is {maximum}, less than minReplicas, which is {minimum}",
             "spec.maxReplicas",
             f"use {minimum} or more, or 0 for no limit",
@@ -74,14 +74,14 @@ def _validate_replicas(spec: Spec) -> Iterator[Refusal]:
         )
     if spec.scaleTarget is not None and spec.scaleTarget < 1:
         text = f"spec.scaleTarget must be 1 or more, got {spec.scaleTarget}"
-        yield Refusal(text, "spec.scaleTarget", "use 1 or more", Switch.GRAPH_VALIDATE_NUMBERS)
+        yield FieldError(text, "spec.scaleTarget", "use 1 or more", Switch.GRAPH_VALIDATE_NUMBERS)
 
 
-def _validate_metric(spec: Spec, annotations: Mapping[str, str], mode: str) -> Iterator[Refusal]:
+def _validate_metric(spec: Spec, annotations: Mapping[str, str], mode: str) -> Iterator[FieldError]:
     if mode == "Standard":
         yield from _validate_standard_autoscaler(spec, annotations.get(CLASS_ANNOTATION, "hpa"))
     elif spec.scaleMetric in ("cpu", "memory") and annotations.get(KNATIVE_CLASS_ANNOTATION) == KPA:
-        yield Refusal(
+        yield FieldError(
             f"the autoscaler {KPA} cannot scale by {spec.scaleMetric}",
             "spec.scaleMetric",
             f"use concurrency or rps, or remove the annotation {KNATIVE_CLASS_ANNOTATION}",
@@ -89,9 +89,9 @@ def _validate_metric(spec: Spec, annotations: Mapping[str, str], mode: str) -> I
         )
 
 
-def _validate_standard_autoscaler(spec: Spec, autoscaler: str) -> Iterator[Refusal]:
+def _validate_standard_autoscaler(spec: Spec, autoscaler: str) -> Iterator[FieldError]:
     if autoscaler not in _CLASSES:
-        yield Refusal(
+        yield FieldError(
             f"{autoscaler!r} is not a supported autoscaler class",
             f"metadata.annotations[{CLASS_ANNOTATION}]",
             f"use one of {', '.join(_CLASSES)}",
@@ -100,14 +100,14 @@ def _validate_standard_autoscaler(spec: Spec, autoscaler: str) -> Iterator[Refus
     if autoscaler not in ("hpa", "keda"):
         return
     if spec.scaleMetric in ("concurrency", "rps"):
-        yield Refusal(
+        yield FieldError(
             f"scaleMetric {spec.scaleMetric} is not supported in Standard mode",
             "spec.scaleMetric",
             "use cpu or memory, or choose Knative mode",
             Switch.GRAPH_AUTOSCALING,
         )
     if spec.scaleMetric == "memory" and spec.scaleTarget is None:
-        yield Refusal(
+        yield FieldError(
             "scaling by memory needs a target",
             "spec.scaleTarget",
             "set scaleTarget to a percentage of the requested memory",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import quantities
 from ingressctl.api.knative.admission import fields, probes
 from ingressctl.api.knative.admission.fields import Node
@@ -32,7 +32,7 @@ _PLACEHOLDER_IMAGE = "ko://"
 """The prefix of an import path that ko replaces with an image before the manifest is applied."""
 
 
-def validate(pod: Node, features: Features) -> Iterator[Refusal]:
+def validate(pod: Node, features: Features) -> Iterator[FieldError]:
     """Validate all containers of a pod spec, except for their volume mounts."""
     containers, init = pod.list_children("containers"), pod.list_children("initContainers")
     if not containers:
@@ -56,7 +56,7 @@ def validate(pod: Node, features: Features) -> Iterator[Refusal]:
         yield from _validate_common(container, features)
 
 
-def _validate_names(containers: Sequence[Node]) -> Iterator[Refusal]:
+def _validate_names(containers: Sequence[Node]) -> Iterator[FieldError]:
     seen: set[str] = set()
     for container in containers:
         name = container.get_text("name")
@@ -67,7 +67,7 @@ def _validate_names(containers: Sequence[Node]) -> Iterator[Refusal]:
         seen.add(name)
 
 
-def _validate_port_count(pod: Node, containers: Sequence[Node]) -> Iterator[Refusal]:
+def _validate_port_count(pod: Node, containers: Sequence[Node]) -> Iterator[FieldError]:
     ports = [port for container in containers for port in container.list_children("ports")]
     remedy = "declare one port, on the container that receives requests"
     if len(ports) > 1:
@@ -76,7 +76,7 @@ def _validate_port_count(pod: Node, containers: Sequence[Node]) -> Iterator[Refu
         yield pod.refuse("containers", "missing field(s): ports", remedy)
 
 
-def _validate_serving(container: Node) -> Iterator[Refusal]:
+def _validate_serving(container: Node) -> Iterator[FieldError]:
     port = next(iter(container.list_children("ports")), Node({}))
     yield from fields.check_choice(port, "protocol", "TCP")
     if (name := port.get_text("name")) not in ("", "http1", "h2c"):
@@ -88,7 +88,7 @@ def _validate_serving(container: Node) -> Iterator[Refusal]:
             yield _refuse_variable(variable, "remove it; Knative sets it from containerPort")
 
 
-def _validate_sidecar(container: Node, features: Features) -> Iterator[Refusal]:
+def _validate_sidecar(container: Node, features: Features) -> Iterator[FieldError]:
     if features.is_enabled("multi-container-probing"):
         yield from probes.validate(container, port_name=None)
         return
@@ -96,7 +96,7 @@ def _validate_sidecar(container: Node, features: Features) -> Iterator[Refusal]:
         yield container.refuse_field(key, fields.suggest_flag("multi-container-probing"))
 
 
-def _validate_common(container: Node, features: Features) -> Iterator[Refusal]:
+def _validate_common(container: Node, features: Features) -> Iterator[FieldError]:
     yield from fields.check_fields(container, _FIELDS)
     yield from fields.require(container, "image")
     image = container.get_text("image")
@@ -113,14 +113,14 @@ def _validate_common(container: Node, features: Features) -> Iterator[Refusal]:
     )
 
 
-def _validate_port(port: Node) -> Iterator[Refusal]:
+def _validate_port(port: Node) -> Iterator[FieldError]:
     yield from fields.check_fields(port, ("containerPort", "name", "protocol"))
     yield from fields.check_range(port, "containerPort", 0, _MAX_PORT)
     if port.get_number("containerPort") in _RESERVED_PORTS:
         yield port.refuse_value("containerPort", "use another port; the queue-proxy needs this one")
 
 
-def _validate_resources(resources: Node) -> Iterator[Refusal]:
+def _validate_resources(resources: Node) -> Iterator[FieldError]:
     sides = ("limits", "requests")
     yield from fields.check_fields(resources, sides)
     for amounts in map(resources.get_child, sides):
@@ -129,7 +129,7 @@ def _validate_resources(resources: Node) -> Iterator[Refusal]:
                 yield amounts.refuse_value(name, "use a quantity such as 100m or 256Mi")
 
 
-def _validate_environment(container: Node, features: Features) -> Iterator[Refusal]:
+def _validate_environment(container: Node, features: Features) -> Iterator[FieldError]:
     for variable in container.list_children("env"):
         yield from fields.check_fields(variable, ("name", "value", "valueFrom"))
         yield from fields.require(variable, "name")
@@ -142,12 +142,12 @@ def _validate_environment(container: Node, features: Features) -> Iterator[Refus
         yield from fields.require_one_of(source, "configMapRef", "secretRef")
 
 
-def _refuse_variable(variable: Node, remedy: str) -> Refusal:
+def _refuse_variable(variable: Node, remedy: str) -> FieldError:
     message = f'"{variable.get_text("name")}" is a reserved environment variable'
     return variable.refuse("name", message, remedy)
 
 
-def _validate_security_context(context: Node, features: Features) -> Iterator[Refusal]:
+def _validate_security_context(context: Node, features: Features) -> Iterator[FieldError]:
     yield from fields.check_fields(context, _SECURITY_FIELDS)
     yield from fields.check_range(context, "runAsUser", 0)
     yield from fields.check_range(context, "runAsGroup", 0)

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import integers, spelling
 from ingressctl.api.knative.serving_config import FEATURES, Features
 
@@ -37,7 +37,7 @@ class WrongTypeError(ValueError):
 
     def __init__(self, path: str, expected: type) -> None:
         super().__init__(f"{path} must be {_TYPE_NAMES[expected]}")
-        self.refusal = Refusal(str(self), path, _TYPE_REMEDIES[expected])
+        self.refusal = FieldError(str(self), path, _TYPE_REMEDIES[expected])
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,19 +99,19 @@ class Node:
         self.set_default(key, {})
         return self.get_child(key)
 
-    def refuse(self, key: str, message: str, remedy: str) -> Refusal:
+    def refuse(self, key: str, message: str, remedy: str) -> FieldError:
         """Return a refusal of a field."""
-        return Refusal(message, self.locate(key), remedy)
+        return FieldError(message, self.locate(key), remedy)
 
-    def refuse_value(self, key: str, remedy: str) -> Refusal:
+    def refuse_value(self, key: str, remedy: str) -> FieldError:
         """Return a refusal of a field's value."""
         return self.refuse(key, f"invalid value: {self.data.get(key)}", remedy)
 
-    def refuse_field(self, key: str, remedy: str = "remove the field") -> Refusal:
+    def refuse_field(self, key: str, remedy: str = "remove the field") -> FieldError:
         """Return a refusal of a field's presence."""
         return self.refuse(key, f"must not set the field(s): {key}", remedy)
 
-    def refuse_absence(self, key: str, remedy: str = "") -> Refusal:
+    def refuse_absence(self, key: str, remedy: str = "") -> FieldError:
         """Return a refusal of a field's absence."""
         return self.refuse(key, f"missing field(s): {key}", remedy or f"set {key}")
 
@@ -124,12 +124,12 @@ class Node:
         return value
 
 
-def require(node: Node, *keys: str) -> Iterator[Refusal]:
+def require(node: Node, *keys: str) -> Iterator[FieldError]:
     """Refuse each of these string fields that is empty."""
     return (node.refuse_absence(key) for key in keys if not node.get_text(key))
 
 
-def require_one_of(node: Node, *keys: str) -> Iterator[Refusal]:
+def require_one_of(node: Node, *keys: str) -> Iterator[FieldError]:
     """Refuse a node that sets none or several of these fields."""
     present = [key for key in keys if node.data.get(key) not in (None, "")]
     if len(present) != 1:
@@ -139,14 +139,14 @@ def require_one_of(node: Node, *keys: str) -> Iterator[Refusal]:
 
 def check_range(
     node: Node, key: str, low: int, high: int = MAX_INT32, remedy: str = ""
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Refuse an integer that is present and out of bounds."""
     if node.has(key) and not low <= (value := node.get_number(key)) <= high:
         message = f"expected {low} <= {value} <= {high}"
         yield node.refuse(key, message, remedy or "use a value in that range")
 
 
-def check_choice(node: Node, key: str, *choices: str) -> Iterator[Refusal]:
+def check_choice(node: Node, key: str, *choices: str) -> Iterator[FieldError]:
     """Refuse a string that is neither empty nor one of the choices."""
     if node.get_text(key) not in ("", *choices):
         yield node.refuse_value(key, f"use {' or '.join(choices)}")
@@ -154,7 +154,7 @@ def check_choice(node: Node, key: str, *choices: str) -> Iterator[Refusal]:
 
 def check_fields(
     node: Node, allowed: Collection[str], synonyms: Mapping[str, str] | None = None
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     """Refuse every other field that has a value. `synonyms` maps other APIs' names to these."""
     for key in node.data:
         if key not in allowed and _is_set(node, key):
@@ -165,7 +165,7 @@ def check_fields(
             yield node.refuse_field(str(key), remedy)
 
 
-def check_gates(node: Node, gates: Mapping[str, str], features: Features) -> Iterator[Refusal]:
+def check_gates(node: Node, gates: Mapping[str, str], features: Features) -> Iterator[FieldError]:
     """Refuse the fields whose flag in `gates` is disabled."""
     for key, flag in gates.items():
         if _is_set(node, key) and not features.is_allowed(flag):

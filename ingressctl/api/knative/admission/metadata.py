@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api import dns
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import go_values, quantities
 from ingressctl.api.knative import autoscaling, autoscaling_hints
 from ingressctl.api.knative.admission.fields import Node
@@ -45,14 +45,14 @@ def find_label_error(name: str, *, is_prefix: bool = False) -> str:
     return f"not a DNS 1035 {kind}: [{' '.join(problems)}]" if problems else ""
 
 
-def validate_name(meta: Node) -> Iterator[Refusal]:
+def validate_name(meta: Node) -> Iterator[FieldError]:
     """Validate the name of any kind but DomainMapping."""
     if not meta.get_text("name") and not meta.get_text("generateName"):
         yield meta.refuse("name", "name or generateName is required", "set a name")
     yield from _validate_name_syntax(meta, "")
 
 
-def validate_domain_name(meta: Node, cluster_domain: str) -> Iterator[Refusal]:
+def validate_domain_name(meta: Node, cluster_domain: str) -> Iterator[FieldError]:
     """Validate the name of a DomainMapping."""
     if meta.get_text("generateName"):
         yield meta.refuse_field("generateName", "set name to the domain instead")
@@ -69,7 +69,7 @@ def validate_domain_name(meta: Node, cluster_domain: str) -> Iterator[Refusal]:
         yield meta.refuse("name", f'invalid name "{name}": {problem}', remedy)
 
 
-def validate_owner_label(meta: Node, owner_kind: str) -> Iterator[Refusal]:
+def validate_owner_label(meta: Node, owner_kind: str) -> Iterator[FieldError]:
     """Refuse a label that names an owner which is not among the owner references."""
     labels, key = meta.get_child("labels"), f"serving.knative.dev/{owner_kind.lower()}"
     owners = meta.list_children("ownerReferences")
@@ -79,14 +79,14 @@ def validate_owner_label(meta: Node, owner_kind: str) -> Iterator[Refusal]:
         yield labels.refuse(key, message, "remove the label; Knative sets it")
 
 
-def refuse_autoscaling_annotations(meta: Node) -> Iterator[Refusal]:
+def refuse_autoscaling_annotations(meta: Node) -> Iterator[FieldError]:
     """Refuse autoscaling annotations outside a revision, where they would have no effect."""
     for key in meta.get_strings("annotations"):
         if key.startswith("autoscaling.knative.dev"):
             yield _refuse_annotation(meta, key, "move it to spec.template.metadata.annotations")
 
 
-def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> Iterator[Refusal]:
+def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> Iterator[FieldError]:
     """Validate the autoscaling annotations of a revision or its template."""
     for message, keys in autoscaling.validate(meta.get_strings("annotations"), config):
         for key in keys:
@@ -96,19 +96,19 @@ def validate_autoscaling_annotations(meta: Node, config: AutoscalerConfig) -> It
             yield meta.get_child("annotations").refuse(name, text, remedy)
 
 
-def validate_networking_annotations(meta: Node) -> Iterator[Refusal]:
+def validate_networking_annotations(meta: Node) -> Iterator[FieldError]:
     """Refuse the networking annotations that Knative does not define."""
     for key in meta.get_strings("annotations"):
         if key.startswith("networking.knative.dev") and key not in _NETWORKING_ANNOTATIONS:
             yield _refuse_annotation(meta, key, "remove it; visibility is a label of the Service")
 
 
-def validate_rollout_duration(meta: Node) -> Iterator[Refusal]:
+def validate_rollout_duration(meta: Node) -> Iterator[FieldError]:
     """Validate the rollout duration of a Service or Route."""
     return _validate_duration(meta.get_child("annotations"), "rollout-duration", "rolloutDuration")
 
 
-def validate_template(meta: Node, parent: Node) -> Iterator[Refusal]:
+def validate_template(meta: Node, parent: Node) -> Iterator[FieldError]:
     """Validate the metadata of a revision template, except for the autoscaling annotations."""
     yield from tuple(_validate_name_syntax(meta, "invalid value: ")) or _validate_prefix(
         meta, parent
@@ -122,13 +122,13 @@ def validate_template(meta: Node, parent: Node) -> Iterator[Refusal]:
             yield annotations.refuse_value(key, "use a quantity such as 100m or 256Mi")
 
 
-def _validate_name_syntax(meta: Node, lead: str) -> Iterator[Refusal]:
+def _validate_name_syntax(meta: Node, lead: str) -> Iterator[FieldError]:
     for key in filter(meta.get_text, ("generateName", "name")):
         if problem := find_label_error(meta.get_text(key), is_prefix=key == "generateName"):
             yield meta.refuse(key, lead + problem, LABEL_REMEDY)
 
 
-def _validate_prefix(meta: Node, parent: Node) -> Iterator[Refusal]:
+def _validate_prefix(meta: Node, parent: Node) -> Iterator[FieldError]:
     name, prefix = meta.get_text("name"), f"{parent.get_text('name')}-"
     if name and not parent.get_text("name"):
         yield meta.refuse_field("name", "remove it, or give the parent a fixed name")
@@ -137,11 +137,11 @@ def _validate_prefix(meta: Node, parent: Node) -> Iterator[Refusal]:
         yield meta.refuse("name", message, f"use {prefix}{name}")
 
 
-def _refuse_annotation(meta: Node, key: str, remedy: str) -> Refusal:
+def _refuse_annotation(meta: Node, key: str, remedy: str) -> FieldError:
     return meta.get_child("annotations").refuse(key, f'invalid key name "{key}"', remedy)
 
 
-def _validate_duration(annotations: Node, *names: str) -> Iterator[Refusal]:
+def _validate_duration(annotations: Node, *names: str) -> Iterator[FieldError]:
     """Validate the first spelling of a duration annotation that is present."""
     key = next(filter(annotations.has, (f"serving.knative.dev/{name}" for name in names)), "")
     text, remedy = annotations.get_text(key), "use whole seconds, such as 90s or 10m"
@@ -158,7 +158,7 @@ def _validate_duration(annotations: Node, *names: str) -> Iterator[Refusal]:
         yield annotations.refuse(key, f"{names[0]}={text} must be positive", remedy)
 
 
-def _validate_sidecar_percentage(annotations: Node) -> Iterator[Refusal]:
+def _validate_sidecar_percentage(annotations: Node) -> Iterator[FieldError]:
     key = next(filter(annotations.has, SIDECAR_PERCENTAGE), "")
     if not key:
         return

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import field_paths
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
 
 
-def validate_ingress(root: Node) -> Iterator[Refusal]:
+def validate_ingress(root: Node) -> Iterator[FieldError]:
     """Refuse a KIngress that its reconciler would reject."""
     try:
         violations = list(ingress_validation.validate(ingresses.parse(root.data)))
     except ingresses.IngressTypeError as error:
         violations = [ingress_validation.Violation(error.path, error.problem)]
     for path, problem in violations:
-        yield Refusal(_summarize(root, path), path, problem)
+        yield FieldError(_summarize(root, path), path, problem)
 
 
 def _summarize(root: Node, path: str) -> str:
@@ -34,7 +34,7 @@ def _summarize(root: Node, path: str) -> str:
     return "invalid value" if isinstance(value, dict | list) else f"invalid value: {value}"
 
 
-def validate_serverless_service(root: Node) -> Iterator[Refusal]:
+def validate_serverless_service(root: Node) -> Iterator[FieldError]:
     """Validate a ServerlessService."""
     yield from metadata.validate_networking_annotations(root.get_child("metadata"))
     spec = root.get_child("spec")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import dns
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission import containers, fields, volumes
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.serving_config import DEFAULTS, Defaults, Features
@@ -34,7 +34,7 @@ _STANDARD_PROFILES = tuple(
 )
 
 
-def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[Refusal]:
+def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[FieldError]:
     """Validate a revision spec."""
     yield from fields.check_fields(spec, _FIELDS)
     yield from fields.check_gates(spec, _GATES, features)
@@ -49,7 +49,7 @@ def validate(spec: Node, defaults: Defaults, features: Features) -> Iterator[Ref
     )
 
 
-def _validate_service_account(spec: Node) -> Iterator[Refusal]:
+def _validate_service_account(spec: Node) -> Iterator[FieldError]:
     """Knative's conformance suite matches this message, including its line break."""
     key = "serviceAccountName"
     account = spec.get_text(key)
@@ -58,7 +58,7 @@ def _validate_service_account(spec: Node) -> Iterator[Refusal]:
         yield spec.refuse(key, message, "use the name of a ServiceAccount")
 
 
-def _validate_security_context(spec: Node, features: Features) -> Iterator[Refusal]:
+def _validate_security_context(spec: Node, features: Features) -> Iterator[FieldError]:
     context = spec.get_child("securityContext")
     if not (features.has_secure_defaults and context.data in ({}, *_STANDARD_PROFILES)):
         yield from fields.check_gates(spec, {"securityContext": _SECURITY_FLAG}, features)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission import fields
 from ingressctl.api.knative.admission.fields import Node
 
@@ -42,7 +42,7 @@ def default(container: Node, *, is_serving: bool) -> None:
             container.get_child(key).get_child("grpc").set_default("service", "")
 
 
-def validate(container: Node, *, port_name: str | None) -> Iterator[Refusal]:
+def validate(container: Node, *, port_name: str | None) -> Iterator[FieldError]:
     """Validate the liveness and readiness probes. `port_name` is None for a sidecar."""
     if container.has("livenessProbe"):
         yield from _validate_handler(container.get_child("livenessProbe"), port_name)
@@ -51,7 +51,7 @@ def validate(container: Node, *, port_name: str | None) -> Iterator[Refusal]:
         yield from _validate_timing(container.get_child("readinessProbe"))
 
 
-def _validate_handler(probe: Node, port_name: str | None) -> Iterator[Refusal]:
+def _validate_handler(probe: Node, port_name: str | None) -> Iterator[FieldError]:
     yield from fields.check_fields(probe, _FIELDS)
     yield from fields.require_one_of(probe, *_HANDLERS)
     for key, allowed in _HANDLERS.items():
@@ -64,7 +64,7 @@ def _validate_handler(probe: Node, port_name: str | None) -> Iterator[Refusal]:
             yield handler.refuse_value("port", f"use the container's port, {port_name}, or none")
 
 
-def _validate_timing(probe: Node) -> Iterator[Refusal]:
+def _validate_timing(probe: Node) -> Iterator[FieldError]:
     yield from fields.check_range(probe, "periodSeconds", 0)
     yield from fields.check_range(probe, "initialDelaySeconds", 0)
     yield from fields.check_range(probe, "successThreshold", 1)

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
 
@@ -20,7 +20,7 @@ _QUALIFIED_NAME = re.compile(r"([a-z0-9.-]{1,253}/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0
 _TOTAL_PERCENT = 100
 
 
-def validate(spec: Node, *, is_service: bool) -> Iterator[Refusal]:
+def validate(spec: Node, *, is_service: bool) -> Iterator[FieldError]:
     """Validate the targets. Those of a Service implicitly refer to its Configuration."""
     targets = spec.list_children("traffic")
     tags = Counter(target.get_text("tag") for target in targets)
@@ -40,7 +40,7 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[Refusal]:
         yield spec.refuse("traffic", message, "make the percentages add up to 100")
 
 
-def _validate_latest(target: Node) -> Iterator[Refusal]:
+def _validate_latest(target: Node) -> Iterator[FieldError]:
     revision, is_latest = target.get_text("revisionName"), target.get_flag("latestRevision")
     if target.has("latestRevision") and is_latest == bool(revision):
         written = str(is_latest).lower()
@@ -48,7 +48,7 @@ def _validate_latest(target: Node) -> Iterator[Refusal]:
         yield target.refuse("latestRevision", message, "set revisionName or latestRevision: true")
 
 
-def _validate_reference(target: Node, *, is_service: bool) -> Iterator[Refusal]:
+def _validate_reference(target: Node, *, is_service: bool) -> Iterator[FieldError]:
     if not is_service:
         yield from fields.require_one_of(target, "configurationName", "revisionName")
     elif target.get_text("configurationName"):

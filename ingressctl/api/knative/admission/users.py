@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.knative.keys import CREATOR, LAST_MODIFIER
 from ingressctl.api.refs import Raw, annotations_of
@@ -30,7 +30,7 @@ def carry_over(obj: Raw, old: Raw) -> Raw:
     return _with_annotations(obj, {**users, **annotations_of(obj)}) if users else obj
 
 
-def validate(meta: Node, old_meta: Node, *, is_spec_changed: bool) -> Iterator[Refusal]:
+def validate(meta: Node, old_meta: Node, *, is_spec_changed: bool) -> Iterator[FieldError]:
     """Refuse a new creator, and a new last modifier of an unchanged spec."""
     new, old = meta.get_child("annotations"), old_meta.get_child("annotations")
     remedy = "remove the annotation from the manifest; admission maintains it"

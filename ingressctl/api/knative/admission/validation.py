@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
-from ingressctl.api.admission.refusals import Refusal, take_errors
+from ingressctl.api.admission.refusals import FieldError, take_errors
 from ingressctl.api.knative.admission import (
     defaulting,
     fields,
@@ -31,12 +31,12 @@ class Config:
     cluster_domain: str
 
 
-def validate(obj: Raw, *, old: Raw | None, config: Config) -> tuple[Refusal, ...]:
+def validate(obj: Raw, *, old: Raw | None, config: Config) -> tuple[FieldError, ...]:
     """Return the errors of a create, or of an update of `old`. Raises WrongTypeError."""
     return take_errors(_iter_errors(obj, old, config))
 
 
-def _iter_errors(obj: Raw, old: Raw | None, config: Config) -> Iterator[Refusal]:
+def _iter_errors(obj: Raw, old: Raw | None, config: Config) -> Iterator[FieldError]:
     root, kind = Node(dict(obj)), obj["kind"]
     yield from _VALIDATORS[kind](root, config)
     if kind == "Revision" and old is None:
@@ -62,7 +62,7 @@ def restore_template(obj: Raw, old: Raw | None, config: Config) -> Raw:
     return obj if is_spec_changed(restored, obj, config) else restored
 
 
-def _validate_service(root: Node, config: Config) -> Iterator[Refusal]:
+def _validate_service(root: Node, config: Config) -> Iterator[FieldError]:
     meta, spec = root.get_child("metadata"), root.get_child("spec")
     yield from metadata.validate_name(meta)
     yield from metadata.refuse_autoscaling_annotations(meta)
@@ -72,7 +72,7 @@ def _validate_service(root: Node, config: Config) -> Iterator[Refusal]:
     yield from traffic.validate(spec, is_service=True)
 
 
-def _validate_configuration(root: Node, config: Config) -> Iterator[Refusal]:
+def _validate_configuration(root: Node, config: Config) -> Iterator[FieldError]:
     meta, spec = root.get_child("metadata"), root.get_child("spec")
     yield from metadata.validate_name(meta)
     yield from metadata.refuse_autoscaling_annotations(meta)
@@ -81,14 +81,14 @@ def _validate_configuration(root: Node, config: Config) -> Iterator[Refusal]:
     yield from _validate_template(spec.get_child("template"), meta, config)
 
 
-def _validate_revision(root: Node, config: Config) -> Iterator[Refusal]:
+def _validate_revision(root: Node, config: Config) -> Iterator[FieldError]:
     meta = root.get_child("metadata")
     yield from metadata.validate_name(meta)
     yield from metadata.validate_owner_label(meta, "Configuration")
     yield from metadata.validate_autoscaling_annotations(meta, config.autoscaler)
 
 
-def _validate_route(root: Node, _: Config) -> Iterator[Refusal]:
+def _validate_route(root: Node, _: Config) -> Iterator[FieldError]:
     meta, spec = root.get_child("metadata"), root.get_child("spec")
     yield from metadata.validate_name(meta)
     yield from metadata.refuse_autoscaling_annotations(meta)
@@ -98,7 +98,7 @@ def _validate_route(root: Node, _: Config) -> Iterator[Refusal]:
     yield from traffic.validate(spec, is_service=False)
 
 
-def _validate_domain_mapping(root: Node, config: Config) -> Iterator[Refusal]:
+def _validate_domain_mapping(root: Node, config: Config) -> Iterator[FieldError]:
     meta, spec = root.get_child("metadata"), root.get_child("spec")
     yield from metadata.validate_domain_name(meta, config.cluster_domain)
     yield from fields.check_fields(spec, ("ref", "tls"))
@@ -110,7 +110,7 @@ def _validate_domain_mapping(root: Node, config: Config) -> Iterator[Refusal]:
         yield target.refuse("namespace", "mismatched namespaces", remedy)
 
 
-def _validate_template(template: Node, parent: Node, config: Config) -> Iterator[Refusal]:
+def _validate_template(template: Node, parent: Node, config: Config) -> Iterator[FieldError]:
     yield from fields.check_fields(template, ("metadata", "spec"))
     meta = template.get_child("metadata")
     yield from metadata.validate_template(meta, parent)
@@ -118,7 +118,7 @@ def _validate_template(template: Node, parent: Node, config: Config) -> Iterator
     yield from pods.validate(template.get_child("spec"), config.defaults, config.features)
 
 
-def _validate_update(root: Node, old: Node, config: Config) -> Iterator[Refusal]:
+def _validate_update(root: Node, old: Node, config: Config) -> Iterator[FieldError]:
     kind, meta = root.get_text("kind"), root.get_child("metadata")
     spec, old_spec = _normalize_spec(root, config), _normalize_spec(old, config)
     if kind == "Revision":
@@ -144,7 +144,7 @@ def _normalize_spec(root: Node, config: Config) -> Node:
     return Node(normalization.normalize(Node(dict(defaulted)).get_child("spec").data), "spec")
 
 
-_VALIDATORS: Mapping[str, Callable[[Node, Config], Iterator[Refusal]]] = {
+_VALIDATORS: Mapping[str, Callable[[Node, Config], Iterator[FieldError]]] = {
     "Service": _validate_service,
     "Configuration": _validate_configuration,
     "Revision": _validate_revision,

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import quantities
 from ingressctl.api.knative.admission import fields
 from ingressctl.api.knative.admission.fields import Node
@@ -43,7 +43,7 @@ def default_mounts(container: Node, pod: Node) -> None:
             mount.data["readOnly"] = True
 
 
-def validate(pod: Node, features: Features) -> Iterator[Refusal]:
+def validate(pod: Node, features: Features) -> Iterator[FieldError]:
     """Validate the volumes, and the mounts of all containers."""
     containers = (*pod.list_children("containers"), *pod.list_children("initContainers"))
     mounted = {
@@ -71,7 +71,7 @@ def _is_writable_kind(volume: Node) -> bool:
     return volume.has("emptyDir") or volume.has(_CLAIM)
 
 
-def _validate_volume(volume: Node, features: Features) -> Iterator[Refusal]:
+def _validate_volume(volume: Node, features: Features) -> Iterator[FieldError]:
     if problem := dns.label_fault(volume.get_text("name")):
         yield volume.refuse("name", f"invalid value: {problem}", "rename the volume")
     yield from fields.check_fields(volume, ("name", *_SOURCES))
@@ -86,7 +86,7 @@ def _validate_volume(volume: Node, features: Features) -> Iterator[Refusal]:
     yield from _validate_source(volume)
 
 
-def _validate_source(volume: Node) -> Iterator[Refusal]:
+def _validate_source(volume: Node) -> Iterator[FieldError]:
     yield from _validate_items(volume)
     for source in volume.get_child("projected").list_children("sources"):
         yield from _validate_projection(source)
@@ -102,7 +102,7 @@ def _validate_source(volume: Node) -> Iterator[Refusal]:
         yield from fields.check_choice(image, "pullPolicy", "Always", "IfNotPresent", "Never")
 
 
-def _validate_projection(source: Node) -> Iterator[Refusal]:
+def _validate_projection(source: Node) -> Iterator[FieldError]:
     yield from fields.require_one_of(source, *_PROJECTIONS)
     for key, required in _PROJECTIONS.items():
         if required and source.has(key):
@@ -113,7 +113,7 @@ def _validate_projection(source: Node) -> Iterator[Refusal]:
         yield from fields.require(item, "path")
 
 
-def _validate_items(source: Node) -> Iterator[Refusal]:
+def _validate_items(source: Node) -> Iterator[FieldError]:
     for key in ("secret", "configMap"):
         for item in source.get_child(key).list_children("items"):
             yield from fields.require(item, "key", "path")
@@ -121,7 +121,7 @@ def _validate_items(source: Node) -> Iterator[Refusal]:
 
 def _validate_mounts(
     container: Node, volumes: Mapping[str, Node], features: Features
-) -> Iterator[Refusal]:
+) -> Iterator[FieldError]:
     seen: set[str] = set()
     for mount in container.list_children("volumeMounts"):
         yield from fields.check_fields(mount, _MOUNT_FIELDS)
@@ -132,7 +132,7 @@ def _validate_mounts(
             yield mount.refuse_field("mountPropagation", fields.suggest_flag(_PROPAGATION_FLAG))
 
 
-def _validate_mount_path(mount: Node, seen: set[str]) -> Iterator[Refusal]:
+def _validate_mount_path(mount: Node, seen: set[str]) -> Iterator[FieldError]:
     """Validate mountPath and add it to `seen`."""
     written = mount.get_text("mountPath")
     path = posixpath.normpath(f"/{written.lstrip('/')}")
@@ -147,7 +147,7 @@ def _validate_mount_path(mount: Node, seen: set[str]) -> Iterator[Refusal]:
     seen.add(path)
 
 
-def _validate_access(mount: Node, volume: Node | None) -> Iterator[Refusal]:
+def _validate_access(mount: Node, volume: Node | None) -> Iterator[FieldError]:
     if volume is None:
         yield mount.refuse("name", "volumeMount has no matching volume", "add it to volumes")
     elif not mount.get_flag("readOnly") and (

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
-from ingressctl.api.admission.refusals import Refusal
+from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative import autoscaling, autoscaling_hints
 from ingressctl.api.knative.admission import metadata, probes
 from ingressctl.api.knative.admission.fields import Node
@@ -19,7 +19,7 @@ _POD_OR_CONTAINER_FIELDS = ("runAsNonRoot", "seccompProfile")
 _FIELDS = ("allowPrivilegeEscalation", "capabilities", *_POD_OR_CONTAINER_FIELDS)
 
 
-def find_mistakes(obj: Raw) -> Iterator[Refusal]:
+def find_mistakes(obj: Raw) -> Iterator[FieldError]:
     """Yield the deprecated and ineffective settings. Raises WrongTypeError."""
     template = _get_template(obj)
     annotations = template.get_child("metadata").get_child("annotations")
@@ -35,15 +35,15 @@ def find_mistakes(obj: Raw) -> Iterator[Refusal]:
         if isinstance(value, int | float):
             text = json.dumps(value)
             message = f"must be a string; the API server rejects the unquoted value {text}"
-            yield Refusal(message, path, f'write "{text}" in quotes')
+            yield FieldError(message, path, f'write "{text}" in quotes')
 
 
-def find_default_violations(obj: Raw) -> Iterator[Refusal]:
+def find_default_violations(obj: Raw) -> Iterator[FieldError]:
     """Yield the annotations that the default config-autoscaler forbids. Raises WrongTypeError."""
     meta = _get_template(obj).get_child("metadata")
     for refusal in metadata.validate_autoscaling_annotations(meta, AutoscalerConfig()):
         message = f"rejected unless config-autoscaler allows it: {refusal.message}"
-        yield Refusal(message, refusal.path, refusal.remedy)
+        yield FieldError(message, refusal.path, refusal.remedy)
 
 
 def describe_unknown_class(name: str) -> str:
@@ -53,7 +53,7 @@ def describe_unknown_class(name: str) -> str:
     return f"no built-in autoscaler has the class {name!r}, so its revisions get no Service"
 
 
-def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[Refusal]:
+def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[FieldError]:
     """Yield each security context that leaves fields to Kubernetes. Raises WrongTypeError."""
     if features.has_secure_defaults:
         return
@@ -65,7 +65,7 @@ def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[Refusal]:
             yield context.refuse("", message, f"set them, or secure-pod-defaults in {FEATURES}")
 
 
-def _check_autoscaling(annotations: Node) -> Iterator[Refusal]:
+def _check_autoscaling(annotations: Node) -> Iterator[FieldError]:
     for key in map(str, annotations.data):
         if closest := autoscaling_hints.suggest_key(key):
             yield annotations.refuse(key, "the annotation is ignored", f"did you mean {closest}?")

@@ -12,7 +12,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.cli.output import traffic_format
 from ingressctl.cli.output.console import Colorizer, format_findings
 from ingressctl.core import findings as definitions
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule, header_matches
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.describe.tag_routes import TagRoute

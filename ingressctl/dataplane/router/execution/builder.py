@@ -10,7 +10,7 @@ from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.kserve.inferencegraphs import ROOT, Fallback, Node, Spec
 from ingressctl.api.kserve.inferencegraphs import Step as StepSpec
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.client import targets
 from ingressctl.dataplane.http.interfaces import CallMetrics, MetricsRegistry, Upstream
 from ingressctl.dataplane.router.execution.concurrency import ConcurrencyLimiter
@@ -125,7 +125,7 @@ class GraphBuilder:
             return None
         return gjson.parse(
             text,
-            typed=self.options.compat.differs(Switch.ROUTER_TYPED_COMPARISONS),
+            typed=self.options.compat.is_enabled(Switch.ROUTER_TYPED_COMPARISONS),
             lenient=True,
         )
 
@@ -190,7 +190,7 @@ class GraphBuilder:
             series=series,
             accepts_gzip=not self.behavior.forwards_entity_headers,
         )
-        if self.options.compat.differs(Switch.ROUTER_RETURN_REDIRECTS):
+        if self.options.compat.is_enabled(Switch.ROUTER_RETURN_REDIRECTS):
             return self._apply_policies(call, step, series)
         return self._apply_policies(RedirectFollowingCall(call, step.serviceUrl), step, series)
 

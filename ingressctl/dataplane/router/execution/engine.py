@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from ingressctl.api.kserve.inferencegraphs import ROOT, Spec
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.interfaces import (
     Headers,
@@ -76,10 +76,10 @@ class GraphEngine:
     def __init__(self, root: Step, compat: Compat, *, makes_traces: bool) -> None:
         self._root = root
         self._starts_traces = makes_traces
-        self._propagates_traces = compat.differs(Switch.ROUTER_PROPAGATE_TRACES)
-        self._forwards_entity_headers = compat.differs(Switch.ROUTER_CONTENT_HEADERS)
-        self._keeps_status = compat.differs(Switch.ROUTER_ACCURATE_STATUS)
-        self._keeps_content_type = compat.differs(Switch.ROUTER_STREAM_RESPONSES)
+        self._propagates_traces = compat.is_enabled(Switch.ROUTER_PROPAGATE_TRACES)
+        self._forwards_entity_headers = compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS)
+        self._keeps_status = compat.is_enabled(Switch.ROUTER_ACCURATE_STATUS)
+        self._keeps_content_type = compat.is_enabled(Switch.ROUTER_STREAM_RESPONSES)
         self._finalizer = ResponseFinalizer.from_compat(compat)
 
     async def run(self, request: Request) -> Response:

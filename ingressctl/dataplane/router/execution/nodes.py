@@ -12,7 +12,7 @@ from itertools import accumulate
 
 from ingressctl.api.formats import gjson
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import DropConnectionError, Response
 from ingressctl.dataplane.router.execution import inspection
 from ingressctl.dataplane.router.execution.steps import Payload, RequestContext, Step
@@ -43,16 +43,16 @@ class NodeBehavior:
     def from_compat(compat: Compat) -> NodeBehavior:
         """Resolve the compatibility switches."""
         return NodeBehavior(
-            tolerates_soft_failures=compat.differs(Switch.ROUTER_TOLERATE_SOFT_ERRORS),
-            keeps_status=compat.differs(Switch.ROUTER_ACCURATE_STATUS),
-            keeps_fields=compat.differs(Switch.ROUTER_LOSSLESS_MAPPING),
-            merges_raw_bytes=compat.differs(Switch.ROUTER_VERBATIM_ENSEMBLE),
-            forwards_entity_headers=compat.differs(Switch.ROUTER_CONTENT_HEADERS),
-            normalizes_weights=compat.differs(Switch.ROUTER_RELATIVE_WEIGHTS),
-            fails_fast=compat.differs(Switch.ROUTER_ENSEMBLE_FAIL_FAST),
-            keeps_content_type=compat.differs(Switch.ROUTER_STREAM_RESPONSES),
-            rejects_non_json=compat.differs(Switch.ROUTER_REJECT_INVALID_JSON),
-            has_default=compat.differs(Switch.GRAPH_SWITCH_DEFAULT),
+            tolerates_soft_failures=compat.is_enabled(Switch.ROUTER_TOLERATE_SOFT_ERRORS),
+            keeps_status=compat.is_enabled(Switch.ROUTER_ACCURATE_STATUS),
+            keeps_fields=compat.is_enabled(Switch.ROUTER_LOSSLESS_MAPPING),
+            merges_raw_bytes=compat.is_enabled(Switch.ROUTER_VERBATIM_ENSEMBLE),
+            forwards_entity_headers=compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS),
+            normalizes_weights=compat.is_enabled(Switch.ROUTER_RELATIVE_WEIGHTS),
+            fails_fast=compat.is_enabled(Switch.ROUTER_ENSEMBLE_FAIL_FAST),
+            keeps_content_type=compat.is_enabled(Switch.ROUTER_STREAM_RESPONSES),
+            rejects_non_json=compat.is_enabled(Switch.ROUTER_REJECT_INVALID_JSON),
+            has_default=compat.is_enabled(Switch.GRAPH_SWITCH_DEFAULT),
         )
 
     def tolerates(self, error: NodeError, run: RequestContext) -> bool:

@@ -11,7 +11,7 @@ from collections.abc import AsyncIterator, Iterator
 from dataclasses import dataclass
 
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.interfaces import Headers, Request, Response, UpstreamError
 from ingressctl.dataplane.router.messages import bodies, compression, errors, go_compat
@@ -34,8 +34,8 @@ class ResponseFinalizer:
     def from_compat(compat: Compat) -> ResponseFinalizer:
         """Resolve the compatibility switches."""
         return ResponseFinalizer(
-            compat.differs(Switch.ROUTER_STREAM_RESPONSES),
-            compat.differs(Switch.ROUTER_CONTENT_HEADERS),
+            compat.is_enabled(Switch.ROUTER_STREAM_RESPONSES),
+            compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS),
         )
 
     async def finalize(self, response: Response, request: Request) -> Response:

@@ -13,7 +13,7 @@ import msgspec
 
 from ingressctl.api.formats import header_patterns, re2
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import Headers
 
 LOG = logging.getLogger("ingressctl.router")
@@ -51,7 +51,7 @@ def parse_env_patterns(text: str | None, compat: Compat) -> list[str] | None:
     """
     if text is None:
         return None
-    if compat.differs(Switch.ROUTER_EXACT_HEADER_MATCH) and text.lstrip().startswith("["):
+    if compat.is_enabled(Switch.ROUTER_EXACT_HEADER_MATCH) and text.lstrip().startswith("["):
         try:
             return msgspec.json.decode(text, type=list[str])
         except msgspec.DecodeError as error:
@@ -64,7 +64,7 @@ def find_invalid_patterns(patterns: Iterable[str], compat: Compat) -> Iterator[t
     """Yield each invalid pattern with the reason."""
     for pattern in patterns:
         reason = header_patterns.find_error(
-            pattern, whole=compat.differs(Switch.ROUTER_EXACT_HEADER_MATCH)
+            pattern, whole=compat.is_enabled(Switch.ROUTER_EXACT_HEADER_MATCH)
         )
         if reason:
             yield pattern, reason
@@ -127,9 +127,9 @@ def compile_matchers(patterns: Iterable[str], compat: Compat) -> list[Match]:
     KServe matches anywhere in the canonical name, and its empty pattern matches every name. By
     default, ingressctl matches the whole name, ignoring case.
     """
-    if compat.differs(Switch.ROUTER_EMPTY_HEADER_LIST):
+    if compat.is_enabled(Switch.ROUTER_EMPTY_HEADER_LIST):
         patterns = [pattern for pattern in patterns if pattern.strip()]
-    whole = compat.differs(Switch.ROUTER_EXACT_HEADER_MATCH)
+    whole = compat.is_enabled(Switch.ROUTER_EXACT_HEADER_MATCH)
     return [
         match for match in (_compile_matcher(pattern, whole=whole) for pattern in patterns) if match
     ]
@@ -148,18 +148,18 @@ def _compile_matcher(pattern: str, *, whole: bool) -> Match | None:
 def build_request_filter(patterns: Iterable[str], compat: Compat) -> HeaderFilter:
     """Build the filter for client headers sent to a step in addition to entity headers."""
     never = FRAMING_HEADERS
-    if compat.differs(Switch.ROUTER_CONTENT_HEADERS):
+    if compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS):
         never = never | ENTITY_HEADERS | {b"accept-encoding"}
-    always = TRACE_HEADERS if compat.differs(Switch.ROUTER_PROPAGATE_TRACES) else frozenset()
+    always = TRACE_HEADERS if compat.is_enabled(Switch.ROUTER_PROPAGATE_TRACES) else frozenset()
     return HeaderFilter(compile_matchers(patterns, compat), always, never)
 
 
 def build_response_filter(patterns: Iterable[str], compat: Compat) -> HeaderFilter:
     """Build the filter for step response headers returned to the client."""
     always = set()
-    if compat.differs(Switch.ROUTER_STREAM_RESPONSES):
+    if compat.is_enabled(Switch.ROUTER_STREAM_RESPONSES):
         always.add(b"content-type")
-    if compat.differs(Switch.ROUTER_CONTENT_HEADERS):
+    if compat.is_enabled(Switch.ROUTER_CONTENT_HEADERS):
         always |= {b"content-encoding", b"inference-header-content-length"}
     return HeaderFilter(
         compile_matchers(patterns, compat), frozenset(always), FRAMING_HEADERS | ENTITY_HEADERS

@@ -15,7 +15,7 @@ import msgspec
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.switches import Switch
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 
 MAX_GRAPH_BYTES = 4 * 1024 * 1024
 """Size limit for a graph file: four times the limit of a ConfigMap."""
@@ -68,7 +68,7 @@ def _parse_and_validate(text: bytes, compat: Compat, name: str) -> LoadedGraph:
     from ingressctl.api.admission import graphs  # noqa: PLC0415
     from ingressctl.api.schemas import unknown_fields  # noqa: PLC0415 - slow to import
 
-    refusals = graphs.validate_for_router(spec, differs=compat.differs)
+    refusals = graphs.validate_for_router(spec, differs=compat.is_enabled)
     if refusals:
         problems = (
             (_prefix_path(refusal.path, refusal.message), refusal.remedy) for refusal in refusals
@@ -164,7 +164,7 @@ def _parse_spec(raw: Any, compat: Compat) -> Spec:
     except msgspec.ValidationError as error:
         lenient = (
             None
-            if compat.differs(Switch.GRAPH_VALIDATE_ENUMS)
+            if compat.is_enabled(Switch.GRAPH_VALIDATE_ENUMS)
             else inferencegraphs.parse_lenient({"spec": raw})
         )
         if lenient is not None:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Protocol
 
 from ingressctl.api.kserve.inferencegraphs import Spec
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.client.http_client import HttpClient
 from ingressctl.dataplane.http.interfaces import (
     MetricsRegistry,

@@ -8,7 +8,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions, naming
+from ingressctl.core import naming
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.kingress import children
 from ingressctl.core.kingress.adapter import (
@@ -20,9 +20,10 @@ from ingressctl.core.kingress.adapter import (
     Translation,
     TranslationError,
 )
-from ingressctl.core.outcome import Finding
-from ingressctl.core.shared_objects import SharedChanges
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.providers.contour import config, status
 from ingressctl.providers.contour.config import ContourConfig, Installation
 from ingressctl.providers.contour.knative import backends, endpoint_probe, labels, proxies
@@ -43,7 +44,7 @@ class ContourAdapter:
     access = Access(owned=(HTTP_PROXY, ingresses.KIND))
     rejects_conflicts = False
 
-    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+    def translate(self, ingress: KIngress, *, reads: Reader, has_passed: HasPassed) -> Translation:
         """Translate a valid KIngress. Raises TranslationError or ConfigError."""
         settings = config.load(reads)
         stored = children.list_stored(ingress, HTTP_PROXY, reads)
@@ -75,40 +76,40 @@ class ContourAdapter:
             findings=tuple(_report_unserved(ingress, hosts)),
         )
 
-    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+    def finalize(self, ingress: KIngress, *, reads: Reader) -> SharedChanges:
         """Return no changes, because the KIngress owns all its objects."""
         return SharedChanges()
 
 
-def _is_stuck(ingress: KIngress, settings: ContourConfig, reads: Reads) -> bool:
+def _is_stuck(ingress: KIngress, settings: ContourConfig, reads: Reader) -> bool:
     """Return whether the stored child can never become Ready, so no simulation may assume it."""
     child = reads.get(endpoint_probe.get_ref(ingress))
     return child is not None and endpoint_probe.is_rejected(child, settings)
 
 
 def _wait_for_endpoints(
-    ingress: KIngress, stored: Sequence[Raw], settings: ContourConfig, reads: Reads
+    ingress: KIngress, stored: Sequence[Raw], settings: ContourConfig, reads: Reader
 ) -> Translation | None:
     """Return the child KIngress alone until it is Ready, and then None."""
     desired = endpoint_probe.build(ingress, stored, settings, reads)
     if desired is None:
         return None
     is_rejected = endpoint_probe.is_rejected(desired, settings)
-    if is_rejected and reads.differs(Switch.CONTOUR_SKIP_REJECTED_PROBE):
+    if is_rejected and reads.is_enabled(Switch.CONTOUR_SKIP_REJECTED_PROBE):
         return None  # without authorization, the child's hosts would expose the backends
     child = reads.get(endpoint_probe.get_ref(ingress)) or {}
     is_current = ingress.owner.controls(child) and child.get("spec") == desired["spec"]
     if is_current and ingresses.is_ready(child):
         return None
     message = _WAITING
-    if is_current and reads.differs(Switch.KINGRESS_CONDITIONS):
+    if is_current and reads.is_enabled(Switch.KINGRESS_CONDITIONS):
         cause = conditions.get_condition(child.get("status") or {}, "Ready").get("message")
         message += f" KIngress {child['metadata']['name']}: {cause}" if cause else ""
     pending = Pending("EndpointsNotReady", message, is_configured=bool(stored))
     return Translation(objects=(desired,), pending=pending, keeps_stale=True)
 
 
-def _require_services(ingress: KIngress, reads: Reads) -> None:
+def _require_services(ingress: KIngress, reads: Reader) -> None:
     """The protocol of a backend is unknown without its Service."""
     names = sorted({split.service_name for split in ingress.iter_splits()})
     if missing := backends.list_missing(names, ingress.namespace, reads):
@@ -116,7 +117,7 @@ def _require_services(ingress: KIngress, reads: Reads) -> None:
         raise TranslationError("ServiceNotFound", message)
 
 
-def _find_load_balancer(installation: Installation, reads: Reads) -> LoadBalancer:
+def _find_load_balancer(installation: Installation, reads: Reader) -> LoadBalancer:
     service = installation.service
     address = ((reads.get(service) or {}).get("spec") or {}).get("clusterIP") or ""
     host = naming.internal_host(service.name, service.namespace, reads.settings.cluster_domain)
@@ -135,9 +136,9 @@ def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost]) -> Iterator[Pro
             yield Probe(names, service, key=HOSTS_KEY, accepts_redirect=is_redirected)
 
 
-def _find_rejection(current: Iterable[Raw], reads: Reads) -> Pending | None:
+def _find_rejection(current: Iterable[Raw], reads: Reader) -> Pending | None:
     """Return Contour's reason for rejecting an HTTPProxy. Probes would only show a 404."""
-    if not reads.differs(Switch.KINGRESS_CONDITIONS):
+    if not reads.is_enabled(Switch.KINGRESS_CONDITIONS):
         return None
     verdicts = map(status.check_readiness, filter(status.is_reported, current))
     rejected = next((verdict for verdict in verdicts if verdict.ready is False), None)

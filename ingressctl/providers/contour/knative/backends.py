@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from ingressctl.api.knative.ingresses import KIngress, Path, Split
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import service_protocols
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.model import ACME_PATH
-from ingressctl.core.world import Reads
+from ingressctl.core.routing import service_protocols
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour.http_proxy import build_headers_policy, omit_empty
 from ingressctl.providers.contour.knative import labels
 
@@ -20,7 +20,7 @@ ORIGINAL_HOST_HEADER = "K-Original-Host"
 CA_SECRET = "routing-serving-certs"
 
 
-def build(ingress: KIngress, path: Path, split: Split, reads: Reads) -> Raw:
+def build(ingress: KIngress, path: Path, split: Split, reads: Reader) -> Raw:
     """Return the service for a split. An ACME solver speaks neither TLS nor HTTP/2."""
     is_solver = is_challenge(path)
     is_encrypted = not is_solver and lookups.has_internal_tls(reads)
@@ -39,12 +39,12 @@ def is_challenge(path: Path) -> bool:
     return ACME_PATH in path.path
 
 
-def list_missing(names: Iterable[str], namespace: str, reads: Reads) -> list[str]:
+def list_missing(names: Iterable[str], namespace: str, reads: Reader) -> list[str]:
     """Return the Services that are known not to exist."""
     return [name for name in names if lookups.is_missing(Ref(*SERVICE, namespace, name), reads)]
 
 
-def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) -> str:
+def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reader) -> str:
     """A DomainMapping of a Route leads to the cluster-local Envoys, which accept cleartext HTTP/2.
 
     One of a Kubernetes Service leads to its pods, which may speak only HTTP/1.
@@ -57,11 +57,11 @@ def _select_protocol(ingress: KIngress, path: Path, split: Split, reads: Reads) 
         return "h2c"
     if not has_tls or (path.rewrite_host and labels.is_endpoint_probe(ingress)):
         return "h2c" if H2C_PORT_NAME in names else ""
-    considered = names if reads.differs(Switch.CONTOUR_ANY_HTTP2_PORT) else names[:1]
+    considered = names if reads.is_enabled(Switch.CONTOUR_ANY_HTTP2_PORT) else names[:1]
     return "h2" if H2C_PORT_NAME in considered else "tls"
 
 
-def _build_validation(namespace: str, reads: Reads) -> Raw:
+def _build_validation(namespace: str, reads: Reader) -> Raw:
     """The certificate is that of the namespace's queue-proxies, or of the activator."""
     subject = f"kn-user-{namespace}"
     return {

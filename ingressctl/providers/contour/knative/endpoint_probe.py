@@ -16,7 +16,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import children
 from ingressctl.core.model import ACME_PATH
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.config import ContourConfig
 from ingressctl.providers.contour.http_proxy import omit_empty
@@ -41,7 +41,7 @@ def get_ref(ingress: KIngress) -> Ref:
 
 
 def build(
-    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reads
+    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reader
 ) -> Raw | None:
     """Return the child, given the stored HTTPProxies, or None if no backend can be probed."""
     found = _collect_backends(ingress, previous, config, reads)
@@ -74,7 +74,7 @@ def is_rejected(child: Raw, config: ContourConfig) -> bool:
 
 
 def _collect_backends(
-    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reads
+    ingress: KIngress, previous: Iterable[Raw], config: ContourConfig, reads: Reader
 ) -> dict[str, _Backend]:
     found: dict[str, _Backend] = {}
     for rule in ingress.rules:
@@ -109,9 +109,9 @@ def _iter_stored_backends(proxy: Raw) -> Iterator[tuple[str, _Backend]]:
             yield str(service.get("name")), _Backend(service.get("port") or 0, prefix, host)
 
 
-def _can_probe(backend: _Backend, reads: Reads) -> bool:
+def _can_probe(backend: _Backend, reads: Reader) -> bool:
     """An ACME solver does not answer probes. net-contour assumes that of every path's backend."""
-    if reads.differs(Switch.CONTOUR_PROBE_PATH_BACKENDS):
+    if reads.is_enabled(Switch.CONTOUR_PROBE_PATH_BACKENDS):
         return ACME_PATH not in backend.prefix
     return not backend.prefix
 

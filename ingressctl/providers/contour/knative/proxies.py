@@ -11,7 +11,7 @@ from ingressctl.api.knative.ingresses import KIngress, Path, Rule
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import children
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.config import ContourConfig, Installation
 from ingressctl.providers.contour.http_proxy import (
@@ -42,7 +42,7 @@ class ServedHost(NamedTuple):
     permits_http: bool
 
 
-def list_hosts(ingress: KIngress, config: ContourConfig, reads: Reads) -> list[ServedHost]:
+def list_hosts(ingress: KIngress, config: ContourConfig, reads: Reader) -> list[ServedHost]:
     """Return the hosts with their short forms. Rules that share a host are merged in order."""
     hosts: dict[tuple[str, str], ServedHost] = {}
     for rule in ingress.with_probe_paths().rules:
@@ -114,11 +114,11 @@ def _build_virtual_host(ingress: KIngress, rule: Rule, host: str, config: Contou
 
 
 def _build_route(
-    ingress: KIngress, path: Path, permits_http: bool, config: ContourConfig, reads: Reads
+    ingress: KIngress, path: Path, permits_http: bool, config: ContourConfig, reads: Reader
 ) -> Raw:
     headers = {**path.append_headers, **omit_empty(Host=path.rewrite_host)}
-    retry_on = SAFE_RETRIES if reads.differs(Switch.CONTOUR_SAFE_RETRIES) else _ALL_RETRIES
-    is_exempt = backends.is_challenge(path) and reads.differs(Switch.CONTOUR_SPARE_ACME_PATHS)
+    retry_on = SAFE_RETRIES if reads.is_enabled(Switch.CONTOUR_SAFE_RETRIES) else _ALL_RETRIES
+    is_exempt = backends.is_challenge(path) and reads.is_enabled(Switch.CONTOUR_SPARE_ACME_PATHS)
     return {
         **omit_empty(conditions=_build_conditions(path), permitInsecure=permits_http or is_exempt),
         "services": [backends.build(ingress, path, split, reads) for split in path.splits],

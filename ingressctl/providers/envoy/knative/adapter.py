@@ -20,12 +20,12 @@ from ingressctl.core.kingress.adapter import (
     TranslationError,
     read_config,
 )
-from ingressctl.core.outcome import Finding
-from ingressctl.core.shared_objects import SharedChanges
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.envoy.knative import backends, config, gateways, routing, trust
 from ingressctl.providers.envoy.options import DEFAULTS
-from ingressctl.providers.envoy.service_discovery import ENDPOINT_SLICE
+from ingressctl.providers.envoy.upstream.service_discovery import ENDPOINT_SLICE
 
 
 class KourierAdapter:
@@ -35,7 +35,7 @@ class KourierAdapter:
     access = Access()
     rejects_conflicts = True
 
-    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+    def translate(self, ingress: KIngress, *, reads: Reader, has_passed: HasPassed) -> Translation:
         """Return the route, or keep the previous one until the new backends have endpoints."""
         findings = reads.derived((config.NAME, reads.settings.knative_namespace), _check_config)
         _check_secrets(ingress, reads)
@@ -49,19 +49,19 @@ class KourierAdapter:
             findings=findings,
         )
 
-    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+    def finalize(self, ingress: KIngress, *, reads: Reader) -> SharedChanges:
         """Return no changes. The xDS server drops the routes of a deleted KIngress."""
         return SharedChanges()
 
 
-def _check_config(reads: Reads) -> tuple[Finding, ...]:
+def _check_config(reads: Reader) -> tuple[Finding, ...]:
     """Return the findings for config-kourier. Raises ConfigError."""
     data, namespace = read_config(config.NAME, reads), reads.settings.knative_namespace
     config.apply(DEFAULTS, data, namespace)
     return tuple(config.find_ignored(data, namespace))
 
 
-def _check_secrets(ingress: KIngress, reads: Reads) -> None:
+def _check_secrets(ingress: KIngress, reads: Reader) -> None:
     """Raise TranslationError if a certificate problem prevents any change to the routes."""
     if not _is_known(SECRET, ingress, reads):
         return
@@ -72,7 +72,7 @@ def _check_secrets(ingress: KIngress, reads: Reads) -> None:
             f"Secret {reads.settings.knative_namespace}/{trust.SECRET_NAME}, or in a ConfigMap "
             f"with the label {trust.BUNDLE_LABEL}=true",
         )
-    for entry in () if reads.differs(Switch.KOURIER_ISOLATE_BAD_SECRET) else ingress.tls:
+    for entry in () if reads.is_enabled(Switch.KOURIER_ISOLATE_BAD_SECRET) else ingress.tls:
         secret = reads.get(entry.secret)
         if secret is None:
             raise TranslationError("SecretNotFound", f"{entry.secret} does not exist")
@@ -83,23 +83,23 @@ def _check_secrets(ingress: KIngress, reads: Reads) -> None:
             raise TranslationError("SecretInvalid", f"invalid secret {name}: {error}") from None
 
 
-def _wait_for_backends(ingress: KIngress, reads: Reads) -> Pending | None:
+def _wait_for_backends(ingress: KIngress, reads: Reader) -> Pending | None:
     if not _is_known(ENDPOINT_SLICE, ingress, reads):
         return None
     service = next(backends.find_unavailable(ingress, reads), None)
     if service is None:
         return None
-    if not reads.differs(Switch.KOURIER_KEEP_SERVING):
+    if not reads.is_enabled(Switch.KOURIER_KEEP_SERVING):
         return Pending(is_configured=True)
     return Pending("EndpointsNotReady", f"{service} has no ready endpoint", is_configured=True)
 
 
-def _is_known(kind: Kind, ingress: KIngress, reads: Reads) -> bool:
+def _is_known(kind: Kind, ingress: KIngress, reads: Reader) -> bool:
     """Return whether an object of this kind that is missing from the snapshot does not exist."""
     return lookups.is_listed(kind, reads) and not reads.assumes_ready(ingress.owner.ref)
 
 
-def _build_probes(ingress: KIngress, reads: Reads) -> Iterator[Probe]:
+def _build_probes(ingress: KIngress, reads: Reader) -> Iterator[Probe]:
     """Probe a host over HTTPS if it has a certificate, which verifies its route as well."""
     names = {name.lower() for entry in ingress.tls for name in entry.hosts}
     redirects = routing.is_redirected(ingress, reads)

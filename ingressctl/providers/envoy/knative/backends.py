@@ -8,22 +8,26 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.api.switches import Switch
-from ingressctl.core import service_protocols
 from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.model import External, Split
+from ingressctl.core.model import External, WeightedBackend
+from ingressctl.core.routing import service_protocols
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
-from ingressctl.providers.envoy import service_discovery
 from ingressctl.providers.envoy.knative import gateways
+from ingressctl.providers.envoy.upstream import service_discovery
 
 DISABLE_HTTP2 = "kourier.knative.dev/disable-http2"
 _HTTP_PORT = 80
 
 
 def resolve(
-    split: Split, source: ingresses.Split, path: ingresses.Path, ingress: KIngress, reads: Reads
-) -> Split:
+    split: WeightedBackend,
+    source: ingresses.Split,
+    path: ingresses.Path,
+    ingress: KIngress,
+    reads: Reader,
+) -> WeightedBackend:
     """Complete the `split` that was built from `source`. Raises TranslationError."""
     ref = routes.get_service_ref(source)
     service = reads.get(ref)
@@ -46,7 +50,7 @@ def resolve(
     return replace(split, protocol="https" if uses_tls else "http")
 
 
-def _build_external(ref: Ref, spec: Raw, path: ingresses.Path, reads: Reads) -> External:
+def _build_external(ref: Ref, spec: Raw, path: ingresses.Path, reads: Reader) -> External:
     """Return the target of an ExternalName Service. A hop to this gateway stays inside Envoy."""
     host = str(spec.get("externalName") or "")
     if not host:
@@ -56,23 +60,23 @@ def _build_external(ref: Ref, spec: Raw, path: ingresses.Path, reads: Reads) -> 
     return External(host, gateway.entry.name if is_hop else "")
 
 
-def _handle_missing_port(split: Split, ref: Ref, reads: Reads) -> Split:
-    if not reads.differs(Switch.KOURIER_REQUIRE_SERVICE_PORT):
+def _handle_missing_port(split: WeightedBackend, ref: Ref, reads: Reader) -> WeightedBackend:
+    if not reads.is_enabled(Switch.KOURIER_REQUIRE_SERVICE_PORT):
         return replace(split, port=service_discovery.UNDECLARED_PORT)
     raise TranslationError("ServicePortNotFound", f"{ref} has no port {split.port}")
 
 
-def _uses_http2(selected: Raw | None, ports: Sequence[Raw], uses_tls: bool, reads: Reads) -> bool:
+def _uses_http2(selected: Raw | None, ports: Sequence[Raw], uses_tls: bool, reads: Reader) -> bool:
     """Knative names a revision's TLS port https, so only its other port shows the protocol."""
-    if uses_tls or not reads.differs(Switch.KOURIER_SELECTED_PORT_PROTOCOL):
+    if uses_tls or not reads.is_enabled(Switch.KOURIER_SELECTED_PORT_PROTOCOL):
         return any(port.get("name") in ("http2", "h2c") for port in ports)
     return selected is not None and service_protocols.is_h2(selected)
 
 
-def find_unavailable(ingress: KIngress, reads: Reads) -> Iterator[Ref]:
+def find_unavailable(ingress: KIngress, reads: Reader) -> Iterator[Ref]:
     """Yield the Services that must get an endpoint before the routes may change."""
     splits = tuple(ingress.iter_splits())
-    if reads.differs(Switch.KOURIER_KEEP_SERVING):
+    if reads.is_enabled(Switch.KOURIER_KEEP_SERVING):
         splits = () if ingress.is_ready else tuple(split for split in splits if split.percent)
     for ref in dict.fromkeys(map(routes.get_service_ref, splits)):
         service = reads.get(ref)
@@ -80,7 +84,7 @@ def find_unavailable(ingress: KIngress, reads: Reads) -> Iterator[Ref]:
             yield ref
 
 
-def _has_endpoints(service: Ref, reads: Reads) -> bool:
+def _has_endpoints(service: Ref, reads: Reader) -> bool:
     labels = {service_discovery.SERVICE_NAME: service.name}
     return any(
         endpoint.get("addresses") and service_discovery.is_ready(endpoint.get("conditions") or {})

@@ -11,7 +11,7 @@ from ingressctl.api.formats import durations
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.providers.envoy.options import Authorization, GatewayOptions
 
 NAME = "config-kourier"

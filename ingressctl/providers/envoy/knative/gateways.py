@@ -7,7 +7,7 @@ from typing import NamedTuple
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.model import Entry, Reach
+from ingressctl.core.model import GatewayRef, Visibility
 from ingressctl.core.settings import Settings
 
 INGRESS_CLASS = "kourier.ingress.networking.knative.dev"
@@ -19,7 +19,7 @@ class Gateway(NamedTuple):
     The names in route tables are Knative's defaults, to which InferenceServices forward.
     """
 
-    entry: Entry
+    entry: GatewayRef
     service: Ref
     host: str
 
@@ -34,10 +34,10 @@ def get_local(settings: Settings) -> Gateway:
     return _build("knative-local-gateway", "local", settings.gateway_internal_service, settings)
 
 
-def _build(name: str, reach: Reach, service: str, settings: Settings) -> Gateway:
+def _build(name: str, reach: Visibility, service: str, settings: Settings) -> Gateway:
     ref = Ref(*SERVICE, *service.split("/"))
     return Gateway(
-        Entry("gateway", f"{settings.knative_namespace}/{name}", reach=reach),
+        GatewayRef("gateway", f"{settings.knative_namespace}/{name}", reach=reach),
         ref,
         naming.internal_host(ref.name, ref.namespace, settings.cluster_domain),
     )

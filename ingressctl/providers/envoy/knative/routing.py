@@ -12,14 +12,14 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import routes
-from ingressctl.core.model import Entry, Group, Host, Redirect, Route, Rule
+from ingressctl.core.model import GatewayRef, Host, HostGroup, Redirect, Route, Rule
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.envoy.knative import backends, gateways
 from ingressctl.providers.envoy.names import PLAIN_HTTP
 
 
-def build_route(ingress: KIngress, reads: Reads) -> Route:
+def build_route(ingress: KIngress, reads: Reader) -> Route:
     """Return the route, including its probe rules. Raises TranslationError."""
     ingress = ingress.with_probe_paths()
     public, local = (
@@ -32,7 +32,7 @@ def build_route(ingress: KIngress, reads: Reads) -> Route:
         for group, rule in zip(route.groups, ingress.rules, strict=True)
     ]
     redirects = is_redirected(ingress, reads)
-    if redirects and not reads.differs(Switch.KOURIER_PUBLIC_REDIRECT_ONLY):
+    if redirects and not reads.is_enabled(Switch.KOURIER_PUBLIC_REDIRECT_ONLY):
         groups = [_redirect_all(group) if public in group.entries else group for group in groups]
         redirects = False
     external = [group for group in groups if public in group.entries]
@@ -41,14 +41,14 @@ def build_route(ingress: KIngress, reads: Reads) -> Route:
     return replace(route, groups=merged, https_redirect=redirects, labels=(), annotations=())
 
 
-def is_redirected(ingress: KIngress, reads: Reads) -> bool:
+def is_redirected(ingress: KIngress, reads: Reader) -> bool:
     """Return whether the gateway redirects plain HTTP requests for the public hosts."""
     return ingress.is_redirected and not reads.settings.ignore_http_option
 
 
 def _resolve_backends(
-    group: Group, source: ingresses.Rule, ingress: KIngress, reads: Reads
-) -> Group:
+    group: HostGroup, source: ingresses.Rule, ingress: KIngress, reads: Reader
+) -> HostGroup:
     rules = []
     for rule, path in zip(group.rules, source.paths, strict=True):
         pairs = zip(rule.splits, path.splits, strict=True)
@@ -57,7 +57,7 @@ def _resolve_backends(
     return replace(group, rules=tuple(rules))
 
 
-def _redirect_all(group: Group) -> Group:
+def _redirect_all(group: HostGroup) -> HostGroup:
     """Put a redirect in front of every rule, so that it applies on both ports."""
     rules: list[Rule] = []
     for rule in group.rules:
@@ -66,7 +66,7 @@ def _redirect_all(group: Group) -> Group:
     return replace(group, rules=tuple(rules))
 
 
-def _merge_by_host(groups: Sequence[Group], entry: Entry) -> Iterator[Group]:
+def _merge_by_host(groups: Sequence[HostGroup], entry: GatewayRef) -> Iterator[HostGroup]:
     """Yield one group for each set of hosts that the same rules name."""
     by_host: dict[str, dict[int, Host]] = {}
     for index, group in enumerate(groups):
@@ -78,10 +78,12 @@ def _merge_by_host(groups: Sequence[Group], entry: Entry) -> Iterator[Group]:
         by_indexes.setdefault(tuple(found), []).append(host)
     for indexes, hosts in by_indexes.items():
         rules = _merge_rules([groups[index] for index in indexes])
-        yield Group(tuple(hosts), (entry,), tuple(sorted(rules, key=_measure_path, reverse=True)))
+        yield HostGroup(
+            tuple(hosts), (entry,), tuple(sorted(rules, key=_measure_path, reverse=True))
+        )
 
 
-def _merge_rules(groups: Sequence[Group]) -> Sequence[Rule]:
+def _merge_rules(groups: Sequence[HostGroup]) -> Sequence[Rule]:
     if len(groups) == 1:
         return groups[0].rules
     return [

@@ -8,19 +8,19 @@ from contextlib import suppress
 from ingressctl.api.formats import certificates
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 SECRET_NAME = "routing-serving-certs"
 BUNDLE_LABEL = "networking.knative.dev/trust-bundle"
 
 
-def read_bundle(reads: Reads) -> bytes:
+def read_bundle(reads: Reader) -> bytes:
     """Return the trusted certificates as PEM. A source with an invalid one is left out."""
     key = ("knative-trust-bundle", reads.settings.knative_namespace)
     return reads.derived(key, lambda inner: b"".join(_iter_bundles(inner)))
 
 
-def _iter_bundles(reads: Reads) -> Iterator[bytes]:
+def _iter_bundles(reads: Reader) -> Iterator[bytes]:
     namespace = reads.settings.knative_namespace
     secret = reads.get(Ref(*SECRET, namespace, SECRET_NAME)) or {}
     with suppress(certificates.CertificateError):

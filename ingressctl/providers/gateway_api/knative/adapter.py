@@ -8,12 +8,12 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, REFERENCE_GRANT
 from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Pending, Translation
-from ingressctl.core.shared_objects import SharedChanges
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api.knative import addresses, config, http_routes, tls
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway, GatewayConfig
 from ingressctl.providers.gateway_api.knative.rule_routes import RuleRoutes, RuleTranslator
@@ -28,7 +28,7 @@ class GatewayAPIAdapter:
     )
     rejects_conflicts = False
 
-    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+    def translate(self, ingress: KIngress, *, reads: Reader, has_passed: HasPassed) -> Translation:
         """Translate a valid KIngress. Raises TranslationError or ConfigError."""
         settings = config.load(reads)
         secure = tls.translate(ingress, settings.public.ref, reads)
@@ -51,13 +51,13 @@ class GatewayAPIAdapter:
             findings=(*secure.findings, *(item for part in parts for item in part.findings)),
         )
 
-    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+    def finalize(self, ingress: KIngress, *, reads: Reader) -> SharedChanges:
         """Search every Gateway, because config-gateway may have changed or be invalid."""
         return tls.finalize(ingress, reads.list(GATEWAY), reads)
 
 
 def _translate_rules(
-    ingress: KIngress, settings: GatewayConfig, has_passed: HasPassed, reads: Reads
+    ingress: KIngress, settings: GatewayConfig, has_passed: HasPassed, reads: Reader
 ) -> Iterator[RuleRoutes]:
     names, probed = http_routes.iter_names(ingress), ingress.with_probe_paths().rules
     for rule, with_probes, name in zip(ingress.rules, probed, names, strict=True):
@@ -65,12 +65,12 @@ def _translate_rules(
         yield RuleTranslator(ingress, rule, name, gateway, reads).translate(with_probes, has_passed)
 
 
-def _check_routes(parts: Sequence[RuleRoutes], reads: Reads) -> Pending | None:
+def _check_routes(parts: Sequence[RuleRoutes], reads: Reader) -> Pending | None:
     """Wait until the Gateways accept the routes and the last step of an update is stored."""
     refs = [ref_of(route) for part in parts for route in part.objects]
     problems = [f"{ref} {text}" for ref in refs if (text := _find_problem(reads.get(ref) or {}))]
     is_configured = len(problems) < len(refs)
-    if problems and reads.differs(Switch.KINGRESS_CONDITIONS):
+    if problems and reads.is_enabled(Switch.KINGRESS_CONDITIONS):
         return Pending("HTTPRouteNotReady", problems[0], is_configured)
     if problems or not all(part.is_settled for part in parts):
         return Pending(is_configured=is_configured)
@@ -88,11 +88,11 @@ def _find_problem(route: Raw) -> str:
     return ""
 
 
-def _report_no_address(gateway: ConfiguredGateway, reads: Reads) -> Pending:
+def _report_no_address(gateway: ConfiguredGateway, reads: Reader) -> Pending:
     if not reads.exists(gateway.ref):
         message = f"could not find {gateway.ref}"
         return Pending("GatewayDoesNotExist", message, is_configured=True, is_failed=True)
-    if not reads.differs(Switch.KINGRESS_CONDITIONS):
+    if not reads.is_enabled(Switch.KINGRESS_CONDITIONS):
         return Pending(
             "ReconcileIngressFailed", "Ingress reconciliation failed", is_configured=True
         )

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from ingressctl.core import naming, service_protocols
+from ingressctl.core import naming
 from ingressctl.core.kingress.adapter import LoadBalancer, Probe
-from ingressctl.core.probes import Scheme
+from ingressctl.core.results.probes import Scheme
+from ingressctl.core.routing import service_protocols
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api.https_redirect import HTTP_PORT, HTTPS_PORT
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway
 
@@ -14,7 +15,7 @@ _PORTS = {"http": HTTP_PORT, "https": HTTPS_PORT}
 _PORT_NAMES = {"http": ("http", "http2", "http-80"), "https": ("https", "https-443")}
 
 
-def find_load_balancer(gateway: ConfiguredGateway, reads: Reads) -> LoadBalancer | None:
+def find_load_balancer(gateway: ConfiguredGateway, reads: Reader) -> LoadBalancer | None:
     """Return the host of the Service, or else the first address in the Gateway's status."""
     if (service := gateway.service) is not None:
         domain = reads.settings.cluster_domain
@@ -26,7 +27,7 @@ def find_load_balancer(gateway: ConfiguredGateway, reads: Reads) -> LoadBalancer
     return LoadBalancer(ip=value) if kind == "IPAddress" else LoadBalancer(value)
 
 
-def address_probe(probe: Probe, gateway: ConfiguredGateway, reads: Reads) -> Probe:
+def address_probe(probe: Probe, gateway: ConfiguredGateway, reads: Reader) -> Probe:
     """Direct a probe at the Gateway's pods, or at its address if it has no Service."""
     probe = replace(probe, proxy_protocol=gateway.proxy_protocol)
     if gateway.service is not None:
@@ -38,7 +39,7 @@ def address_probe(probe: Probe, gateway: ConfiguredGateway, reads: Reads) -> Pro
     return replace(probe, addresses=addresses, port=_PORTS[probe.scheme])
 
 
-def _select_port(gateway: ConfiguredGateway, scheme: Scheme, reads: Reads) -> int:
+def _select_port(gateway: ConfiguredGateway, scheme: Scheme, reads: Reader) -> int:
     """Prefer the conventional name, then the standard number, appProtocol and the first port."""
     ports = service_protocols.list_ports(gateway.service and reads.get(gateway.service))
     standard, names = _PORTS[scheme], _PORT_NAMES[scheme]

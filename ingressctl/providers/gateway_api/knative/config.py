@@ -13,9 +13,9 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
-from ingressctl.core.model import Entry
+from ingressctl.core.model import GatewayRef
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value, replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api import implementations
 
 NAME = "config-gateway"
@@ -31,9 +31,9 @@ class ConfiguredGateway(Value, frozen=True):
     implementation: Implementation = gateway_features.GENERIC
 
     @property
-    def entry(self) -> Entry:
+    def entry(self) -> GatewayRef:
         """The Gateway as the parent of a route."""
-        return Entry("gateway", f"{self.ref.namespace}/{self.ref.name}")
+        return GatewayRef("gateway", f"{self.ref.namespace}/{self.ref.name}")
 
 
 class GatewayConfig(Value, frozen=True):
@@ -64,18 +64,18 @@ DEFAULT = GatewayConfig(
 )
 
 
-def load(reads: Reads) -> GatewayConfig:
+def load(reads: Reader) -> GatewayConfig:
     """Return the settings, with net-gateway-api's defaults. Raises ConfigError."""
     key = (NAME, reads.settings.knative_namespace)
     return reads.derived(key, _load)
 
 
-def _load(reads: Reads) -> GatewayConfig:
+def _load(reads: Reader) -> GatewayConfig:
     config = parse(read_config(NAME, reads))
     return GatewayConfig(_complete(config.public, reads), _complete(config.local, reads))
 
 
-def _complete(gateway: ConfiguredGateway, reads: Reads) -> ConfiguredGateway:
+def _complete(gateway: ConfiguredGateway, reads: Reader) -> ConfiguredGateway:
     """A Gateway that InferenceServices use too needs its implementation named only once."""
     implementation = gateway.implementation
     if not implementation.name:

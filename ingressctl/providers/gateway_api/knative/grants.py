@@ -8,20 +8,20 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY, REFERENCE_GRANT
 from ingressctl.core.kingress import children
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 NAMESPACE_LABEL = "ingressctl.dev/ingress-namespace"
 MARKS = (INGRESS_LABEL, NAMESPACE_LABEL)
 """The labels that identify the KIngress of a grant in another namespace."""
 
 
-def build(ingress: KIngress, secret: Ref, gateway: Ref, reads: Reads) -> Raw:
+def build(ingress: KIngress, secret: Ref, gateway: Ref, reads: Reader) -> Raw:
     """Return the grant for a Secret, in the Secret's namespace."""
     suffix = f"-{secret.name}-{gateway.namespace}"
     metadata = children.build_metadata(
         ingress, names.build_child_name(ingress.name, suffix), {}, {}
     )
-    if secret.namespace != ingress.namespace and reads.differs(Switch.GATEWAY_API_LABEL_GRANTS):
+    if secret.namespace != ingress.namespace and reads.is_enabled(Switch.GATEWAY_API_LABEL_GRANTS):
         name = names.build_child_name(f"{ingress.namespace}.{ingress.name}", suffix)
         metadata = {"name": name, "labels": _build_marks(ingress)}
     return {
@@ -35,7 +35,7 @@ def build(ingress: KIngress, secret: Ref, gateway: Ref, reads: Reads) -> Raw:
     }
 
 
-def list_labeled(ingress: KIngress, reads: Reads) -> tuple[Raw, ...]:
+def list_labeled(ingress: KIngress, reads: Reader) -> tuple[Raw, ...]:
     """Return the KIngress's grants in other namespaces."""
     return reads.list(REFERENCE_GRANT, None, _build_marks(ingress))
 

@@ -13,7 +13,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_limits
 from ingressctl.core.kingress import children
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.model import Entry
+from ingressctl.core.model import GatewayRef
 from ingressctl.providers.gateway_api import emit
 
 VISIBILITY_LABEL = "networking.knative.dev/visibility"
@@ -38,7 +38,7 @@ def add_suffix(name: str, suffix: str) -> str:
 
 
 def build(
-    ingress: KIngress, rule: Rule, name: str, parents: Iterable[Entry], rules: Sequence[Raw]
+    ingress: KIngress, rule: Rule, name: str, parents: Iterable[GatewayRef], rules: Sequence[Raw]
 ) -> Raw:
     """Return an HTTPRoute for the rule's hosts. Raises TranslationError if it is too large."""
     annotations = {key: text for key, text in ingress.annotations.items() if key != _LAST_APPLIED}

@@ -9,22 +9,22 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api.https_redirect import HTTPS_PORT
 from ingressctl.providers.gateway_api.route_attachment import NAMESPACE_NAME
 
 MAX_LISTENERS = 64
 
 
-def build(ingress: KIngress, reads: Reads) -> list[Raw]:
+def build(ingress: KIngress, reads: Reader) -> list[Raw]:
     """Return a listener for each TLS host. The last has the name that net-gateway-api uses."""
     entries = ingress.select_tls(EXTERNAL)
     pairs = [(host.lower(), entry.secret) for entry in entries for host in entry.hosts]
     if not pairs:
         return []
     name, last = _get_base_name(ingress, reads), pairs[-1]
-    others = dict(pairs) if reads.differs(Switch.GATEWAY_API_SYNC_LISTENERS) else {}
+    others = dict(pairs) if reads.is_enabled(Switch.GATEWAY_API_SYNC_LISTENERS) else {}
     local = set(ingress.list_hosts(CLUSTER_LOCAL)).difference(ingress.list_hosts(EXTERNAL))
     listeners = [
         _build_listener(f"{name}-{_digest(host)}", host, secret, ingress.namespace)
@@ -34,14 +34,14 @@ def build(ingress: KIngress, reads: Reads) -> list[Raw]:
     return [*listeners, _build_listener(name, *last, ingress.namespace)]
 
 
-def list_own(ingress: KIngress, gateway: Raw, reads: Reads) -> list[Raw]:
+def list_own(ingress: KIngress, gateway: Raw, reads: Reader) -> list[Raw]:
     """Return the Gateway's listeners that belong to the KIngress."""
     name = _get_base_name(ingress, reads)
     return [item for item in _list(gateway) if f"{item.get('name')}-".startswith(f"{name}-")]
 
 
 def replace_own(
-    ingress: KIngress, gateway: Raw, desired: Sequence[Raw], reads: Reads
+    ingress: KIngress, gateway: Raw, desired: Sequence[Raw], reads: Reader
 ) -> tuple[Raw, tuple[Finding, ...]]:
     """Return the Gateway with the KIngress's listeners replaced in place. Raises TranslationError.
 
@@ -78,9 +78,9 @@ def _get_address(listener: Raw) -> tuple[object, ...]:
     return listener.get("port"), listener.get("protocol"), listener.get("hostname")
 
 
-def _get_base_name(ingress: KIngress, reads: Reads) -> str:
+def _get_base_name(ingress: KIngress, reads: Reader) -> str:
     """A KIngress that exists only in a file has no UID to tell its listeners from others."""
-    if ingress.owner.uid or not reads.differs(Switch.GATEWAY_API_SYNC_LISTENERS):
+    if ingress.owner.uid or not reads.is_enabled(Switch.GATEWAY_API_SYNC_LISTENERS):
         return f"kni-{ingress.owner.uid}"
     return f"kni-{_digest(f'{ingress.namespace}/{ingress.name}')}"
 

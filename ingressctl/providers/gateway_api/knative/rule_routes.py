@@ -13,10 +13,10 @@ from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.kingress.adapter import HasPassed, Probe, TranslationError
-from ingressctl.core.model import Entry
-from ingressctl.core.outcome import Finding
-from ingressctl.core.probes import Scheme
-from ingressctl.core.world import Reads
+from ingressctl.core.model import GatewayRef
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.probes import Scheme
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import downgrade, https_redirect
 from ingressctl.providers.gateway_api.https_redirect import Ports
 from ingressctl.providers.gateway_api.knative import addresses, http_routes, rules, transitions
@@ -41,7 +41,7 @@ class RuleTranslator:
     rule: Rule
     name: str
     gateway: ConfiguredGateway
-    reads: Reads
+    reads: Reader
 
     def translate(self, with_probes: Rule, has_passed: HasPassed) -> RuleRoutes:
         """Translate the rule, given its copy with probe paths. Raises TranslationError."""
@@ -88,7 +88,7 @@ class RuleTranslator:
         """Return the Gateway's ports for the rule's hosts, or none if they are not redirected."""
         ingress, entry = self.ingress, self.gateway.entry
         is_redirected = ingress.is_redirected and not self.rule.is_local
-        if not (is_redirected and self.reads.differs(Switch.GATEWAY_API_HTTPS_REDIRECT)):
+        if not (is_redirected and self.reads.is_enabled(Switch.GATEWAY_API_HTTPS_REDIRECT)):
             return Ports((), ()), ()
         hosts = [host.lower() for host in self.rule.hosts or ("*",)]
         ports = https_redirect.find_ports(entry, hosts, ingress.namespace, self.reads)
@@ -99,7 +99,7 @@ class RuleTranslator:
     def _build_routes(self, step: Step, ports: Ports, losses: downgrade.Losses) -> Iterator[Raw]:
         entry, served_by = self.gateway.entry, self.gateway.implementation
 
-        def build(name: str, parents: Iterable[Entry], desired: Iterable[Raw]) -> Raw:
+        def build(name: str, parents: Iterable[GatewayRef], desired: Iterable[Raw]) -> Raw:
             accepted = [downgrade.downgrade_rule(one, served_by, losses) for one in desired]
             return http_routes.build(self.ingress, self.rule, name, parents, accepted)
 

@@ -11,7 +11,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import routes
 from ingressctl.core.model import ACME_PATH, Redirect
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import emit
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway
 from ingressctl.providers.gateway_api.overflow import MAX_RULES
@@ -19,7 +19,7 @@ from ingressctl.providers.gateway_api.overflow import MAX_RULES
 ENDPOINT_PREFIX = "/.well-known/knative/revision/"
 
 
-def build(rule: ingresses.Rule, gateway: ConfiguredGateway, reads: Reads) -> list[Raw]:
+def build(rule: ingresses.Rule, gateway: ConfiguredGateway, reads: Reader) -> list[Raw]:
     """Return a rule for each path. Over the CRD's limit, only one probe rule is kept."""
     paths = rule.paths
     if len(paths) > MAX_RULES:
@@ -29,7 +29,7 @@ def build(rule: ingresses.Rule, gateway: ConfiguredGateway, reads: Reads) -> lis
 
 
 def build_redirect(
-    rule: ingresses.Rule, redirect: Redirect, gateway: ConfiguredGateway, reads: Reads
+    rule: ingresses.Rule, redirect: Redirect, gateway: ConfiguredGateway, reads: Reader
 ) -> list[Raw]:
     """Return the rules for plain HTTP: ACME challenges are served, and the rest is redirected."""
     challenges = (path for path in rule.paths if is_challenge(path))
@@ -50,7 +50,7 @@ def build_endpoint_probe(backend: Raw, namespace: str, version: str) -> Raw:
     }
 
 
-def build_backend(split: Split, reads: Reads) -> dict[str, Any]:
+def build_backend(split: Split, reads: Reader) -> dict[str, Any]:
     """Return the backendRef for a split."""
     backend: dict[str, Any] = {
         "group": "",
@@ -59,7 +59,7 @@ def build_backend(split: Split, reads: Reads) -> dict[str, Any]:
         "port": routes.resolve_port(split, reads),
         "weight": split.percent,
     }
-    if split.append_headers or not reads.differs(Switch.GATEWAY_API_OMIT_EMPTY_FILTERS):
+    if split.append_headers or not reads.is_enabled(Switch.GATEWAY_API_OMIT_EMPTY_FILTERS):
         backend["filters"] = [_build_header_filter(split.append_headers)]
     return backend
 
@@ -104,7 +104,7 @@ def _rank_specificity(path: Path) -> tuple[int, int]:
     return len(path.headers), len(path.path)
 
 
-def _build_rule(path: Path, gateway: ConfiguredGateway, reads: Reads) -> Raw:
+def _build_rule(path: Path, gateway: ConfiguredGateway, reads: Reader) -> Raw:
     filters = [_build_header_filter(path.append_headers)] if path.append_headers else []
     if path.rewrite_host:
         filters.append({"type": "URLRewrite", "urlRewrite": {"hostname": path.rewrite_host}})

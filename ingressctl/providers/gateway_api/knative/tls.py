@@ -10,20 +10,20 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import REFERENCE_GRANT, SECRET
 from ingressctl.core.kingress import children
 from ingressctl.core.kingress.adapter import Translation, TranslationError
-from ingressctl.core.outcome import Finding
-from ingressctl.core.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.providers.gateway_api.knative import grants, listeners
 
 
-def translate(ingress: KIngress, gateway: Ref, reads: Reads) -> Translation:
+def translate(ingress: KIngress, gateway: Ref, reads: Reader) -> Translation:
     """Return the grants and the edit of the Gateway.
 
     The Gateway is read only if needed, because its status changes with every route.
     """
     desired = listeners.build(ingress, reads)
-    is_synced = reads.differs(Switch.GATEWAY_API_SYNC_LISTENERS)
+    is_synced = reads.is_enabled(Switch.GATEWAY_API_SYNC_LISTENERS)
     owned = children.list_stored(ingress, REFERENCE_GRANT, reads)
     labeled = grants.list_labeled(ingress, reads)
     stored = reads.get(gateway) if desired or (is_synced and (owned or labeled)) else None
@@ -51,7 +51,7 @@ def translate(ingress: KIngress, gateway: Ref, reads: Reads) -> Translation:
     return replace(translation, shared=shared, findings=(*translation.findings, *findings))
 
 
-def finalize(ingress: KIngress, gateways: Sequence[Raw], reads: Reads) -> SharedChanges:
+def finalize(ingress: KIngress, gateways: Sequence[Raw], reads: Reader) -> SharedChanges:
     """Remove the KIngress's listeners from the Gateways, and its grants in other namespaces."""
     used = (gateway for gateway in gateways if listeners.list_own(ingress, gateway, reads))
     return SharedChanges(
@@ -61,7 +61,7 @@ def finalize(ingress: KIngress, gateways: Sequence[Raw], reads: Reads) -> Shared
 
 
 def _build_grants(
-    ingress: KIngress, gateway: Ref, in_use: Sequence[Raw], reads: Reads
+    ingress: KIngress, gateway: Ref, in_use: Sequence[Raw], reads: Reader
 ) -> dict[Ref, Raw]:
     """A grant outlives the last listener that uses it, so that replacing a Secret leaves no gap."""
     secrets = [entry.secret for entry in ingress.select_tls(EXTERNAL)]
@@ -74,10 +74,10 @@ def _build_grants(
     return {ref_of(grant): grant for grant in built}
 
 
-def _is_assumed(gateway: Ref, ingress: KIngress, reads: Reads) -> bool:
+def _is_assumed(gateway: Ref, ingress: KIngress, reads: Reader) -> bool:
     """Files that have no Gateway of that namespace do not show that this one is missing."""
     kind = gateway[:2]
-    is_known = kind in reads.settings.listed or reads.holds(kind, gateway.namespace)
+    is_known = kind in reads.settings.listed or reads.has_any(kind, gateway.namespace)
     return not is_known and reads.assumes_ready(ingress.owner.ref)
 
 

@@ -18,7 +18,7 @@ from typing import NamedTuple
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api.knative import rules
 from ingressctl.providers.gateway_api.overflow import MAX_RULES
 
@@ -44,7 +44,7 @@ def select_step(
     desired: Sequence[Raw],
     stored: Sequence[Raw],
     has_passed: Callable[[str], bool],
-    reads: Reads,
+    reads: Reader,
 ) -> Step:
     """Return the next step from the `stored` rules to the `desired` ones."""
     final, current = Step(desired, ingress.hash), rules.get_version(stored)
@@ -71,7 +71,7 @@ def select_step(
     return Step(combined, version, _list_probe_paths(combined, needed))
 
 
-def _list_probed_backends(rule: ingresses.Rule, reads: Reads) -> Backends:
+def _list_probed_backends(rule: ingresses.Rule, reads: Reader) -> Backends:
     """An ACME solver does not answer probes, and a backend without traffic need not."""
     backends: Backends = {}
     for path in rule.paths:

@@ -12,9 +12,9 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET, VIRTUAL_SERVICE
 from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Probe, Translation
-from ingressctl.core.outcome import Finding
-from ingressctl.core.shared_objects import SharedChanges, SharedObject
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio.knative import (
     cleanup,
     config,
@@ -37,7 +37,7 @@ class IstioAdapter:
     )
     rejects_conflicts = False
 
-    def translate(self, ingress: KIngress, *, reads: Reads, has_passed: HasPassed) -> Translation:
+    def translate(self, ingress: KIngress, *, reads: Reader, has_passed: HasPassed) -> Translation:
         """Translate a valid KIngress. Raises TranslationError or ConfigError."""
         selected = config.load(reads).select(ingress.labels)
         public = tls_gateways.build_public(ingress, selected, reads)
@@ -57,7 +57,7 @@ class IstioAdapter:
             findings=(*_report_exposed_hosts(ingress, names, reads), *_report_wildcards(ingress)),
         )
 
-    def finalize(self, ingress: KIngress, *, reads: Reads) -> SharedChanges:
+    def finalize(self, ingress: KIngress, *, reads: Reader) -> SharedChanges:
         """Delete the KIngress's Secret copies, and its servers in the configured Gateways."""
         try:
             configured = config.load(reads)
@@ -85,10 +85,10 @@ def _list_names(configured: Iterable[ConfiguredGateway], created: Iterable[Raw])
 
 
 def _keep_stale_gateways(
-    ingress: KIngress, selected: IstioConfig, desired: Iterable[Raw], reads: Reads
+    ingress: KIngress, selected: IstioConfig, desired: Iterable[Raw], reads: Reader
 ) -> Iterator[Raw]:
     """Yield the Gateways that net-istio would leave in place although they are not needed."""
-    if selected.is_mesh_only or reads.differs(Switch.ISTIO_PRUNE_GATEWAYS):
+    if selected.is_mesh_only or reads.is_enabled(Switch.ISTIO_PRUNE_GATEWAYS):
         return
     needed = set(map(ref_of, desired))
     for stored in cleanup.list_owned_gateways(ingress, reads):
@@ -99,7 +99,7 @@ def _keep_stale_gateways(
 
 
 def _collect_shared(
-    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reads
+    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reader
 ) -> SharedChanges:
     if selected.is_mesh_only:
         return SharedChanges(obsolete=cleanup.find_all_copies(ingress, selected, reads))
@@ -111,7 +111,7 @@ def _collect_shared(
 
 
 def _list_probes(
-    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reads
+    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways, reads: Reader
 ) -> tuple[Probe, ...]:
     external = probes.list_probes(ingress, EXTERNAL, selected.external, public.gateways, reads)
     internal = probes.list_probes(ingress, CLUSTER_LOCAL, selected.local, local.gateways, reads)
@@ -123,10 +123,10 @@ def _get_load_balancer(gateways: tuple[ConfiguredGateway, ...]) -> LoadBalancer:
     return LoadBalancer(gateways[0].host) if gateways else LoadBalancer()
 
 
-def _report_exposed_hosts(ingress: KIngress, names: GatewayNames, reads: Reads) -> list[Finding]:
+def _report_exposed_hosts(ingress: KIngress, names: GatewayNames, reads: Reader) -> list[Finding]:
     """Report a cluster-local rule without gateways, which Istio applies to the public ones."""
     switch = Switch.ISTIO_SKIP_UNBOUND_RULES
-    if names[CLUSTER_LOCAL] or reads.differs(switch):
+    if names[CLUSTER_LOCAL] or reads.is_enabled(switch):
         return []
     hosts = ingress.list_hosts(CLUSTER_LOCAL)
     if not (hosts and names[EXTERNAL] and ingress.list_hosts(EXTERNAL)):

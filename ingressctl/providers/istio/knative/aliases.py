@@ -10,12 +10,12 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, controller_ref
 from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.knative import config, tls_gateways
 
 
-def find_configured_gateway(gateway: Raw, reads: Reads) -> str:
+def find_configured_gateway(gateway: Raw, reads: Reader) -> str:
     """Return the configured Gateway that a generated one extends, or "" for any other."""
     if not _is_generated(gateway):
         return ""

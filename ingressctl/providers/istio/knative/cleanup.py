@@ -9,7 +9,7 @@ from ingressctl.api.knative.istio_config import IstioConfig
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.knative import secret_copies, tls_gateways
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE
@@ -21,31 +21,31 @@ _PLACEHOLDER_SERVER: Raw = {
 """A Gateway must have at least one server."""
 
 
-def list_owned_gateways(ingress: KIngress, reads: Reads) -> list[Raw]:
+def list_owned_gateways(ingress: KIngress, reads: Reader) -> list[Raw]:
     """Return the stored Gateways that the KIngress controls."""
     return [obj for obj in reads.owned(ingress.owner) if ref_of(obj)[:2] == ISTIO_GATEWAY]
 
 
-def find_all_copies(ingress: KIngress, config: IstioConfig, reads: Reads) -> tuple[Ref, ...]:
+def find_all_copies(ingress: KIngress, config: IstioConfig, reads: Reader) -> tuple[Ref, ...]:
     """Return the Secrets to delete once no gateway serves the KIngress."""
     origins = dict.fromkeys(entry.secret for entry in ingress.tls)
     copies = list(secret_copies.find(origins, _list_namespaces(config), reads))
-    if not reads.differs(Switch.ISTIO_TRACK_SECRET_COPIES):
+    if not reads.is_enabled(Switch.ISTIO_TRACK_SECRET_COPIES):
         return tuple(copies)
     return _drop_used([*copies, *_iter_stored_copies(ingress, config, reads)], ingress, reads)
 
 
 def find_replaced_copies(
-    ingress: KIngress, config: IstioConfig, desired: Collection[Ref], reads: Reads
+    ingress: KIngress, config: IstioConfig, desired: Collection[Ref], reads: Reader
 ) -> tuple[Ref, ...]:
     """Return the Secrets that only the KIngress's outdated Gateways use."""
-    if not reads.differs(Switch.ISTIO_TRACK_SECRET_COPIES):
+    if not reads.is_enabled(Switch.ISTIO_TRACK_SECRET_COPIES):
         return ()
     stored = _iter_stored_copies(ingress, config, reads)
     return _drop_used([ref for ref in stored if ref not in desired], ingress, reads)
 
 
-def remove_legacy_servers(ingress: KIngress, config: IstioConfig, reads: Reads) -> Iterator[Raw]:
+def remove_legacy_servers(ingress: KIngress, config: IstioConfig, reads: Reader) -> Iterator[Raw]:
     """Yield the configured Gateways without the servers that old net-istio versions added."""
     prefix = tls_gateways.format_port_prefix(ingress)
     for name in dict.fromkeys(item.name for item in (*config.external, *config.local)):
@@ -63,14 +63,14 @@ def _list_namespaces(config: IstioConfig) -> list[str]:
     return sorted({ROOT_NAMESPACE, *configured})
 
 
-def _iter_stored_copies(ingress: KIngress, config: IstioConfig, reads: Reads) -> Iterator[Ref]:
+def _iter_stored_copies(ingress: KIngress, config: IstioConfig, reads: Reader) -> Iterator[Ref]:
     for name in sorted(_collect_credential_names(list_owned_gateways(ingress, reads))):
         candidates = (Ref(*SECRET, namespace, name) for namespace in _list_namespaces(config))
         if name.startswith(f"{ingress.name}-"):
             yield from (ref for ref in candidates if secret_copies.is_copy(ref, reads))
 
 
-def _drop_used(copies: list[Ref], ingress: KIngress, reads: Reads) -> tuple[Ref, ...]:
+def _drop_used(copies: list[Ref], ingress: KIngress, reads: Reader) -> tuple[Ref, ...]:
     """Keep the copies that the Gateway of another owner refers to."""
     if not copies:
         return ()

@@ -9,10 +9,10 @@ from ingressctl.api.knative.istio_config import NAME, IstioConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 
-def load(reads: Reads) -> IstioConfig:
+def load(reads: Reader) -> IstioConfig:
     """Return the parsed ConfigMap, or the defaults if it is missing. Raises ConfigError."""
     return reads.derived(
         (NAME, reads.settings.knative_namespace, reads.settings.cluster_domain),

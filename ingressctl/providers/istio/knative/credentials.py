@@ -11,7 +11,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.passes import tenancy
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio.knative import lookups
 
 
@@ -30,10 +30,10 @@ class Credential:
         return origin if origin.namespace == namespace else Ref(*SECRET, namespace, self.copy_name)
 
 
-def load_local(ingress: KIngress, ref: Ref, reads: Reads) -> Credential:
+def load_local(ingress: KIngress, ref: Ref, reads: Reader) -> Credential:
     """Load a Secret for cluster-local hosts. Raises TranslationError."""
     secret = lookups.get_secret(ref, ingress, reads)
-    if reads.exists(ref) and reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
+    if reads.exists(ref) and reads.is_enabled(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
         try:
             certificates.parse_secret(secret)
         except certificates.CertificateError as error:
@@ -41,7 +41,7 @@ def load_local(ingress: KIngress, ref: Ref, reads: Reads) -> Credential:
     return _build_exclusive(ingress, secret)
 
 
-def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reads: Reads) -> Credential:
+def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reads: Reader) -> Credential:
     """Load a Secret for the public gateways in `namespaces`. Raises TranslationError."""
     secret = lookups.get_secret(ref, ingress, reads)
     exclusive = _build_exclusive(ingress, secret)
@@ -63,8 +63,8 @@ def _build_exclusive(ingress: KIngress, secret: Raw) -> Credential:
     return Credential(secret, f"{ingress.name}-{uid_of(secret)}")
 
 
-def _read_hosts(secret: Raw, reads: Reads) -> tuple[str, ...]:
-    if reads.differs(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
+def _read_hosts(secret: Raw, reads: Reader) -> tuple[str, ...]:
+    if reads.is_enabled(Switch.ISTIO_VALIDATE_PRIVATE_KEY):
         hosts = certificates.parse_secret(secret).dns_names
     else:
         hosts = certificates.read_dns_names(secret)
@@ -73,7 +73,7 @@ def _read_hosts(secret: Raw, reads: Reads) -> tuple[str, ...]:
     return hosts
 
 
-def _is_copied(credential: Credential, namespaces: list[str], reads: Reads) -> bool:
+def _is_copied(credential: Credential, namespaces: list[str], reads: Reader) -> bool:
     """Return whether every gateway already has a copy with the Secret's current content."""
     origin, data = ref_of(credential.secret), credential.secret.get("data")
     return all(

@@ -9,12 +9,12 @@ from __future__ import annotations
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kingress.adapter import TranslationError
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 _DEFAULT_SELECTOR = {"istio": "ingressgateway"}
 
 
-def get_secret(ref: Ref, ingress: KIngress, reads: Reads) -> Raw:
+def get_secret(ref: Ref, ingress: KIngress, reads: Reader) -> Raw:
     """Return a TLS Secret, which has no content if it is assumed. Raises TranslationError."""
     secret = reads.get(ref) or _assume(ref, ingress, reads)
     if secret is None:
@@ -26,7 +26,7 @@ def get_secret(ref: Ref, ingress: KIngress, reads: Reads) -> Raw:
     return secret
 
 
-def get_gateway_service(ref: Ref, ingress: KIngress, reads: Reads) -> Raw:
+def get_gateway_service(ref: Ref, ingress: KIngress, reads: Reader) -> Raw:
     """Return a Service that selects a gateway's pods. Raises TranslationError."""
     service = reads.get(ref) or _assume(ref, ingress, reads, spec={"selector": _DEFAULT_SELECTOR})
     if service is None or not (service.get("spec") or {}).get("selector"):
@@ -38,7 +38,7 @@ def get_gateway_service(ref: Ref, ingress: KIngress, reads: Reads) -> Raw:
     return service
 
 
-def _assume(ref: Ref, ingress: KIngress, reads: Reads, **fields: Raw) -> Raw | None:
+def _assume(ref: Ref, ingress: KIngress, reads: Reader, **fields: Raw) -> Raw | None:
     if ref[:2] in reads.settings.listed or not reads.assumes_ready(ingress.owner.ref):
         return None
     metadata = {"name": ref.name, "namespace": ref.namespace}

@@ -12,7 +12,7 @@ from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import Probe
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.gateways import GatewayServer
 from ingressctl.providers.istio.knative import tls_gateways
@@ -26,11 +26,11 @@ def list_probes(
     visibility: Visibility,
     configured: Iterable[ConfiguredGateway],
     created: Iterable[Raw],
-    reads: Reads,
+    reads: Reader,
 ) -> Iterator[Probe]:
     """Yield the probes for the `configured` gateways and the Gateways `created` on their pods."""
     servers = [server for obj in created for server in gateways.list_servers(obj)]
-    if not reads.differs(Switch.ISTIO_PROBE_TLS_SERVERS):
+    if not reads.is_enabled(Switch.ISTIO_PROBE_TLS_SERVERS):
         servers = [server for server in servers if server.scheme == "http"]
     is_replaced = visibility == EXTERNAL and tls_gateways.replaces_public_gateways(ingress)
     for gateway in configured:
@@ -39,13 +39,13 @@ def list_probes(
                 yield probe
 
 
-def _list_servers(gateway: ConfiguredGateway, reads: Reads) -> tuple[GatewayServer, ...]:
+def _list_servers(gateway: ConfiguredGateway, reads: Reader) -> tuple[GatewayServer, ...]:
     stored = gateways.find(gateway.name, reads)
     return gateways.list_servers(stored) if stored else (_DEFAULT_SERVER,)
 
 
 def _build_probe(
-    ingress: KIngress, visibility: Visibility, service: Ref, server: GatewayServer, reads: Reads
+    ingress: KIngress, visibility: Visibility, service: Ref, server: GatewayServer, reads: Reader
 ) -> Probe | None:
     hosts = ingress.list_hosts(visibility)
     host = next((host for host in hosts if server.can_bind(host, ingress.namespace)), "")
@@ -58,7 +58,7 @@ def _build_probe(
     return Probe((host,), service, port, accepts_redirect=is_redirected)
 
 
-def _find_service_port(ref: Ref, number: int, reads: Reads) -> int:
+def _find_service_port(ref: Ref, number: int, reads: Reader) -> int:
     """Return the Service port that leads to a server, or 0. A server names either end of it."""
     service = reads.get(ref)
     if service is None:

@@ -9,8 +9,8 @@ from typing import Any
 from ingressctl.api.dns import LABEL_LIMIT
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.shared_objects import SharedObject
-from ingressctl.core.world import Reads
+from ingressctl.core.results.shared_objects import SharedObject
+from ingressctl.core.snapshot import Reader
 
 ORIGIN_NAME = "networking.internal.knative.dev/originSecretName"
 ORIGIN_NAMESPACE = "networking.internal.knative.dev/originSecretNamespace"
@@ -40,7 +40,7 @@ def has_content(secret: Raw) -> bool:
     return any(secret.get(field) for field in _CONTENT)
 
 
-def find(origins: Iterable[Ref], namespaces: Iterable[str], reads: Reads) -> Iterator[Ref]:
+def find(origins: Iterable[Ref], namespaces: Iterable[str], reads: Reader) -> Iterator[Ref]:
     """Yield all copies of the Secrets in these namespaces, whichever KIngress uses them."""
     selectors = [_build_origin_labels(origin) for origin in origins]
     for namespace in namespaces:
@@ -48,7 +48,7 @@ def find(origins: Iterable[Ref], namespaces: Iterable[str], reads: Reads) -> Ite
             yield from map(ref_of, reads.list(SECRET, namespace, labels))
 
 
-def is_copy(ref: Ref, reads: Reads) -> bool:
+def is_copy(ref: Ref, reads: Reader) -> bool:
     """Return whether a Secret exists and was copied from another."""
     return ORIGIN_NAME in labels_of(reads.get(ref) or {})
 

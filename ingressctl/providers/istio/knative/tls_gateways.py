@@ -18,8 +18,8 @@ from ingressctl.api.knative.istio_config import ConfiguredGateway, IstioConfig
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress.adapter import read_config
-from ingressctl.core.shared_objects import SharedObject
-from ingressctl.core.world import Reads
+from ingressctl.core.results.shared_objects import SharedObject
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import emit
 from ingressctl.providers.istio.knative import credentials, lookups, secret_copies, virtual_services
 from ingressctl.providers.istio.knative.credentials import Credential
@@ -55,7 +55,7 @@ def replaces_public_gateways(ingress: KIngress) -> bool:
     return has_hosts and (ingress.is_redirected or bool(ingress.select_tls(EXTERNAL)))
 
 
-def build_public(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGateways:
+def build_public(ingress: KIngress, config: IstioConfig, reads: Reader) -> TlsGateways:
     """Return the Gateways for public hosts. Raises TranslationError."""
     if not (config.external and replaces_public_gateways(ingress)):
         return TlsGateways()
@@ -81,10 +81,10 @@ def build_public(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGat
     return result
 
 
-def build_local(ingress: KIngress, config: IstioConfig, reads: Reads) -> TlsGateways:
+def build_local(ingress: KIngress, config: IstioConfig, reads: Reader) -> TlsGateways:
     """Return the Gateways for cluster-local hosts. Raises TranslationError."""
     result, entries = TlsGateways(), ingress.select_tls(CLUSTER_LOCAL)
-    gateways = config.local if reads.differs(Switch.ISTIO_LOCAL_TLS_GATEWAY) else config.external
+    gateways = config.local if reads.is_enabled(Switch.ISTIO_LOCAL_TLS_GATEWAY) else config.external
     if not (entries and gateways and _has_local_tls(reads)):
         return result
     loaded = [(entry, credentials.load_local(ingress, entry.secret, reads)) for entry in entries]
@@ -126,13 +126,13 @@ def get_port_name(server: Raw) -> str:
     return str((server.get("port") or {}).get("name") or "")
 
 
-def _has_local_tls(reads: Reads) -> bool:
+def _has_local_tls(reads: Reader) -> bool:
     setting = read_config("config-network", reads).get("cluster-local-domain-tls", "")
     return setting.lower() == "enabled"
 
 
 def _get_services(
-    gateways: Iterable[ConfiguredGateway], ingress: KIngress, reads: Reads
+    gateways: Iterable[ConfiguredGateway], ingress: KIngress, reads: Reader
 ) -> list[Raw]:
     refs = dict.fromkeys(gateway.service for gateway in gateways)
     return [lookups.get_gateway_service(ref, ingress, reads) for ref in refs]
@@ -157,7 +157,7 @@ def _build_tls_servers(
     return sorted(servers, key=get_port_name)
 
 
-def _build_http_servers(ingress: KIngress, reads: Reads) -> list[Raw]:
+def _build_http_servers(ingress: KIngress, reads: Reader) -> list[Raw]:
     """Return the plain HTTP server, or nothing if an empty httpOption disables HTTP."""
     if not ingress.http_option:
         return []

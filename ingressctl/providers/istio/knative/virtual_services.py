@@ -12,7 +12,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kingress import routes
 from ingressctl.core.model import ACME_PATH
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import emit
 from ingressctl.providers.istio.gateways import MESH
 
@@ -23,14 +23,14 @@ _COPIED_LABELS = ("serving.knative.dev/route", "serving.knative.dev/routeNamespa
 _REDIRECT_STATUS = 301
 
 
-def build_all(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> tuple[Raw, ...]:
+def build_all(ingress: KIngress, gateways: GatewayNames, reads: Reader) -> tuple[Raw, ...]:
     """Return the VirtualServices that have hosts, including their probe routes."""
     probed = ingress.with_probe_paths()
     built = (build_for_mesh(probed, gateways, reads), build_for_gateways(probed, gateways, reads))
     return tuple(obj for obj in built if obj)
 
 
-def build_for_mesh(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> Raw | None:
+def build_for_mesh(ingress: KIngress, gateways: GatewayNames, reads: Reader) -> Raw | None:
     """Return the VirtualService for sidecars, or None if there is no cluster-local host."""
     domain = reads.settings.cluster_domain
     hosts: Collection[str] = {
@@ -44,12 +44,12 @@ def build_for_mesh(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> R
     return _build_object(ingress, "-mesh", hosts, http)
 
 
-def build_for_gateways(ingress: KIngress, gateways: GatewayNames, reads: Reads) -> Raw | None:
+def build_for_gateways(ingress: KIngress, gateways: GatewayNames, reads: Reader) -> Raw | None:
     """Return the VirtualService for gateways, or None if no rule has one."""
     bound = [rule for rule in ingress.rules if rule.hosts and gateways[rule.visibility]]
     if not bound:
         return None
-    rules = bound if reads.differs(Switch.ISTIO_SKIP_UNBOUND_RULES) else ingress.rules
+    rules = bound if reads.is_enabled(Switch.ISTIO_SKIP_UNBOUND_RULES) else ingress.rules
     hosts = names.expand_hosts(_iter_hosts(rules), reads.settings.cluster_domain)
     http = [
         route
@@ -61,11 +61,11 @@ def build_for_gateways(ingress: KIngress, gateways: GatewayNames, reads: Reads) 
     return _build_object(ingress, "-ingress", hosts, http)
 
 
-def has_redirect_route(ingress: KIngress, reads: Reads) -> bool:
+def has_redirect_route(ingress: KIngress, reads: Reader) -> bool:
     """Return whether a route redirects to HTTPS, because a Gateway cannot exempt ACME paths."""
     return (
         ingress.is_redirected
-        and reads.differs(Switch.ISTIO_SPARE_ACME_PATHS)
+        and reads.is_enabled(Switch.ISTIO_SPARE_ACME_PATHS)
         and any(
             path.path.startswith(ACME_PATH)
             for rule in ingress.rules
@@ -102,7 +102,7 @@ def _build_object(
 
 
 def _build_routes(
-    rule: Rule, hosts: Collection[str], gateways: Sequence[str], reads: Reads
+    rule: Rule, hosts: Collection[str], gateways: Sequence[str], reads: Reader
 ) -> Iterator[dict[str, Any]]:
     """Yield a route for each path, if the rule has one of the VirtualService's `hosts`."""
     prefixes = _list_authority_prefixes((host for host in rule.hosts if host in hosts), reads)
@@ -116,7 +116,7 @@ def _build_routes(
         yield {**route, "retries": {}}  # an empty policy turns Istio's default retries off
 
 
-def _list_authority_prefixes(hosts: Iterable[str], reads: Reads) -> list[str]:
+def _list_authority_prefixes(hosts: Iterable[str], reads: Reader) -> list[str]:
     """Return the fewest prefixes that match the hosts with any port and in any short form."""
     prefixes: list[str] = []
     for host in sorted(hosts):
@@ -135,7 +135,7 @@ def _build_match(authority: str, path: Path, gateways: Sequence[str]) -> dict[st
     )
 
 
-def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
+def _build_destination(split: Split, reads: Reader) -> dict[str, Any]:
     domain = reads.settings.cluster_domain
     destination = {
         "host": naming.internal_host(split.service_name, split.service_namespace, domain),
@@ -148,7 +148,7 @@ def _build_destination(split: Split, reads: Reads) -> dict[str, Any]:
     )
 
 
-def _build_redirect(ingress: KIngress, gateways: Sequence[str], reads: Reads) -> dict[str, Any]:
+def _build_redirect(ingress: KIngress, gateways: Sequence[str], reads: Reader) -> dict[str, Any]:
     prefixes = _list_authority_prefixes(ingress.list_hosts(ingresses.EXTERNAL), reads)
     matches = (_build_match(prefix, Path(), gateways) for prefix in prefixes)
     return emit.build_https_redirect(matches, _REDIRECT_STATUS)

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from ingressctl.api.refs import Raw, controller_ref
-from ingressctl.core import canary_weights
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.canary_edits.revisions import Revisions
 from ingressctl.sources.knative.canary_edits.variants import FULL, LATEST, PREVIOUS, Variants
 
 
-def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reads) -> Edit:
+def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reader) -> Edit:
     """Return an edited copy of a Knative Service. Raises CanaryError."""
     _require_no_owner(stored)
     if request.component:

@@ -5,16 +5,16 @@ from __future__ import annotations
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission.normalization import normalize
 from ingressctl.api.refs import Raw, labels_of, ref_of
-from ingressctl.core import conditions
 from ingressctl.core.serving.resources import REVISION
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative import admission
 
 
 class Revisions:
     """The revisions of a Service. Files, and users who may not list them, provide none."""
 
-    def __init__(self, service: Raw, deployed: Raw | None, reads: Reads) -> None:
+    def __init__(self, service: Raw, deployed: Raw | None, reads: Reader) -> None:
         self._service, self._deployed, self._reads = service, deployed, reads
         self._ref = ref_of(service)
         self._status = service.get("status") or {}

@@ -10,7 +10,7 @@ from ingressctl.api.knative import gc_config, keys
 from ingressctl.api.knative.gc_config import GcConfig
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
 from ingressctl.core.serving.resources import KSERVICE, ROUTE
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map

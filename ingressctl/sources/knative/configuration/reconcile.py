@@ -8,11 +8,11 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, ref_of
-from ingressctl.core import conditions
-from ingressctl.core.outcome import Event, Outcome
+from ingressctl.core.results.outcome import Event, Outcome
 from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.condition_set import READY
 from ingressctl.sources.knative.configuration import garbage_collection, revisions
@@ -24,7 +24,7 @@ LATEST_CREATED, LATEST_READY = "latestCreatedRevisionName", "latestReadyRevision
 _FAILED = "RevisionFailed"
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the Revision to create, the Revisions to delete and the status."""
     if is_terminating(obj):
         return Outcome(objects=())
@@ -34,7 +34,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         current = _sync_revision(state, revisions.choose_name(state, owned))
     except TemplateError as error:
         _mark_creation_failed(state, str(error))
-        state.faults.append(error.fault)
+        state.errors.append(error.fault)
         current = None
     if current is not None:
         _report_latest_created(state, current)
@@ -69,7 +69,7 @@ def _mark_creation_failed(state: Reconciliation, cause: str) -> None:
 
 
 def _report_rejection(
-    obj: Raw, reads: Reads, now: datetime, _: Ref, cause: str
+    obj: Raw, reads: Reader, now: datetime, _: Ref, cause: str
 ) -> Mapping[str, Any]:
     """Return the status after a rejected write, which does not name the missing Revision."""
     state = Reconciliation(obj, (), reads, now)

@@ -8,16 +8,16 @@ from ingressctl.api.knative.admission.fields import WrongTypeError
 from ingressctl.api.knative.serving_config import ConfigKeyError, Defaults, Features
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes
-from ingressctl.core.outcome import Fault
+from ingressctl.core.results.outcome import ReconcileFailure
 from ingressctl.core.serving.resources import REVISION
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map
 
 
 class TemplateError(Exception):
     """The template cannot become a Revision. `reason` is for the condition that reports it."""
 
-    def __init__(self, reason: str, fault: Fault) -> None:
+    def __init__(self, reason: str, fault: ReconcileFailure) -> None:
         super().__init__(fault.message)
         self.reason, self.fault = reason, fault
 
@@ -44,7 +44,7 @@ def apply_defaults(state: Reconciliation, template: Raw) -> Raw:
     try:
         return get_template(defaulting.default(obj, old=None, defaults=defaults, features=features))
     except WrongTypeError as error:
-        fault = Fault(str(error), "admission", error.refusal.path)
+        fault = ReconcileFailure(str(error), "admission", error.refusal.path)
         raise TemplateError("InvalidSpec", fault) from None
 
 
@@ -54,7 +54,9 @@ def check_field_types(template: Raw) -> None:
     revision = {"apiVersion": version, "kind": REVISION.kind, "metadata": {"name": "template"}}
     if error := shapes.find_type_error({**revision, "spec": template["spec"]}):
         path = f"spec.template.{error.path}"
-        raise TemplateError("InvalidSpec", Fault(f"{path}: {error.text}", "admission", path))
+        raise TemplateError(
+            "InvalidSpec", ReconcileFailure(f"{path}: {error.text}", "admission", path)
+        )
 
 
 def is_equivalent(state: Reconciliation, first: Raw, second: Raw) -> bool:
@@ -65,9 +67,9 @@ def is_equivalent(state: Reconciliation, first: Raw, second: Raw) -> bool:
     return one == other
 
 
-def _load_defaults(reads: Reads) -> Defaults:
+def _load_defaults(reads: Reader) -> Defaults:
     try:
         return serving_config.parse_defaults(read_config_map(serving_config.DEFAULTS, reads))
     except ConfigKeyError as error:
         message = f"ConfigMap {reads.settings.knative_namespace}/{serving_config.DEFAULTS}: {error}"
-        raise TemplateError("InvalidConfigMap", Fault(message, "config")) from None
+        raise TemplateError("InvalidConfigMap", ReconcileFailure(message, "config")) from None

@@ -6,12 +6,12 @@ from datetime import datetime
 
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import knative_hosts
-from ingressctl.core.outcome import Fault, Outcome, Patch
 from ingressctl.core.passes import tenancy
+from ingressctl.core.results.outcome import Outcome, Patch, ReconcileFailure
+from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
-from ingressctl.core.shared_objects import SharedChanges, SharedObject
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.reconciliation import Reconciliation
 
@@ -20,7 +20,7 @@ USER_LABEL = "ingressctl.dev/claimed-by"
 """Names the namespace of the DomainMapping with which an automatic claim is deleted."""
 
 
-def find_holder(domain: str, reads: Reads) -> str | None:
+def find_holder(domain: str, reads: Reader) -> str | None:
     """Return the namespace that has claimed a domain, or None if there is no claim."""
     claim = reads.get(_get_ref(domain))
     return None if claim is None else str((claim.get("spec") or {}).get("namespace") or "")
@@ -50,7 +50,7 @@ def acquire(state: Reconciliation) -> bool:
     return state.conditions.is_true(DOMAIN_CLAIMED)
 
 
-def release(mapping: Ref, reads: Reads) -> SharedChanges:
+def release(mapping: Ref, reads: Reader) -> SharedChanges:
     """Delete the claim of a deleted DomainMapping, unless administrators manage the claims."""
     is_automatic = knative_hosts.load_network_config(reads).creates_claims
     if is_automatic and find_holder(mapping.name, reads) == mapping.namespace:
@@ -58,13 +58,13 @@ def release(mapping: Ref, reads: Reads) -> SharedChanges:
     return SharedChanges()
 
 
-def is_released_by_label(reads: Reads) -> bool:
+def is_released_by_label(reads: Reader) -> bool:
     """Return whether `reconcile` releases claims, in place of a finalizer on the mapping.
 
     Only a controller knows that a mapping is gone. A simulation may not have read its namespace.
     """
     is_controller = reads.settings.watched_namespaces is not None
-    return is_controller and reads.differs(Switch.OMIT_DOMAIN_FINALIZER)
+    return is_controller and reads.is_enabled(Switch.OMIT_DOMAIN_FINALIZER)
 
 
 def mark_for_release(state: Reconciliation) -> None:
@@ -74,7 +74,7 @@ def mark_for_release(state: Reconciliation) -> None:
         state.patches.append(Patch(_get_ref(state.name), {"metadata": {"labels": labels}}))
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Delete a labeled claim whose DomainMapping no longer exists in a watched namespace."""
     namespace, watched = labels_of(obj).get(USER_LABEL), reads.settings.watched_namespaces
     if not namespace or watched is None or (watched and namespace not in watched):
@@ -101,7 +101,7 @@ def _create(state: Reconciliation) -> None:
 def _refuse(state: Reconciliation, problem: str) -> None:
     message = "The domain name is already in use by another DomainMapping"
     state.conditions.set(DOMAIN_CLAIMED, "False", "DomainAlreadyClaimed", message)
-    state.faults.append(Fault(f'{problem} "{state.name}"', "routes", "metadata.name"))
+    state.errors.append(ReconcileFailure(f'{problem} "{state.name}"', "routes", "metadata.name"))
 
 
 def _get_ref(domain: str) -> Ref:

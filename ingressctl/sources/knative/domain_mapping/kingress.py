@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.knative.ingresses import EXTERNAL
 from ingressctl.api.refs import Raw, labels_of, ref_of, uid_of
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
 from ingressctl.sources.knative.domain_mapping.reference import Backend
@@ -15,7 +15,7 @@ _NAMESPACE_LABEL = "serving.knative.dev/domainMappingNamespace"
 _PORT = 80
 
 
-def build_spec(mapping: Raw, backend: Backend, reads: Reads, tls: Tls = NO_TLS) -> Raw:
+def build_spec(mapping: Raw, backend: Backend, reads: Reader, tls: Tls = NO_TLS) -> Raw:
     """Return a spec that forwards the domain to the backend. Raises HttpOptionError."""
     ref = ref_of(mapping)
     split = child_ingress.build_split(ref.namespace, backend.service, _PORT)

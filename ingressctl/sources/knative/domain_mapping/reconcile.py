@@ -7,11 +7,11 @@ from datetime import datetime
 from ingressctl.api.knative import names
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, is_terminating, ref_of
-from ingressctl.core import knative_hosts
-from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
+from ingressctl.core.results.shared_objects import Finalizers
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
-from ingressctl.core.shared_objects import Finalizers
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative import certificates, child_ingress
 from ingressctl.sources.knative.certificates import PROVISIONED
 from ingressctl.sources.knative.child_ingress import INGRESS_READY, NO_TLS, HttpOptionError, Tls
@@ -24,7 +24,7 @@ REFERENCE_RESOLVED = "ReferenceResolved"
 DEPENDENTS = (claims.DOMAIN_CLAIMED, REFERENCE_RESOLVED, INGRESS_READY, PROVISIONED)
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the children and status of a DomainMapping."""
     if is_terminating(obj):
         return _finalize(obj, reads)
@@ -40,16 +40,16 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         _serve(state)
     except ResolveError as error:
         state.conditions.set(REFERENCE_RESOLVED, "False", "ResolveFailed", str(error))
-        state.faults.append(Fault(f"resolving reference: {error}", "routes", "spec.ref"))
+        state.errors.append(ReconcileFailure(f"resolving reference: {error}", "routes", "spec.ref"))
     except NotOwnedError as error:
         _report_not_owned(state, error)
     except (ConfigError, HttpOptionError) as error:
         state.conditions.set(INGRESS_READY, "False", "ErrorConfig", str(error))
-        state.faults.append(Fault(str(error), "config"))
+        state.errors.append(ReconcileFailure(str(error), "config"))
     return state.finish()
 
 
-def _finalize(obj: Raw, reads: Reads) -> Outcome:
+def _finalize(obj: Raw, reads: Reader) -> Outcome:
     if FINALIZER not in (obj["metadata"].get("finalizers") or ()):
         return Outcome(objects=())
     shared = claims.release(ref_of(obj), reads)
@@ -92,7 +92,7 @@ def _set_url(state: Reconciliation, scheme: str) -> None:
 
 
 def _report_not_owned(state: Reconciliation, error: NotOwnedError) -> None:
-    state.faults.append(Fault(str(error), "routes"))
+    state.errors.append(ReconcileFailure(str(error), "routes"))
     if error.ref[:2] == CERTIFICATE.identity:
         certificates.report_not_owned(state, error)
     else:

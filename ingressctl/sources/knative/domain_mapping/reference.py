@@ -8,7 +8,7 @@ from typing import NamedTuple
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 _URL = re.compile(r"(?:[^:/]+://)?(?P<host>[^/?#]*)(?P<path>[^?#]*)")
 
@@ -24,7 +24,7 @@ class Backend(NamedTuple):
     host: str
 
 
-def resolve(mapping: Raw, reads: Reads) -> Backend:
+def resolve(mapping: Raw, reads: Reader) -> Backend:
     """Return the backend for `spec.ref`. Raises ResolveError."""
     url, suffix = _find_url(mapping, reads), f".svc.{reads.settings.cluster_domain}"
     parts = _URL.match(url)
@@ -41,7 +41,7 @@ def resolve(mapping: Raw, reads: Reads) -> Backend:
     return Backend(labels[0], host)
 
 
-def _find_url(mapping: Raw, reads: Reads) -> str:
+def _find_url(mapping: Raw, reads: Reader) -> str:
     fields = (mapping.get("spec") or {}).get("ref") or {}
     group, kind = group_of(fields.get("apiVersion") or ""), fields.get("kind") or ""
     namespace, name = fields.get("namespace") or ref_of(mapping).namespace, fields.get("name") or ""

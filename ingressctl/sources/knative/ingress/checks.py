@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree
 from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 
 

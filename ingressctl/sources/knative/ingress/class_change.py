@@ -5,17 +5,17 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.refs import Raw, owner_of, ref_of
-from ingressctl.core import conditions
 from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 
 GRACE_SECONDS = 60.0
 """Time for which the previous class keeps serving once the new one is Ready, for DNS caches."""
 
 
-def retire_previous_routes(obj: Raw, outcome: Outcome, reads: Reads, now: datetime) -> Outcome:
+def retire_previous_routes(obj: Raw, outcome: Outcome, reads: Reader, now: datetime) -> Outcome:
     """Return an outcome that also prunes what the other enabled classes serve for the KIngress."""
     owner = owner_of(obj)
     others = [one for name, one in adapters.list_enabled(reads).items() if name != outcome.provider]
@@ -31,7 +31,9 @@ def retire_previous_routes(obj: Raw, outcome: Outcome, reads: Reads, now: dateti
         names.add(owner.ref.name)  # no object shows whether proxies have a route of this name
     if not names:
         return outcome
-    return replace(outcome, keep=replace(outcome.keep, names=frozenset(names)), again=remaining)
+    return replace(
+        outcome, keep=replace(outcome.keep, names=frozenset(names)), requeue_after=remaining
+    )
 
 
 def _get_ready_seconds(obj: Raw, outcome: Outcome, now: datetime) -> float:

@@ -9,12 +9,13 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions, kinds, stored_routes
+from ingressctl.core import kinds
 from ingressctl.core.model import ACME_PATH
-from ingressctl.core.outcome import Finding
 from ingressctl.core.passes import ownership, tenancy
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Claim, Claimant, Reader
+from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
-from ingressctl.core.world import Claim, Claimant, Reads
 from ingressctl.sources.knative.ingress import problems, status
 from ingressctl.sources.knative.ingress.problems import Problem
 
@@ -31,7 +32,7 @@ _CLASSES = {
 """The ingress class that each kind of stored route belongs to."""
 
 
-def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return the claims of a KIngress, which compete with other KIngresses of its class.
 
     It holds the hosts of its stored routes, even if a rejected spec no longer has them. The status
@@ -77,7 +78,7 @@ def list_served_hosts(obj: Raw) -> frozenset[str]:
     return frozenset(host for rule in rules for host in rule.hosts)
 
 
-def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reads) -> dict[str, Problem]:
+def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reader) -> dict[str, Problem]:
     """Return the hosts that belong to another object."""
     hosts = dict.fromkeys(host for rule in ingress.rules for host in rule.hosts or _ANY_HOST)
     return {
@@ -91,7 +92,7 @@ def find_conflicts(ingress: KIngress, ingress_class: str, reads: Reads) -> dict[
     }
 
 
-def can_keep_routes(obj: Raw, lost: Iterable[str], reads: Reads) -> bool:
+def can_keep_routes(obj: Raw, lost: Iterable[str], reads: Reader) -> bool:
     """Return whether the stored routes can stay as they are, although these hosts are lost.
 
     They cannot if they have such a host, or if they were served over xDS and never recorded.
@@ -113,10 +114,10 @@ def remove_hosts(ingress: KIngress, is_removed: Callable[[str, Rule], bool]) -> 
 
 
 def drop_foreign_tls_hosts(
-    ingress: KIngress, ingress_class: str, reads: Reads
+    ingress: KIngress, ingress_class: str, reads: Reader
 ) -> tuple[KIngress, tuple[Finding, ...]]:
     """Remove other namespaces' hosts from `spec.tls`, where they would capture HTTPS traffic."""
-    if not (ingress.tls and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS)):
+    if not (ingress.tls and reads.is_enabled(Switch.KINGRESS_EXCLUSIVE_HOSTS)):
         return ingress, ()
     foreign = {
         host: _report_conflict(ingress, host, holder)
@@ -130,11 +131,11 @@ def drop_foreign_tls_hosts(
     return _filter_tls_hosts(ingress, lambda host: host not in foreign), (*foreign.values(),)
 
 
-def hide_local_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[Finding, ...]]:
+def hide_local_hosts(ingress: KIngress, reads: Reader) -> tuple[KIngress, tuple[Finding, ...]]:
     """Move the cluster-local hosts of public rules to cluster-local rules."""
     domain = reads.settings.cluster_domain
     internal = [host for host in ingress.list_hosts(EXTERNAL) if host.endswith(f".svc.{domain}")]
-    if not (internal and reads.differs(Switch.KINGRESS_HIDE_LOCAL_HOSTS)):
+    if not (internal and reads.is_enabled(Switch.KINGRESS_HIDE_LOCAL_HOSTS)):
         return ingress, ()
     local = frozenset(names.expand_hosts(internal, domain))
     rules = tuple(part for rule in ingress.rules for part in _split_rule(rule, local))
@@ -147,7 +148,7 @@ def hide_local_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[F
     return replace(ingress, rules=rules), (finding,)
 
 
-def remove_denied_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tuple[Problem, ...]]:
+def remove_denied_hosts(ingress: KIngress, reads: Reader) -> tuple[KIngress, tuple[Problem, ...]]:
     """Remove the hosts and annotations that the namespace may not use. Raises ConfigError."""
     has_policy = tenancy.find_policy(ingress.namespace, reads) is not None
     if has_policy:
@@ -170,17 +171,17 @@ def remove_denied_hosts(ingress: KIngress, reads: Reads) -> tuple[KIngress, tupl
     return ingress, (*denied.values(),)
 
 
-def _is_permitted(host: str, rule: Rule, namespace: str, reads: Reads) -> bool:
+def _is_permitted(host: str, rule: Rule, namespace: str, reads: Reader) -> bool:
     """An in-cluster name belongs to its namespace. Any other host is up to the tenant policy."""
     holder = _get_namespace(host, reads, is_local=rule.is_local)
     if holder == namespace and rule.is_local:
         return True
-    if holder not in ("", namespace) and reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
+    if holder not in ("", namespace) and reads.is_enabled(Switch.KINGRESS_EXCLUSIVE_HOSTS):
         return False
     return tenancy.can_claim(host, namespace, reads)
 
 
-def _get_namespace(host: str, reads: Reads, *, is_local: bool) -> str:
+def _get_namespace(host: str, reads: Reader, *, is_local: bool) -> str:
     """Return the namespace of an in-cluster name, or "". Only a local host can be ``name.ns``."""
     host = host.lower()
     for suffix in (f".svc.{reads.settings.cluster_domain}", ".svc"):
@@ -189,7 +190,7 @@ def _get_namespace(host: str, reads: Reads, *, is_local: bool) -> str:
     return host.partition(".")[2] if is_local and host.count(".") == 1 else ""
 
 
-def _report_denied(host: str, rule: Rule, owner: Ref, reads: Reads) -> Problem:
+def _report_denied(host: str, rule: Rule, owner: Ref, reads: Reader) -> Problem:
     holder = f"namespace {_get_namespace(host, reads, is_local=rule.is_local)}"
     finding = tenancy.check_host(host, owner, reads) or Finding.of(
         "IC2503", owner, host=host, holder=holder
@@ -198,7 +199,7 @@ def _report_denied(host: str, rule: Rule, owner: Ref, reads: Reads) -> Problem:
 
 
 def _find_other_holder(
-    host: str, ingress: KIngress, ingress_class: str, reads: Reads
+    host: str, ingress: KIngress, ingress_class: str, reads: Reader
 ) -> Ref | None:
     """Return the KIngress, InferenceService or graph with a stronger claim on the host.
 
@@ -207,20 +208,24 @@ def _find_other_holder(
     claims = reads.claims(_get_claim_key(ingress_class, host))
     if claims and claims[0].holder != ingress.owner.ref:
         return claims[0].holder
-    if not reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
+    if not reads.is_enabled(Switch.KINGRESS_EXCLUSIVE_HOSTS):
         return None
     if _competes_for_shared_paths(host, ingress, reads):
         return Ref(*kinds.CONFIG_MAP, reads.settings.config_namespace, configmaps.NAME)
     rival = ownership.find_service_claim(host.lower(), reads)
     if rival is None:
-        return None if claims and claims[0].holds else _find_shadowed_service(host, ingress, reads)
+        return (
+            None
+            if claims and claims[0].is_serving_host
+            else _find_shadowed_service(host, ingress, reads)
+        )
     if rival.holder.namespace == ingress.namespace:
         return None
     keeps = claims and ownership.rank_across_kinds(claims[0]) < ownership.rank_across_kinds(rival)
     return None if keeps else rival.holder
 
 
-def _competes_for_shared_paths(host: str, ingress: KIngress, reads: Reads) -> bool:
+def _competes_for_shared_paths(host: str, ingress: KIngress, reads: Reader) -> bool:
     """On a host of path-based routing, only a catch-all rule cannot outrank a service's path."""
     if host.lower() not in reads.derived(("shared-hosts",), _list_shared_hosts):
         return False
@@ -228,7 +233,7 @@ def _competes_for_shared_paths(host: str, ingress: KIngress, reads: Reads) -> bo
     return any(path.path.strip("/") and not path.path.startswith(ACME_PATH) for path in paths)
 
 
-def _list_shared_hosts(reads: Reads) -> frozenset[str]:
+def _list_shared_hosts(reads: Reader) -> frozenset[str]:
     text = reads.config(reads.settings.config_namespace, configmaps.NAME, "ingress")
     try:
         config = configmaps.parse_ingress(text, gateway_optional=True)
@@ -238,7 +243,7 @@ def _list_shared_hosts(reads: Reads) -> frozenset[str]:
     return frozenset(map(str.lower, hosts))
 
 
-def _find_shadowed_service(host: str, ingress: KIngress, reads: Reads) -> Ref | None:
+def _find_shadowed_service(host: str, ingress: KIngress, reads: Reader) -> Ref | None:
     """Gateways serve public hosts inside the cluster too, where ``name.ns`` names a Service."""
     name, _, namespace = host.lower().partition(".")
     if "." in namespace or namespace in ("", ingress.namespace):
@@ -267,7 +272,7 @@ def _has_only_probe_hosts(ingress: KIngress) -> bool:
     return all(host.endswith(suffix) for part in parts for host in part.hosts or _ANY_HOST)
 
 
-def _filter_annotations(ingress: KIngress, reads: Reads) -> dict[str, str]:
+def _filter_annotations(ingress: KIngress, reads: Reader) -> dict[str, str]:
     """Knative's own annotations always stay, because some of them enable authorization."""
     allowed = tenancy.filter_annotations(ingress.annotations, ingress.namespace, reads)
     return {
@@ -287,7 +292,7 @@ def _split_rule(rule: Rule, local: frozenset[str]) -> Iterator[Rule]:
     yield replace(rule, hosts=hidden, visibility=CLUSTER_LOCAL)
 
 
-def _list_claim_keys(ingress_class: str, host: str, namespace: str, reads: Reads) -> list[str]:
+def _list_claim_keys(ingress_class: str, host: str, namespace: str, reads: Reader) -> list[str]:
     """Return the key within the class, then the one against services, unless none could have it."""
     key = _get_claim_key(ingress_class, host)
     is_in_cluster = _get_namespace(host, reads, is_local=True) == namespace

@@ -8,9 +8,9 @@ from ingressctl.api.formats import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
 from ingressctl.core.kingress import lookups, routes
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 INVALID_SPEC = "InvalidSpec"
 DOMAIN_CONFLICT = "DomainConflict"
@@ -36,7 +36,7 @@ def report_failure(owner: Ref, reason: str, message: str) -> Problem:
     return Problem(reason, message, Finding.of("IC2502", owner, text=message))
 
 
-def find_unresolved_ports(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+def find_unresolved_ports(ingress: KIngress, reads: Reader) -> Iterator[Problem]:
     """Yield the named ports that have no number, without which no route can be written."""
     for split in ingress.iter_splits():
         if not routes.resolve_port(split, reads):
@@ -48,14 +48,14 @@ def find_unresolved_ports(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
                 yield _report_missing_service(ingress.owner.ref, service)
 
 
-def find_missing_services(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+def find_missing_services(ingress: KIngress, reads: Reader) -> Iterator[Problem]:
     """Yield the backends that do not exist."""
     for service in dict.fromkeys(map(routes.get_service_ref, ingress.iter_splits())):
         if lookups.is_missing(service, reads):
             yield _report_missing_service(ingress.owner.ref, service)
 
 
-def find_invalid_secrets(ingress: KIngress, reads: Reads) -> Iterator[Problem]:
+def find_invalid_secrets(ingress: KIngress, reads: Reader) -> Iterator[Problem]:
     """Yield the TLS Secrets that do not exist or have no usable certificate."""
     for ref in dict.fromkeys(entry.secret for entry in ingress.tls):
         secret = reads.get(ref)

@@ -10,9 +10,9 @@ from typing import NamedTuple, Protocol
 from ingressctl.api.knative.ingresses import KIngress, Path
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kingress.adapter import Probe
-from ingressctl.core.probes import ProbeRequest, ProbeResult, ProbeResults
+from ingressctl.core.results.probes import ProbeRequest, ProbeResult, ProbeResults
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 ENDPOINT_SLICE = ("discovery.k8s.io", "EndpointSlice")
 SERVICE_LABEL = "kubernetes.io/service-name"
@@ -35,7 +35,7 @@ class Gateways(Protocol):
         """Return whether the probes with this key and version passed on every pod."""
         ...
 
-    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reader) -> Readiness:
         """Return the state of the probes."""
         ...
 
@@ -47,7 +47,7 @@ class AssumedGateways:
         """Return True, so that a change with several steps reaches its final state."""
         return True
 
-    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reader) -> Readiness:
         """Return ready if readiness is assumed or there is nothing to probe."""
         return Readiness(not probes or reads.assumes_ready(ingress.owner.ref))
 
@@ -67,7 +67,7 @@ class ProbedGateways:
         ]
         return bool(results) and all(map(_is_passed, results))
 
-    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reads) -> Readiness:
+    def check(self, ingress: KIngress, probes: tuple[Probe, ...], reads: Reader) -> Readiness:
         """Return the state of the probes. A gateway without a ready pod is not ready."""
         requests: dict[ProbeRequest, None] = {}
         empty: dict[str, None] = {}
@@ -87,14 +87,14 @@ class _Pod(NamedTuple):
     port: int
 
 
-def _list_pods(probe: Probe, reads: Reads) -> tuple[_Pod, ...]:
+def _list_pods(probe: Probe, reads: Reader) -> tuple[_Pod, ...]:
     if probe.service is None:
         return tuple(_Pod("gateway", address, probe.port) for address in probe.addresses)
     key = ("gateway-pods", probe.service, probe.port, probe.is_pod_port)
     return reads.derived(key, partial(_resolve_pods, probe.service, probe.port, probe.is_pod_port))
 
 
-def _resolve_pods(service: Ref, port: int, is_pod_port: bool, reads: Reads) -> tuple[_Pod, ...]:
+def _resolve_pods(service: Ref, port: int, is_pod_port: bool, reads: Reader) -> tuple[_Pod, ...]:
     """Return the ready pods. A dual-stack pod is probed once, preferably over IPv4."""
     slices = reads.list(ENDPOINT_SLICE, service.namespace, {SERVICE_LABEL: service.name})
     pods: dict[str, _Pod] = {}
@@ -105,7 +105,7 @@ def _resolve_pods(service: Ref, port: int, is_pod_port: bool, reads: Reads) -> t
     return tuple(sorted(pods.values()))
 
 
-def _find_target_port(service: Ref, port: int, endpoints: Raw, reads: Reads) -> int:
+def _find_target_port(service: Ref, port: int, endpoints: Raw, reads: Reader) -> int:
     declared = ((reads.get(service) or {}).get("spec") or {}).get("ports") or ()
     names = {item.get("name") or "" for item in declared if item.get("port") == port}
     targets = (item for item in endpoints.get("ports") or () if (item.get("name") or "") in names)

@@ -14,16 +14,16 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress.adapter import Translation, TranslationError
-from ingressctl.core.outcome import Fault, Keep, Outcome
-from ingressctl.core.shared_objects import Finalizers
+from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
+from ingressctl.core.results.shared_objects import Finalizers
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.ingress import class_change, hosts, problems, readiness, status
 from ingressctl.sources.knative.ingress.problems import Problem
 from ingressctl.sources.knative.ingress.readiness import Gateways, Readiness
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the objects, probes and status of a KIngress."""
     log = reads.world.probes
     if log is None:
@@ -31,7 +31,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     return reconcile_with(obj, readiness.ProbedGateways(log.get_results(obj)), reads=reads, now=now)
 
 
-def reconcile_with(obj: Raw, gateways: Gateways, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile_with(obj: Raw, gateways: Gateways, *, reads: Reader, now: datetime) -> Outcome:
     """Reconcile given the state of the gateways. A KIngress of another class is left alone."""
     provider = adapters.find_provider(ingresses.get_class(obj), reads)
     if not provider:
@@ -43,18 +43,18 @@ class _Reconciler:
     """One reconcile of one KIngress."""
 
     def __init__(
-        self, obj: Raw, provider: str, gateways: Gateways, reads: Reads, now: datetime
+        self, obj: Raw, provider: str, gateways: Gateways, reads: Reader, now: datetime
     ) -> None:
         self._obj, self._ref = obj, ref_of(obj)
         self._adapter = adapters.list_enabled(reads)[provider]
         self._gateways, self._reads, self._now = gateways, reads, now
-        self._is_detailed = reads.differs(Switch.KINGRESS_CONDITIONS)
+        self._is_detailed = reads.is_enabled(Switch.KINGRESS_CONDITIONS)
         self._base = Outcome(
             provider=provider,
             objects=(),
             route_kinds=self._adapter.access.owned,
-            keep=Keep(everything=True, frozen=True),
-            answers_for=status.LOAD_BALANCER_READY,
+            keep=PrunePolicy(everything=True, frozen=True),
+            ready_condition=status.LOAD_BALANCER_READY,
             report_rejection=None if self._is_detailed else partial(status.build_write_failed, obj),
         )
 
@@ -67,7 +67,7 @@ class _Reconciler:
                 return replace(self._base, finalizers=Finalizers(remove=(FINALIZER,)))
             return self._reject([problems.report_invalid(self._ref, error.path, error.problem)])
         if ingress.rules and all(rule.is_local for rule in ingress.rules):
-            self._base = replace(self._base, keep=replace(self._base.keep, hidden=True))
+            self._base = replace(self._base, keep=replace(self._base.keep, remove_public=True))
         try:
             return self._finalize(ingress) if is_deleted else self._serve(ingress)
         except TranslationError as error:
@@ -108,7 +108,9 @@ class _Reconciler:
             routes=translation.routes,
             shared=translation.shared,
             finalizers=Finalizers(add=() if translation.shared.is_empty else (FINALIZER,)),
-            keep=Keep(everything=translation.keeps_stale, hidden=self._base.keep.hidden),
+            keep=PrunePolicy(
+                everything=translation.keeps_stale, remove_public=self._base.keep.remove_public
+            ),
             findings=(*moved, *foreign, *translation.findings),
         )
         if (error := translation.error) is not None:
@@ -118,7 +120,9 @@ class _Reconciler:
         return class_change.retire_previous_routes(self._obj, outcome, self._reads, self._now)
 
     def _find_conflicts(self, ingress: KIngress) -> dict[str, Problem]:
-        if self._adapter.rejects_conflicts or self._reads.differs(Switch.KINGRESS_EXCLUSIVE_HOSTS):
+        if self._adapter.rejects_conflicts or self._reads.is_enabled(
+            Switch.KINGRESS_EXCLUSIVE_HOSTS
+        ):
             return hosts.find_conflicts(ingress, self._adapter.ingress_class, self._reads)
         return {}
 
@@ -130,7 +134,7 @@ class _Reconciler:
             outcome,
             status=status.build_rejected(self._obj, first, is_detailed=is_detailed),
             findings=(*outcome.findings, *dict.fromkeys(item.finding for item in found)),
-            faults=(Fault(first.message, "routes", first.finding.path),),
+            errors=(ReconcileFailure(first.message, "routes", first.finding.path),),
         )
 
     def _add_status(

@@ -6,13 +6,13 @@ from dataclasses import replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw
-from ingressctl.core import withheld_secrets
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SECRET, Resource
 from ingressctl.core.source import permissions
 from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
+from ingressctl.core.store import withheld_secrets
 from ingressctl.sources.knative.ingress import checks, hosts, readiness, reconcile
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))

@@ -11,8 +11,8 @@ from typing import Any, NamedTuple
 from ingressctl.api import limits
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import conditions
 from ingressctl.core.kingress.adapter import LoadBalancer, Pending, Translation
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.ingress.problems import DOMAIN_CONFLICT, Problem
 
 CONFIGURED = "NetworkConfigured"

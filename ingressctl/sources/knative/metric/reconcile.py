@@ -6,13 +6,13 @@ from datetime import datetime
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.autoscaling.runtime import NO_ENDPOINTS
-from ingressctl.core.outcome import Outcome
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.condition_set import READY
 from ingressctl.sources.knative.reconciliation import Reconciliation, is_observed
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the status. A simulation scrapes nothing, so it keeps one that is current."""
     state, autoscaler = Reconciliation(obj, (), reads, now), reads.world.autoscaler
     if autoscaler is None and obj.get("status") and is_observed(obj):

@@ -6,9 +6,11 @@ from datetime import datetime
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of
-from ingressctl.core import conditions, knative_hosts, naming
+from ingressctl.core import naming
 from ingressctl.core.autoscaling.runtime import Pod, ScrapeMode, ScrapeTarget
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving import resources
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.reconciliation import Reconciliation
 
 _MESH_MODES: dict[str, ScrapeMode] = {"enabled": "service", "disabled": "pods"}

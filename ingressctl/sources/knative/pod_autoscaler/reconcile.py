@@ -8,8 +8,8 @@ from ingressctl.api.knative import autoscaler_config, autoscaling
 from ingressctl.api.knative.autoscaler_config import HPA, KPA, AutoscalerConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.core.outcome import Fault, Outcome
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.pod_autoscaler import hpa, kpa
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation
 from ingressctl.sources.knative.reconciliation import NotOwnedError, read_config_map
@@ -20,7 +20,7 @@ CONFIGURED = "ConfigurationValid"
 _CLASSES = {KPA: kpa.reconcile, HPA: hpa.reconcile}
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Scale the target. A PodAutoscaler of another class is left to its own controller."""
     config, error = reads.derived(autoscaler_config.NAME, _load_config)
     name = annotations_of(obj).get(autoscaling.PREFIX + "class", config.pod_autoscaler_class)
@@ -40,7 +40,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     return state.finish()
 
 
-def _load_config(reads: Reads) -> tuple[AutoscalerConfig, str]:
+def _load_config(reads: Reader) -> tuple[AutoscalerConfig, str]:
     """Return the configuration, or the defaults and an error message."""
     try:
         return autoscaler_config.parse(read_config_map(autoscaler_config.NAME, reads)), ""
@@ -51,7 +51,7 @@ def _load_config(reads: Reads) -> tuple[AutoscalerConfig, str]:
 
 def _report_config_error(state: AutoscalerReconciliation, message: str) -> None:
     """A revision that is running stays ready. One that is starting reports why it cannot."""
-    state.faults.append(Fault(message, "config"))
+    state.errors.append(ReconcileFailure(message, "config"))
     state.conditions.set(CONFIGURED, "False", "InvalidConfiguration", message)
     if state.conditions.status(ACTIVE) == "Unknown":
         state.conditions.set(ACTIVE, "Unknown", "InvalidConfiguration", message)

@@ -13,10 +13,10 @@ from ingressctl.api.formats import go_values
 from ingressctl.api.knative import deployment_config, keys, ports
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.core import conditions
 from ingressctl.core.autoscaling.decision import LAST_REPLICA, Decision
-from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.serving import resources
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.pod_autoscaler import pods
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation
 from ingressctl.sources.knative.reconciliation import read_config_map

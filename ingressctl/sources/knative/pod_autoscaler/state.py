@@ -9,14 +9,14 @@ from typing import Literal
 from ingressctl.api.knative import autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.refs import Raw, Ref, annotations_of, group_of, labels_of
-from ingressctl.core import conditions
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.runtime import ScalingRequest
-from ingressctl.core.outcome import Outcome, Patch
-from ingressctl.core.probes import ProbeRequest
+from ingressctl.core.results.outcome import Outcome, Patch
+from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.serving import resources
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import Reconciliation
 
 ACTIVE = "Active"
@@ -29,7 +29,7 @@ Mode = Literal["Serve", "Proxy"]
 class AutoscalerReconciliation(Reconciliation):
     """One reconcile of a PodAutoscaler, with its settings and its scale target."""
 
-    def __init__(self, obj: Raw, config: AutoscalerConfig, reads: Reads, now: datetime) -> None:
+    def __init__(self, obj: Raw, config: AutoscalerConfig, reads: Reader, now: datetime) -> None:
         super().__init__(obj, (ACTIVE, INITIALIZED, SKS_READY), reads, now)
         self.config = config
         self.annotations = autoscaling.Annotations(annotations_of(obj))

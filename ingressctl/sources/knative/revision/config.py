@@ -14,8 +14,8 @@ from ingressctl.api.knative import (
 )
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw
-from ingressctl.core import knative_hosts
-from ingressctl.core.world import Reads
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.reconciliation import read_config_map
 
 _LOGGING = "config-logging"
@@ -51,12 +51,12 @@ class RevisionConfig:
     """The settings that affect the pod template, as the user wrote them."""
 
 
-def load(reads: Reads) -> RevisionConfig:
+def load(reads: Reader) -> RevisionConfig:
     """Return the configuration. Raises ConfigError, which names the ConfigMap."""
     return reads.derived("revision-config", _load)
 
 
-def _load(reads: Reads) -> RevisionConfig:
+def _load(reads: Reader) -> RevisionConfig:
     _reject_internal_tls(reads)
     return RevisionConfig(
         namespace=reads.settings.knative_namespace,
@@ -75,7 +75,7 @@ def _load(reads: Reads) -> RevisionConfig:
     )
 
 
-def _parse(name: str, parse: Callable[[Mapping[str, str]], T], reads: Reads) -> T:
+def _parse(name: str, parse: Callable[[Mapping[str, str]], T], reads: Reader) -> T:
     try:
         return parse(read_config_map(name, reads))
     except ConfigError as error:
@@ -90,7 +90,7 @@ def _parse_log_level(data: Mapping[str, str]) -> str:
     return level
 
 
-def _reject_internal_tls(reads: Reads) -> None:
+def _reject_internal_tls(reads: Reader) -> None:
     """Refuse to start pods without the encryption that the cluster's settings ask for."""
     if knative_hosts.load_network_config(reads).internal_tls:
         raise ConfigError(

@@ -8,7 +8,7 @@ from ingressctl.api.formats import image_references
 from ingressctl.api.knative.deployment_config import DeploymentConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
 from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import deployment, readiness
@@ -79,7 +79,7 @@ def _build_request(
         service_account=revision.spec.get("serviceAccountName") or "default",
         pull_secrets=tuple(secret.get("name") or "" for secret in secrets),
         timeout=config.digest_timeout,
-        keeps_unauthorized_tags=state.reads.differs(Switch.KEEP_UNAUTHORIZED_TAG),
+        keeps_unauthorized_tags=state.reads.is_enabled(Switch.KEEP_UNAUTHORIZED_TAG),
     )
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import conditions
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.revision import queue_proxy
 
 MAX_MESSAGE_LENGTH = 4096

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, is_terminating, labels_of
-from ingressctl.core import conditions
 from ingressctl.core.kinds import POD
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import pod_failures
 

@@ -6,12 +6,12 @@ from datetime import datetime
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, is_terminating
-from ingressctl.core import conditions
-from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.digests import DigestRequest
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.revision import autoscaler, deployment, images, readiness
@@ -23,7 +23,7 @@ _CONFIGURED = "ConfigurationValid"
 """An informational condition that exists only while one of Knative's ConfigMaps is invalid."""
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the Revision's Deployment, PodAutoscaler and status."""
     if is_terminating(obj):
         return Outcome(objects=())
@@ -46,7 +46,7 @@ def _load_config(state: Reconciliation) -> RevisionConfig | None:
         config = configs.load(state.reads)
     except ConfigError as error:
         state.conditions.set(_CONFIGURED, "False", "InvalidConfiguration", str(error))
-        state.faults.append(Fault(str(error), "config"))
+        state.errors.append(ReconcileFailure(str(error), "config"))
         return None
     state.conditions.drop(_CONFIGURED)
     state.status.pop("logUrl", None)

@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterator, Sequence
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
-from ingressctl.core import knative_hosts
-from ingressctl.core.outcome import Patch
+from ingressctl.core.results.outcome import Patch
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import KINGRESS
 from ingressctl.sources.knative import child_ingress
 from ingressctl.sources.knative.reconciliation import Reconciliation

@@ -7,9 +7,10 @@ from dataclasses import dataclass
 from ingressctl.api import dns
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import SERVICE
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,8 +26,8 @@ class Hosts:
         return self.local[0].partition(".")[0]
 
 
-def resolve(route: Raw, tag: str, reads: Reads) -> Hosts:
-    """Return the hosts of a tag. Raises NameFault or ConfigError."""
+def resolve(route: Raw, tag: str, reads: Reader) -> Hosts:
+    """Return the hosts of a tag. Raises InvalidNameError or ConfigError."""
     ref = ref_of(route)
     public = "" if is_private(route, tag, reads) else render_host(route, tag, reads)
     local = knative_hosts.list_local_hosts(ref.name, ref.namespace, reads=reads, tag=tag)
@@ -34,8 +35,8 @@ def resolve(route: Raw, tag: str, reads: Reads) -> Hosts:
     return Hosts(local, public)
 
 
-def render_host(route: Raw, tag: str, reads: Reads) -> str:
-    """Return the host that the Route's labels select. Raises NameFault or ConfigError."""
+def render_host(route: Raw, tag: str, reads: Reader) -> str:
+    """Return the host that the Route's labels select. Raises InvalidNameError or ConfigError."""
     ref = ref_of(route)
     host = knative_hosts.render_unvalidated_host(
         ref.name,
@@ -49,15 +50,15 @@ def render_host(route: Raw, tag: str, reads: Reads) -> str:
     return host
 
 
-def is_private(route: Raw, tag: str, reads: Reads) -> bool:
-    """Return whether a tag is cluster-local. Raises NameFault or ConfigError."""
+def is_private(route: Raw, tag: str, reads: Reader) -> bool:
+    """Return whether a tag is cluster-local. Raises InvalidNameError or ConfigError."""
     if knative_hosts.is_local(labels_of(route), reads=reads):
         return True
     name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reads=reads)
     return is_placeholder_private(route, name.partition(".")[0], reads)
 
 
-def is_placeholder_private(route: Raw, name: str, reads: Reads) -> bool:
+def is_placeholder_private(route: Raw, name: str, reads: Reader) -> bool:
     """Return whether a placeholder Service has a visibility label, whatever its value."""
     ref = ref_of(route)
     labels = labels_of(reads.get(Ref(*SERVICE.identity, ref.namespace, name)) or {})
@@ -65,12 +66,12 @@ def is_placeholder_private(route: Raw, name: str, reads: Reads) -> bool:
 
 
 def _validate(host: str) -> None:
-    """Raise NameFault in the words that Knative puts in a Route's status."""
+    """Raise InvalidNameError in the words that Knative puts in a Route's status."""
     value, problem = host, dns.fqdn_fault(host)
     if not problem:
         return
     if long := [label for label in host.split(".") if len(label) > dns.LABEL_LIMIT]:
         value, problem = long[0], f"must be no more than {dns.LABEL_LIMIT} characters"
-    raise naming.NameFault(
+    raise naming.InvalidNameError(
         f'invalid domain name "{host}": url: Invalid value: "{value}": {problem}'
     )

@@ -11,9 +11,9 @@ import msgspec
 from ingressctl.api.knative import ingresses, keys, serving_config
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import knative_hosts
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative import child_ingress, resolution
 from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
 from ingressctl.sources.knative.reconciliation import read_config_map
@@ -37,14 +37,14 @@ class Traffic:
     rollout: Rollout
 
 
-def plan_traffic(route: Raw, targets: Iterable[TrafficTarget], reads: Reads) -> Traffic:
-    """Return the traffic after all rollouts have ended. Raises NameFault or ConfigError."""
+def plan_traffic(route: Raw, targets: Iterable[TrafficTarget], reads: Reader) -> Traffic:
+    """Return the traffic after all rollouts have ended. Raises InvalidNameError or ConfigError."""
     by_tag = resolution.group_by_tag(targets)
     tag_hosts = {tag: hosts.resolve(route, tag, reads) for tag in by_tag}
     return Traffic(by_tag, tag_hosts, rollout.build_goal(by_tag))
 
 
-def build_spec(route: Raw, traffic: Traffic, reads: Reads, tls: Tls = NO_TLS) -> Raw:
+def build_spec(route: Raw, traffic: Traffic, reads: Reader, tls: Tls = NO_TLS) -> Raw:
     """Return the spec: a cluster-local rule per tag, each followed by its public rule if any.
 
     Raises HttpOptionError.
@@ -89,16 +89,16 @@ def read_tag_hosts(ingress: Raw) -> Mapping[str, list[str]]:
         return {}
 
 
-def find_exposed_tags(route: Raw, traffic: Traffic, reads: Reads) -> Iterator[Finding]:
+def find_exposed_tags(route: Raw, traffic: Traffic, reads: Reader) -> Iterator[Finding]:
     """Report the cluster-local tags that a request header selects on the public host."""
     host, switch = traffic.hosts[""].public, Switch.HIDE_PRIVATE_TAGS
-    if host and not reads.differs(switch) and _has_tag_header_routing(reads):
+    if host and not reads.is_enabled(switch) and _has_tag_header_routing(reads):
         for tag, names in traffic.hosts.items():
             if not names.public:
                 yield Finding.of("IC1940", ref_of(route), difference=switch, tag=tag, host=host)
 
 
-def _has_tag_header_routing(reads: Reads) -> bool:
+def _has_tag_header_routing(reads: Reader) -> bool:
     """Return whether a request header can select a tag on the Route's own hosts."""
     features = serving_config.Features(read_config_map(serving_config.FEATURES, reads))
     return features.is_enabled("tag-header-based-routing")
@@ -107,10 +107,10 @@ def _has_tag_header_routing(reads: Reads) -> bool:
 class _PathBuilder:
     """Builds the paths of one KIngress."""
 
-    def __init__(self, namespace: str, traffic: Traffic, reads: Reads) -> None:
+    def __init__(self, namespace: str, traffic: Traffic, reads: Reader) -> None:
         self._namespace, self._traffic, self._reads = namespace, traffic, reads
         self._routes_by_header = _has_tag_header_routing(reads)
-        self._hides_private_tags = reads.differs(Switch.HIDE_PRIVATE_TAGS)
+        self._hides_private_tags = reads.is_enabled(Switch.HIDE_PRIVATE_TAGS)
         self._uses_tls = knative_hosts.load_network_config(reads).internal_tls
 
     def build_paths(self, tag: str, *, is_public: bool) -> list[Raw]:

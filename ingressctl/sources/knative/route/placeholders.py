@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
-from ingressctl.core.knative_hosts import CLUSTER_LOCAL
+from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts, kingress

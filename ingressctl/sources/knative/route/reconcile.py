@@ -10,12 +10,13 @@ from ingressctl.api.formats import go_values
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of
-from ingressctl.core import knative_hosts, naming, values
-from ingressctl.core.conditions import Status
-from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core import naming, values
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
+from ingressctl.core.results.shared_objects import Finalizers
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE, ENDPOINTS, KINGRESS, SERVICE
-from ingressctl.core.shared_objects import Finalizers
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status.conditions import Status
 from ingressctl.sources.knative import certificates, child_ingress, labeler, resolution
 from ingressctl.sources.knative.certificates import Certificate
 from ingressctl.sources.knative.child_ingress import INGRESS_READY, HttpOptionError
@@ -45,7 +46,7 @@ _EPOCH = datetime.fromtimestamp(0, UTC)
 _PLACEHOLDER_KINDS = {SERVICE.identity: "Service", ENDPOINTS.identity: "Endpoint"}
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the children and status of a Route."""
     state = Reconciliation(obj, DEPENDENTS, reads, now)
     if is_terminating(obj):
@@ -54,7 +55,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         child_ingress.mark_not_configured(state)
     try:
         _serve(state)
-    except (ConfigError, naming.NameFault, NotOwnedError, HttpOptionError) as error:
+    except (ConfigError, naming.InvalidNameError, NotOwnedError, HttpOptionError) as error:
         _report_error(state, error)
     if all(child.ref[:2] != KINGRESS.identity for child in state.children):
         exposure.withdraw_private_hosts(state)
@@ -62,7 +63,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     return values.replace(state.finish(), withdrawals=exposure.withdraw_labeled_hosts(state))
 
 
-def resolve_targets(route: Raw, reads: Reads) -> Resolution:
+def resolve_targets(route: Raw, reads: Reader) -> Resolution:
     """Resolve `spec.traffic`, with its defaults, to ready revisions."""
     namespace = route["metadata"].get("namespace") or ""
     entries = (
@@ -180,8 +181,12 @@ def _report_traffic(
 def _report_error(state: Reconciliation, error: Exception) -> None:
     """Report the error, and keep everything that the stored KIngress may still use."""
     state.obsolete.clear()
-    message = f"domain name error: {error}" if isinstance(error, naming.NameFault) else str(error)
-    state.faults.append(Fault(message, "config" if isinstance(error, ConfigError) else "routes"))
+    message = (
+        f"domain name error: {error}" if isinstance(error, naming.InvalidNameError) else str(error)
+    )
+    state.errors.append(
+        ReconcileFailure(message, "config" if isinstance(error, ConfigError) else "routes")
+    )
     if isinstance(error, NotOwnedError):
         _report_not_owned(state, error)
     else:

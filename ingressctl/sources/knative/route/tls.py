@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of, ref_of
-from ingressctl.core import knative_hosts
 from ingressctl.core.passes import tenancy
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
 from ingressctl.sources.knative import certificates
 from ingressctl.sources.knative.certificates import CLUSTER_LOCAL, EXTERNAL, TYPE_LABEL, Certificate

@@ -10,11 +10,12 @@ from datetime import datetime
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Owner, Raw, owner_of
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
 from ingressctl.core.kinds import VIRTUAL_SERVICE
 from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.outcome import Outcome
-from ingressctl.core.world import Kind, Reads
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Kind, Reader
 
 DESTINATION_RULE: Kind = ("networking.istio.io", "DestinationRule")
 
@@ -24,7 +25,7 @@ _LOAD_BALANCERS = {"normal": "LEAST_REQUEST", "direct": "PASSTHROUGH"}
 """The load balancing policy of each subset."""
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return both objects once the private Service is known. Knative writes the status."""
     provider = adapters.find_provider(_INGRESS_CLASS, reads)
     name = (obj.get("status") or {}).get("privateServiceName")

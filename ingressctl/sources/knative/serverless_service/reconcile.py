@@ -7,10 +7,10 @@ from datetime import datetime
 
 from ingressctl.api.refs import Raw, Ref, group_of, is_terminating
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Fault, Outcome
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.serving import resources
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, pod_addressability, services
 
@@ -22,7 +22,7 @@ class _MissingObjectError(Exception):
     """An object that the reconcile needs does not exist. The message is Knative's."""
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the Services, Endpoints and status, or only the mesh objects beside Knative."""
     mesh = pod_addressability.reconcile(obj, reads=reads, now=now)
     if "serving" not in reads.settings.write or is_terminating(obj):
@@ -36,9 +36,11 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         kind, name = error.ref.kind, error.ref.name
         message = f"Resource {name} of type {kind} is not owned by SKS"
         state.conditions.set(_POPULATED, "False", "NotOwned", message)
-        state.faults.append(Fault(f"SKS: {state.name} does not own {kind}: {name}", "components"))
+        state.errors.append(
+            ReconcileFailure(f"SKS: {state.name} does not own {kind}: {name}", "components")
+        )
     except _MissingObjectError as error:
-        state.faults.append(Fault(str(error), "components"))
+        state.errors.append(ReconcileFailure(str(error), "components"))
     return replace(
         state.finish(), provider=mesh.provider, objects=mesh.objects, route_kinds=mesh.route_kinds
     )
@@ -107,7 +109,7 @@ def _read_subsets(
     found = state.reads.get(Ref(*resources.ENDPOINTS.identity, namespace, name))
     if found is not None:
         return found.get("subsets") or ()
-    if state.reads.differs(Switch.SKS_MISSING_ENDPOINTS) or state.reads.assumes_ready(
+    if state.reads.is_enabled(Switch.SKS_MISSING_ENDPOINTS) or state.reads.assumes_ready(
         state.owner.ref
     ):
         return None
@@ -123,7 +125,7 @@ def _has_ready(state: Reconciliation, subsets: Sequence[Raw] | None) -> bool:
 
 
 def _report_activator(state: Reconciliation, *, is_needed: bool, is_available: bool) -> None:
-    if is_needed and not is_available and state.reads.differs(Switch.SKS_MISSING_ENDPOINTS):
+    if is_needed and not is_available and state.reads.is_enabled(Switch.SKS_MISSING_ENDPOINTS):
         message = f"Service {state.reads.settings.activator_service} has no ready pod"
         state.conditions.set(_ACTIVATOR, "False", "NoActivator", message)
     else:  # Knative uses this message for both statuses

@@ -9,8 +9,8 @@ from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of, version_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.knative_hosts import CLUSTER_LOCAL
-from ingressctl.core.outcome import Patch
+from ingressctl.core.results.outcome import Patch
+from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.configuration import templates

@@ -8,10 +8,10 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import CONFIGURATION, REVISION
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.knative.configuration import revisions, templates
 from ingressctl.sources.knative.configuration.reconcile import LATEST_CREATED, LATEST_READY
 from ingressctl.sources.knative.configuration.templates import TemplateError
@@ -23,7 +23,7 @@ CONFIGURATIONS_READY, ROUTES_READY = "ConfigurationsReady", "RoutesReady"
 _DEPENDENTS = (CONFIGURATIONS_READY, ROUTES_READY)
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the Configuration, the Route and the status of a Service."""
     if is_terminating(obj):
         return Outcome(objects=())
@@ -47,7 +47,7 @@ def _reconcile_configuration(state: Reconciliation) -> bool:
         is_name_taken = configuration is not None and _is_name_taken(state, configuration, name)
     except TemplateError as error:
         state.conditions.set(CONFIGURATIONS_READY, "False", error.reason, str(error))
-        state.faults.append(error.fault)
+        state.errors.append(error.fault)
         return not name
     if configuration is None:
         _mark_out_of_date(state, CONFIGURATIONS_READY, "Configuration")

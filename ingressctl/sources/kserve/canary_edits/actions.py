@@ -5,13 +5,13 @@ from __future__ import annotations
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.canary_edits import knative_mode, standard_mode
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 
 
-def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reads) -> Edit:
+def apply(obj: Raw, request: Request, *, stored: Raw, reads: Reader) -> Edit:
     """Return an edited copy of an InferenceService. Raises CanaryError."""
     service = InferenceService(stored)
     if service.canaries:

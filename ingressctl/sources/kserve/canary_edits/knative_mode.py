@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core import canary_weights
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import (
     FULL,
@@ -20,7 +20,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import
 _FIELD = "canaryTrafficPercent"
 
 
-def apply(obj: Raw, service: InferenceService, request: Request, reads: Reads) -> Edit:
+def apply(obj: Raw, service: InferenceService, request: Request, reads: Reader) -> Edit:
     """Return the edit for a service in Knative mode. Raises CanaryError."""
     components = dict(service.components)
     if request.component and request.component not in components:
@@ -49,7 +49,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reads: Reads) -
 
 
 def _set(
-    obj: Raw, service: InferenceService, request: Request, names: Sequence[str], reads: Reads
+    obj: Raw, service: InferenceService, request: Request, names: Sequence[str], reads: Reader
 ) -> Edit:
     if len(names) > 1:
         raise CanaryError(f"{' and '.join(names)} have canaries", "choose one with --component")

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core import canary_weights
+from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod

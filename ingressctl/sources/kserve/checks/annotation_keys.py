@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
-from ingressctl.core import control_annotations, route_status
-from ingressctl.core.outcome import Finding
+from ingressctl.core import control_annotations
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.status import route_status
 from ingressctl.sources.kserve.common import public_access
 from ingressctl.sources.kserve.common.metadata import INGRESSCTL_PREFIX
 from ingressctl.sources.kserve.inferenceservice import in_cluster

@@ -13,7 +13,7 @@ from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceSer
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 FULL_PERCENT = 100
@@ -37,7 +37,7 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
                 "IC3202", service.ref, path=path, difference=Switch.VALIDATE_CANARY_PERCENT
             )
     has_tags = service.annotations.get(TAG_ANNOTATION, "").lower() == "true"
-    if has_tags and not context.settings.compat.differs(Switch.TAG_ROUTING):
+    if has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of("IC3205", service.ref, annotation=TAG_ANNOTATION)
 
 

@@ -10,8 +10,8 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
@@ -39,11 +39,11 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield from (_to_finding(ref_of(obj), notice) for notice in notices)
 
 
-def check_kserve_config(obj: Raw, reads: Reads) -> Iterator[Finding]:
+def check_kserve_config(obj: Raw, reads: Reader) -> Iterator[Finding]:
     """Report the invalid and the ineffective settings in inferenceservice-config."""
     ref, data = ref_of(obj), _get_data(obj)
-    optional = reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
-    graphs = reads.world.holds(inferencegraphs.KIND)
+    optional = reads.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
+    graphs = reads.world.has_any(inferencegraphs.KIND)
     errors = config_checks.find_errors(data, gateway_optional=optional, graphs=graphs)
     for error in (*errors, *_find_pod_key_errors(data)):
         yield configuration.build_invalid_key_finding(ref, error)

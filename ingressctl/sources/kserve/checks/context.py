@@ -8,9 +8,9 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.refs import Ref
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import CheckContext, ResultView, SimulationView
 from ingressctl.core.source.installation import Installation
-from ingressctl.core.world import Reads, World
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -20,9 +20,9 @@ class KServeContext(CheckContext):
     def __init__(
         self,
         simulation: SimulationView,
-        base: World,
+        base: Snapshot,
         settings: Settings,
-        reads: Reads,
+        reads: Reader,
         services: tuple[InferenceService, ...],
         steps: Mapping[Ref, ResultView],
         ingress: configmaps.IngressConfig,
@@ -60,7 +60,7 @@ def extend_context(context: CheckContext) -> KServeContext:
     )
 
 
-def _list_services(world: World) -> Iterator[InferenceService]:
+def _list_services(world: Snapshot) -> Iterator[InferenceService]:
     for obj in world.list(KIND):
         try:
             yield InferenceService(obj)
@@ -68,7 +68,7 @@ def _list_services(world: World) -> Iterator[InferenceService]:
             continue
 
 
-def _load_ingress_config(reads: Reads) -> configmaps.IngressConfig:
+def _load_ingress_config(reads: Reader) -> configmaps.IngressConfig:
     """Return the ingress config, or the defaults if it is invalid (reported separately)."""
     try:
         return configuration.load_ingress(reads)

@@ -16,7 +16,7 @@ from ingressctl.core.kinds import (
     INGRESS,
     INGRESS_CLASS,
 )
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
@@ -75,7 +75,7 @@ def _check_class_annotation(service: InferenceService, context: KServeContext) -
         or context.get_provider(service) != "ingress"
     ):
         return
-    if context.reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
+    if context.reads.is_enabled(Switch.SYNC_INGRESS_ANNOTATIONS):
         yield Finding.of(
             "IC5601",
             service.ref,

@@ -14,7 +14,7 @@ from ingressctl.api.formats import urls
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 

@@ -9,10 +9,10 @@ from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.kinds import CONFIG_MAP
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import ROUTES, WRITES
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
@@ -69,7 +69,7 @@ def _load_as_kserve(context: KServeContext) -> IngressConfig | None:
     settings = replace(context.settings, beside_kserve=False)
     try:
         return configuration.load_ingress(
-            Reads(context.world, settings, providers=context.reads.providers)
+            Reader(context.world, settings, providers=context.reads.providers)
         )
     except configmaps.ConfigError:
         return None

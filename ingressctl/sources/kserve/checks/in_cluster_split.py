@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
@@ -26,7 +26,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
             return
 
 
-def _check_annotation(service: InferenceService, reads: Reads) -> Iterator[Finding]:
+def _check_annotation(service: InferenceService, reads: Reader) -> Iterator[Finding]:
     if in_cluster.is_requested(service) and (obstacle := in_cluster.find_obstacle(service, reads)):
         yield Finding.of(
             "IC3231",
@@ -38,11 +38,11 @@ def _check_annotation(service: InferenceService, reads: Reads) -> Iterator[Findi
         )
 
 
-def _check_callers(service: InferenceService, reads: Reads) -> Iterator[Finding]:
+def _check_callers(service: InferenceService, reads: Reader) -> Iterator[Finding]:
     for bypass in split_bypass.find_bypasses(service, reads) if service.canaries else ():
         if bypass.caller == split_bypass.TRANSFORMER:
             yield Finding.of("IC3204", service.ref, path="spec.canary", remedy=bypass.remedy)
-        elif reads.differs(Switch.GRADUAL_STABLE_SCALE_DOWN):
+        elif reads.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
             yield Finding.of(
                 "IC3230",
                 service.ref,

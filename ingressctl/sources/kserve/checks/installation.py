@@ -8,9 +8,10 @@ from dataclasses import replace
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import ports
 from ingressctl.core.kinds import CONFIG_MAP, INGRESS_CLASS
-from ingressctl.core.outcome import Finding
+from ingressctl.core.provider import get_traits
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.source.installation import (
     Installation,
@@ -18,7 +19,6 @@ from ingressctl.core.source.installation import (
     list_selected_labels,
 )
 from ingressctl.core.source.permissions import WORKLOADS, WRITES
-from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.kserve.checks import handover
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
@@ -76,7 +76,7 @@ def _check_configuration(
 def _select_default_provider(controller: InstalledController, context: KServeContext) -> str:
     """Return the provider for the default deployment mode, or "" if the ConfigMap is invalid."""
     settings = replace(context.settings, provider=controller.provider)
-    reads = Reads(context.world, settings, providers=context.reads.providers)
+    reads = Reader(context.world, settings, providers=context.reads.providers)
     try:
         mode, ingress = configuration.load(reads).default_mode, configuration.load_ingress(reads)
     except configmaps.ConfigError:
@@ -86,7 +86,7 @@ def _select_default_provider(controller: InstalledController, context: KServeCon
 
 def _list_gateways(provider: str, context: KServeContext) -> Iterator[Ref]:
     """Yield the configured Gateways or IngressClass of a provider."""
-    kinds = ports.get_traits(context.reads.providers.get(provider)).gateway_kinds
+    kinds = get_traits(context.reads.providers.get(provider)).gateway_kinds
     for entry in gateways.select_gateways(context.ingress, provider):
         namespace, _, name = entry.name.rpartition("/")
         if name and entry.kind == "class":

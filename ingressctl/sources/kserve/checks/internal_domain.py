@@ -14,12 +14,13 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Ref
-from ingressctl.core import knative_hosts, naming
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core import naming
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 
 
-def check_service(service: InferenceService, reads: Reads) -> Finding | None:
+def check_service(service: InferenceService, reads: Reader) -> Finding | None:
     """Return a finding if a Knative-mode service is internal because of its domain."""
     if CLUSTER_LOCAL in map(service.labels.get, (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)):
         return None
@@ -37,7 +38,7 @@ def _get_status_url(service: InferenceService) -> str:
     return str((components.get(service.entry) or {}).get("url") or "")
 
 
-def _predict_url(service: InferenceService, reads: Reads) -> str:
+def _predict_url(service: InferenceService, reads: Reader) -> str:
     """Return the URL that Knative will assign, or "" if it cannot be computed."""
     name = service.object_name(service.entry)
     try:
@@ -48,6 +49,6 @@ def _predict_url(service: InferenceService, reads: Reads) -> str:
             annotations=service.annotations,
             reads=reads,
         )
-    except (naming.NameFault, configmaps.ConfigError):
+    except (naming.InvalidNameError, configmaps.ConfigError):
         return ""
     return f"http://{host}"

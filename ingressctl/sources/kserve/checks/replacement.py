@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.sources.kserve.pods import names
 

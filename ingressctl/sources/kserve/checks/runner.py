@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import unknown_fields
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.sources.kserve.checks import (
     annotation_keys,

@@ -14,10 +14,10 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.visibility_mistakes import LabeledObject
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.checks import internal_domain
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes
@@ -39,7 +39,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from check_graph(obj, context.reads)
 
 
-def check_service(obj: Raw, reads: Reads) -> Iterator[Finding]:
+def check_service(obj: Raw, reads: Reader) -> Iterator[Finding]:
     """Report the ignored visibility settings of an InferenceService."""
     try:
         service = InferenceService(obj)
@@ -50,7 +50,7 @@ def check_service(obj: Raw, reads: Reads) -> Iterator[Finding]:
         yield from _check_labels(service, mode, reads)
 
 
-def check_graph(obj: Raw, reads: Reads) -> Iterator[Finding]:
+def check_graph(obj: Raw, reads: Reader) -> Iterator[Finding]:
     """Report the ignored settings of a graph. In Standard mode, only a route makes it public."""
     try:
         graph = view.get_view(obj, reads.world)
@@ -58,12 +58,12 @@ def check_graph(obj: Raw, reads: Reads) -> Iterator[Finding]:
     except (FieldTypeError, configmaps.ConfigError):
         return  # reported by the reconciler
     is_managed = mode == "Standard" or "workloads" in reads.settings.write
-    if mode != "Standard" or reads.differs(Switch.GRAPH_CREATE_ROUTE):
-        both = is_managed and reads.differs(Switch.BOTH_VISIBILITY_LABELS)
+    if mode != "Standard" or reads.is_enabled(Switch.GRAPH_CREATE_ROUTE):
+        both = is_managed and reads.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
         yield from visibility_mistakes.find(LabeledObject(obj, _select_key(mode), both))
 
 
-def _check_labels(service: InferenceService, mode: str, reads: Reads) -> Iterator[Finding]:
+def _check_labels(service: InferenceService, mode: str, reads: Reader) -> Iterator[Finding]:
     """In Knative mode, Knative's label on a component makes its Knative Service private."""
     components = (
         f"spec.{name}"
@@ -71,7 +71,7 @@ def _check_labels(service: InferenceService, mode: str, reads: Reads) -> Iterato
         if mode != "Knative" or (component.labels or {}).get(KNATIVE_VISIBILITY) != CLUSTER_LOCAL
     )
     canaries = (f"spec.canary[{index}].predictor" for index in range(len(service.canaries)))
-    both = reads.differs(Switch.BOTH_VISIBILITY_LABELS)
+    both = reads.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
     subject = LabeledObject(service.raw, _select_key(mode), both, (*components, *canaries))
     return visibility_mistakes.find(subject)
 

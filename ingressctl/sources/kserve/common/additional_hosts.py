@@ -9,11 +9,11 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
 from ingressctl.core.passes import ownership
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration, domain_templates
 
 
-def find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
+def find_current_hosts(obj: Raw, reads: Reader) -> tuple[str, frozenset[str]]:
     """Return the prefix that precedes each additional domain, and all hosts that must stay."""
     try:
         ingress = configuration.load_ingress(reads)
@@ -31,7 +31,7 @@ def find_current_hosts(obj: Raw, reads: Reads) -> tuple[str, frozenset[str]]:
     candidates = ("" if reported.path.strip("/") else reported.netloc, claimed[0])
     prefixes = (
         domain_templates.domain_prefix(
-            item, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH)
+            item, domains, exact=reads.is_enabled(Switch.LONGEST_DOMAIN_MATCH)
         )
         for item in candidates
     )

@@ -10,16 +10,16 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.refs import MAPPINGS, Raw, Ref, owner_of
-from ingressctl.core import route_status, stored_routes
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import Route
 from ingressctl.core.passes import ownership, tenancy
+from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.source import cluster_local
-from ingressctl.core.world import Claim, Reads
+from ingressctl.core.status import route_status, stored_routes
 
 
 def build_claims(
-    obj: Raw, hosts: Iterable[str], reads: Reads, *, kept: bool = False
+    obj: Raw, hosts: Iterable[str], reads: Reader, *, kept: bool = False
 ) -> tuple[Claim, ...]:
     """Return a claim for each host that the namespace may use.
 
@@ -54,7 +54,7 @@ def _is_exclusive(host: str, owner: Ref) -> bool:
     return owner.name in host and not is_in_cluster
 
 
-def has_public_url(obj: Raw, reads: Reads) -> bool:
+def has_public_url(obj: Raw, reads: Reader) -> bool:
     """Return whether the stored status has a public URL."""
     return bool(_get_published_addresses(obj, reads.settings.cluster_domain))
 

@@ -15,9 +15,9 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.config_checks import InvalidKey
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 NAME = configmaps.NAME
 
@@ -37,19 +37,19 @@ class KServeConfig(Value, frozen=True):
     rollout: Mapping[str, str | int]
 
 
-def load(reads: Reads) -> KServeConfig:
+def load(reads: Reader) -> KServeConfig:
     """Return the settings that every step needs. Raises ConfigError."""
     key = (
         "config",
         reads.settings.config_namespace,
-        reads.differs(Switch.DEFAULT_DISALLOWED_METADATA),
-        reads.differs(Switch.NUMERIC_ROLLOUT_STRATEGY),
+        reads.is_enabled(Switch.DEFAULT_DISALLOWED_METADATA),
+        reads.is_enabled(Switch.NUMERIC_ROLLOUT_STRATEGY),
     )
     return reads.derived(key, _load)
 
 
-def _load(reads: Reads) -> KServeConfig:
-    always = reads.differs(Switch.DEFAULT_DISALLOWED_METADATA)
+def _load(reads: Reader) -> KServeConfig:
+    always = reads.is_enabled(Switch.DEFAULT_DISALLOWED_METADATA)
     annotations, labels = configmaps.parse_disallowed_metadata(
         _read_key(reads, "inferenceService"), always=always
     )
@@ -57,13 +57,13 @@ def _load(reads: Reads) -> KServeConfig:
     return KServeConfig(mode, annotations, labels, _parse_rollout_strategy(reads))
 
 
-def _parse_rollout_strategy(reads: Reads) -> Mapping[str, str | int]:
+def _parse_rollout_strategy(reads: Reader) -> Mapping[str, str | int]:
     return configmaps.parse_rollout_strategy(
-        _read_key(reads, "deploy"), numbers=reads.differs(Switch.NUMERIC_ROLLOUT_STRATEGY)
+        _read_key(reads, "deploy"), numbers=reads.is_enabled(Switch.NUMERIC_ROLLOUT_STRATEGY)
     )
 
 
-def load_ingress(reads: Reads) -> configmaps.IngressConfig:
+def load_ingress(reads: Reader) -> configmaps.IngressConfig:
     """Return the `ingress` key, which is parsed only for routing. Raises ConfigError.
 
     When ingressctl runs beside KServe, the options that disable KServe's routing are ignored: they
@@ -75,19 +75,19 @@ def load_ingress(reads: Reads) -> configmaps.IngressConfig:
         settings.config_namespace,
         settings.beside_kserve,
         settings.cluster_domain,
-        reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY),
+        reads.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY),
     )
     return reads.derived(key, _parse_ingress)
 
 
-def _parse_ingress(reads: Reads) -> configmaps.IngressConfig:
-    text, optional = _read_key(reads, "ingress"), reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+def _parse_ingress(reads: Reader) -> configmaps.IngressConfig:
+    text, optional = _read_key(reads, "ingress"), reads.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
     if reads.settings.beside_kserve:
         config = configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
     else:
         config = configmaps.parse_ingress(text, gateway_optional=optional)
     domain = reads.settings.cluster_domain
-    if domain == dns.DEFAULT_CLUSTER_DOMAIN or not reads.differs(Switch.CUSTOM_CLUSTER_DOMAIN):
+    if domain == dns.DEFAULT_CLUSTER_DOMAIN or not reads.is_enabled(Switch.CUSTOM_CLUSTER_DOMAIN):
         return config
     keys = ("localGatewayService", "knativeLocalGatewayService")
     moved = {key: dns.move_to_cluster_domain(getattr(config, key), domain) for key in keys}
@@ -107,52 +107,52 @@ def build_invalid_key_finding(configmap: Ref, error: InvalidKey) -> Finding:
     )
 
 
-def is_headless(reads: Reads) -> bool:
+def is_headless(reads: Reader) -> bool:
     """Return whether component Services are headless."""
     return reads.derived(("headless", reads.settings.config_namespace), _parse_headless)
 
 
-def _parse_headless(reads: Reads) -> bool:
+def _parse_headless(reads: Reader) -> bool:
     return configmaps.parse_service(_read_key(reads, "service")).serviceClusterIPNone
 
 
-def load_router(reads: Reads) -> configmaps.RouterConfig:
+def load_router(reads: Reader) -> configmaps.RouterConfig:
     """Return the `router` key. Raises ConfigError."""
     return configmaps.parse_router(_read_key(reads, "router"))
 
 
-def load_autoscaler(reads: Reads) -> configmaps.AutoscalerConfig:
+def load_autoscaler(reads: Reader) -> configmaps.AutoscalerConfig:
     """Return KEDA's stabilization windows. Raises ConfigError."""
     return configmaps.parse_autoscaler(_read_key(reads, "autoscaler"))
 
 
-def load_metric_scaler_endpoint(reads: Reads) -> str:
+def load_metric_scaler_endpoint(reads: Reader) -> str:
     """Return the endpoint that KEDA queries for pod metrics. Raises ConfigError."""
     return configmaps.parse_collector(
         _read_key(reads, "opentelemetryCollector")
     ).metricScalerEndpoint
 
 
-def load_art_explainer(reads: Reads) -> configmaps.ArtConfig:
+def load_art_explainer(reads: Reader) -> configmaps.ArtConfig:
     """Return the image settings for ART explainers. Raises ConfigError."""
     return configmaps.parse_explainers(_read_key(reads, "explainers")).art
 
 
-def load_disallowed_annotations(reads: Reads) -> frozenset[str]:
+def load_disallowed_annotations(reads: Reader) -> frozenset[str]:
     """Return the annotations never to propagate, with defaults if none are configured."""
     return configmaps.parse_disallowed_metadata(_read_key(reads, "inferenceService"), always=True)[
         0
     ]
 
 
-def list_knative_domains(reads: Reads) -> tuple[str, ...]:
+def list_knative_domains(reads: Reader) -> tuple[str, ...]:
     """Return the keys of config-domain, except `_example`."""
     obj = reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, "config-domain"))
     data = (obj or {}).get("data") or {}
     return tuple(sorted(key for key in data if key != configmaps.EXAMPLE_KEY))
 
 
-def _read_key(reads: Reads, key: str) -> str | None:
+def _read_key(reads: Reader, key: str) -> str | None:
     """Return a ConfigMap key, or KServe's default if the whole ConfigMap is missing."""
     namespace = reads.settings.config_namespace
     text = reads.config(namespace, NAME, key)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.common.routable import RoutableObject
 
 
-def resolve(service: RoutableObject, config: KServeConfig, reads: Reads) -> str:
+def resolve(service: RoutableObject, config: KServeConfig, reads: Reader) -> str:
     """Return the mode from the status, the annotation or the default, in that order.
 
     The status value is not validated. Every status update records the mode, so it never changes
@@ -23,7 +23,7 @@ def resolve(service: RoutableObject, config: KServeConfig, reads: Reads) -> str:
     annotated = get_annotated_mode(service, config)
     if annotated:
         return annotated
-    if not config.default_mode and reads.differs(Switch.OPTIONAL_DEPLOY_CONFIG):
+    if not config.default_mode and reads.is_enabled(Switch.OPTIONAL_DEPLOY_CONFIG):
         return "Knative"
     return config.default_mode
 
@@ -55,7 +55,7 @@ def check_mode(service: RoutableObject, config: KServeConfig) -> tuple[Finding, 
     return ()
 
 
-def select_provider(mode: str, ingress: configmaps.IngressConfig, reads: Reads) -> str:
+def select_provider(mode: str, ingress: configmaps.IngressConfig, reads: Reader) -> str:
     """Return the provider for a mode, or "" if the mode is unknown.
 
     --provider takes precedence, then ingress.provider, then KServe's own rule.
@@ -70,7 +70,7 @@ def select_provider(mode: str, ingress: configmaps.IngressConfig, reads: Reads) 
     return "gateway_api" if ingress.enableGatewayApi else "ingress"
 
 
-def check_provider_enabled(provider: str, reads: Reads) -> str:
+def check_provider_enabled(provider: str, reads: Reader) -> str:
     """Return an error message if the provider is not enabled, otherwise ""."""
     if provider in reads.providers:
         return ""

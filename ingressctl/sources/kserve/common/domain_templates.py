@@ -9,14 +9,15 @@ from ingressctl.api import dns
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Owner, Raw, owner_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming, route_record, stored_routes
+from ingressctl.core import naming
 from ingressctl.core.model import Host
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import route_record, stored_routes
 from ingressctl.sources.kserve.common.routable import RoutableObject
 
 
-def render_host(service: RoutableObject, name: str, ingress: IngressConfig, reads: Reads) -> str:
-    """Render domainTemplate for a service or component name. Raises naming.NameFault."""
+def render_host(service: RoutableObject, name: str, ingress: IngressConfig, reads: Reader) -> str:
+    """Render domainTemplate for a service or component name. Raises InvalidNameError."""
     host = naming.render_host(
         ingress.domainTemplate,
         name=name,
@@ -24,20 +25,20 @@ def render_host(service: RoutableObject, name: str, ingress: IngressConfig, read
         domain=ingress.ingressDomain,
         annotations=service.annotations,
         labels=service.labels,
-        name_missing_keys=reads.differs(Switch.REPORT_MISSING_TEMPLATE_KEY),
+        name_missing_keys=reads.is_enabled(Switch.REPORT_MISSING_TEMPLATE_KEY),
     )
-    return host.rstrip(".") if reads.differs(Switch.STRIP_TRAILING_DOT) else host
+    return host.rstrip(".") if reads.is_enabled(Switch.STRIP_TRAILING_DOT) else host
 
 
-def format_internal_host(service: RoutableObject, name: str, reads: Reads) -> str:
+def format_internal_host(service: RoutableObject, name: str, reads: Reader) -> str:
     """Return ``<name>.<namespace>.svc.<cluster domain>``."""
     return naming.internal_host(name, service.namespace, reads.settings.cluster_domain)
 
 
-def list_internal_hosts(service: RoutableObject, reads: Reads) -> tuple[Host, ...]:
+def list_internal_hosts(service: RoutableObject, reads: Reader) -> tuple[Host, ...]:
     """Return the cluster-local FQDN and, if their switch is on, its short forms."""
     full = Host(format_internal_host(service, service.name, reads), "exact", "local", "internal")
-    if not reads.differs(Switch.SHORT_CLUSTER_HOSTS):
+    if not reads.is_enabled(Switch.SHORT_CLUSTER_HOSTS):
         return (full,)
     short = f"{service.name}.{service.namespace}"
     return (
@@ -48,7 +49,7 @@ def list_internal_hosts(service: RoutableObject, reads: Reads) -> tuple[Host, ..
 
 
 def list_additional_hosts(
-    service_host: str, domains: Iterable[str], extra: Sequence[str], reads: Reads
+    service_host: str, domains: Iterable[str], extra: Sequence[str], reads: Reader
 ) -> tuple[Host, ...]:
     """Return the service host with its domain replaced by each additional domain.
 
@@ -56,7 +57,7 @@ def list_additional_hosts(
     compatibility switch on, the longest domain that starts at a label boundary is replaced.
     """
     prefix = (
-        domain_prefix(service_host, domains, exact=reads.differs(Switch.LONGEST_DOMAIN_MATCH))
+        domain_prefix(service_host, domains, exact=reads.is_enabled(Switch.LONGEST_DOMAIN_MATCH))
         if extra
         else ""
     )
@@ -68,7 +69,7 @@ def list_additional_hosts(
 
 
 def list_former_hosts(
-    url: str | None, names: Collection[str], owner: Owner, provider: str, reads: Reads
+    url: str | None, names: Collection[str], owner: Owner, provider: str, reads: Reader
 ) -> tuple[Host, ...]:
     """Return the host in the stored status if `names` are about to replace it.
 
@@ -84,7 +85,7 @@ def list_former_hosts(
         not name
         or name in names
         or parsed.path.strip("/")
-        or not reads.differs(Switch.WAIT_FOR_GATEWAY)
+        or not reads.is_enabled(Switch.WAIT_FOR_GATEWAY)
     ):
         return ()
     if name.endswith(f".{reads.settings.cluster_domain}") or reads.claims(name):
@@ -94,7 +95,7 @@ def list_former_hosts(
     return (Host(name, "exact", "public", "former"),)
 
 
-def list_inherited_hosts(names: Iterable[str], service: Raw, reads: Reads) -> tuple[Host, ...]:
+def list_inherited_hosts(names: Iterable[str], service: Raw, reads: Reader) -> tuple[Host, ...]:
     """Return those of KServe's hosts for a service that its routes already serve.
 
     Where a compatibility switch names a host differently, clients still use KServe's name. It is
@@ -111,7 +112,7 @@ def list_inherited_hosts(names: Iterable[str], service: Raw, reads: Reads) -> tu
     )
 
 
-def _is_routed(name: str, owner: Owner, provider: str, reads: Reads) -> bool:
+def _is_routed(name: str, owner: Owner, provider: str, reads: Reader) -> bool:
     """Return whether one of the owner's stored routes has the host.
 
     If the provider writes no objects, there is nothing to check and the status is trusted.

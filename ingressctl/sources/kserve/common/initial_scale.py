@@ -11,7 +11,7 @@ import re
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common.routable import RoutableObject
 
 ANNOTATION = "autoscaling.knative.dev/initial-scale"
@@ -21,18 +21,18 @@ _TRUE = frozenset({"1", "t", "T", "TRUE", "true", "True"})
 _INTEGER = re.compile(r"[+-]?\d+")
 
 
-def is_valid(served: RoutableObject, reads: Reads) -> bool:
+def is_valid(served: RoutableObject, reads: Reader) -> bool:
     """Return whether the annotation is absent or acceptable. Raises ConfigError."""
     zero_allowed = _is_zero_allowed(served, reads)
     text = served.annotations.get(ANNOTATION)
     return text is None or bool(_INTEGER.fullmatch(text) and (int(text) != 0 or zero_allowed))
 
 
-def _is_zero_allowed(served: RoutableObject, reads: Reads) -> bool:
+def _is_zero_allowed(served: RoutableObject, reads: Reader) -> bool:
     namespace = reads.settings.knative_namespace
     obj = reads.get(Ref("", "ConfigMap", namespace, NAME))
     needed = not (
-        reads.differs(Switch.GRAPH_AUTOSCALER_DEFAULTS)
+        reads.is_enabled(Switch.GRAPH_AUTOSCALER_DEFAULTS)
         or reads.assumes_ready(served.ref)
         or "serving" in reads.settings.write
     )

@@ -13,7 +13,7 @@ from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Pairs
 from ingressctl.core.passes import tenancy
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.common.routable import RoutableObject
@@ -24,14 +24,14 @@ def build_route_metadata(
     config: KServeConfig,
     extra_labels: Mapping[str, str],
     provider: str,
-    reads: Reads,
+    reads: Reader,
 ) -> tuple[Pairs, Pairs]:
     """Return the sorted labels and annotations for a provider's objects."""
     labels = {**service.labels, **extra_labels}
     annotations = drop_disallowed(service.annotations, config.disallowed_annotations)
     if provider == "ingress":
         labels = {}
-        if not reads.differs(Switch.SYNC_INGRESS_ANNOTATIONS):
+        if not reads.is_enabled(Switch.SYNC_INGRESS_ANNOTATIONS):
             annotations = drop_disallowed(service.annotations, frozenset())
         elif configuration.load_ingress(reads).ingressClassName:
             annotations.pop(INGRESS_CLASS_ANNOTATION, None)

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import cors
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.model import Cors, Route, Tls
-from ingressctl.core.ports import get_traits
+from ingressctl.core.provider import get_traits
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 
 CORS = "ingressctl.dev/cors"
 HTTPS_REDIRECT = "ingressctl.dev/https-redirect"
@@ -24,18 +24,18 @@ HTTPS_REDIRECT = "ingressctl.dev/https-redirect"
 _BOOLEANS = {"true": True, "false": False}
 
 
-def find_errors(annotations: Mapping[str, str]) -> Iterator[Refusal]:
+def find_errors(annotations: Mapping[str, str]) -> Iterator[FieldError]:
     """Report invalid annotations."""
     redirect = annotations.get(HTTPS_REDIRECT)
     if redirect is not None and redirect.lower() not in _BOOLEANS:
         path = format_annotation_path(HTTPS_REDIRECT)
-        yield Refusal(f"{redirect[:100]!r} is not a boolean", path, 'use "true" or "false"')
+        yield FieldError(f"{redirect[:100]!r} is not a boolean", path, 'use "true" or "false"')
     if CORS in annotations:
         try:
             cors.parse_annotation(annotations[CORS])
         except cors.CorsError as error:
             remedy = 'use a comma-separated list of origins, a JSON policy, or "" to turn CORS off'
-            yield Refusal(f"invalid CORS policy: {error}", format_annotation_path(CORS), remedy)
+            yield FieldError(f"invalid CORS policy: {error}", format_annotation_path(CORS), remedy)
 
 
 def configure(
@@ -43,7 +43,7 @@ def configure(
     annotations: Mapping[str, str],
     ingress: IngressConfig,
     provider: str,
-    reads: Reads,
+    reads: Reader,
 ) -> Route:
     """Return the route with the settings that apply to its public hosts."""
     redirect = _BOOLEANS.get(annotations.get(HTTPS_REDIRECT, "").lower(), ingress.httpsRedirect)

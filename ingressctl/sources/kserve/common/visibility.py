@@ -9,28 +9,28 @@ from ingressctl.api.kserve.inferenceservices import (
     KSERVE_VISIBILITY,
 )
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import (
     has_any_local_label,
 )
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common.routable import RoutableObject
 
 
-def has_local_label(service: RoutableObject, mode: str, reads: Reads) -> bool:
+def has_local_label(service: RoutableObject, mode: str, reads: Reader) -> bool:
     """Check the mode's visibility label, or either mode's if the switch is on."""
-    if reads.differs(Switch.BOTH_VISIBILITY_LABELS):
+    if reads.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
         return has_any_local_label(service.labels)
     label = KSERVE_VISIBILITY if mode == "Standard" else KNATIVE_VISIBILITY
     return service.labels.get(label) == CLUSTER_LOCAL
 
 
 def is_local_in_standard_mode(
-    service: RoutableObject, ingress: IngressConfig, reads: Reads
+    service: RoutableObject, ingress: IngressConfig, reads: Reader
 ) -> bool:
     """Return whether the label or the ingress domain makes the service cluster-local."""
     private = (
         f"svc.{reads.settings.cluster_domain}"
-        if reads.differs(Switch.CUSTOM_CLUSTER_DOMAIN)
+        if reads.is_enabled(Switch.CUSTOM_CLUSTER_DOMAIN)
         else ""
     )
     return has_local_label(service, "Standard", reads) or ingress.ingressDomain in (

@@ -6,7 +6,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Fault
+from ingressctl.core.results.outcome import ReconcileFailure
 from ingressctl.core.source.scaling import HPA, SCALED_OBJECT
 from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
@@ -39,17 +39,17 @@ def build_autoscaler(scope: GraphScope) -> tuple[Ref, Raw] | None:
     return None
 
 
-def check_triggers(scope: GraphScope) -> tuple[Fault, ...]:
+def check_triggers(scope: GraphScope) -> tuple[ReconcileFailure, ...]:
     """Return the API server's error for a ScaledObject that would have no triggers."""
     if scope.graph.annotations.get(CLASS_ANNOTATION) != "keda" or _build_triggers(scope):
         return ()
     text = f'ScaledObject.keda.sh "{scope.graph.name}" is invalid: spec.triggers: Required value'
-    return (Fault(text, "components"),)
+    return (ReconcileFailure(text, "components"),)
 
 
 def should_keep_hpa(scope: GraphScope) -> bool:
     """Return whether an existing HPA is kept even if not desired, as KServe does."""
-    if scope.reads.differs(Switch.GRAPH_PRUNE_AUTOSCALERS):
+    if scope.reads.is_enabled(Switch.GRAPH_PRUNE_AUTOSCALERS):
         return False
     stored = scope.reads.get(scope.build_ref(HPA))
     return stored is not None and scope.graph.owner.controls(stored)
@@ -96,7 +96,7 @@ def _build_scaled_object(scope: GraphScope) -> Raw:
 
 def _build_triggers(scope: GraphScope) -> list[dict[str, Any]]:
     """Return the KEDA triggers, or none in KServe-compatible mode."""
-    if not scope.reads.differs(Switch.GRAPH_AUTOSCALING):
+    if not scope.reads.is_enabled(Switch.GRAPH_AUTOSCALING):
         return []
     return [
         {

@@ -13,7 +13,7 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.world import Claim, Claimant, Reads
+from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.sources.kserve.common import claim_priority, configuration
 from ingressctl.sources.kserve.inferencegraph import (
     knative_workload,
@@ -24,7 +24,7 @@ from ingressctl.sources.kserve.inferencegraph import (
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
 
-def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return a claim for each public host of the graph."""
     try:
         graph = view.get_view(obj, reads.world)
@@ -33,7 +33,7 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
         names = tuple(
             _iter_public_hosts(GraphScope(graph, config, router, mode, reads, graph.spec))
         )
-    except (configmaps.ConfigError, FieldTypeError, naming.NameFault):
+    except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
         return claim_priority.build_claims(obj, (), reads, kept=True)
     return claim_priority.build_claims(obj, names, reads)
 
@@ -45,7 +45,7 @@ def _iter_public_hosts(scope: GraphScope) -> Iterator[str]:
         if found := knative_workload.render_public_host(scope):
             yield found
         return
-    if not scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+    if not scope.reads.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         return
     ingress = scope.load_ingress()
     if route_builder.is_private(scope, ingress):

@@ -78,7 +78,7 @@ def _build_standard_status(scope: GraphScope, routing: GraphRoutingResult) -> di
     if generation:
         fields["observedGeneration"] = generation
     ready: dict[str, Any] = {"type": "Ready", "status": "True"}
-    if scope.reads.differs(Switch.GRAPH_READY_REQUIRES_ROUTER) and not router.ready:
+    if scope.reads.is_enabled(Switch.GRAPH_READY_REQUIRES_ROUTER) and not router.ready:
         details = {"status": router.status, "reason": router.reason, "message": router.message}
         ready.update({key: text for key, text in details.items() if text})
     if ready["status"] == "True":
@@ -91,9 +91,11 @@ def _get_url(scope: GraphScope, routing: GraphRoutingResult) -> str:
     if routing.url:
         return routing.url
     scheme = (
-        scope.load_ingress().urlScheme if scope.reads.differs(Switch.GRAPH_CREATE_ROUTE) else "http"
+        scope.load_ingress().urlScheme
+        if scope.reads.is_enabled(Switch.GRAPH_CREATE_ROUTE)
+        else "http"
     )
     try:
         return f"{scheme}://{route_builder.render_host(scope, scope.load_ingress())}"
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return route_builder.format_internal_url(scope)

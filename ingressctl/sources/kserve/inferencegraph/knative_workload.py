@@ -8,7 +8,7 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import knative_hosts
+from ingressctl.core.routing import knative_hosts
 from ingressctl.sources.kserve.common import initial_scale, visibility
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import (
@@ -48,7 +48,7 @@ def build_service(scope: GraphScope) -> Raw:
 
 
 def render_host(scope: GraphScope) -> str:
-    """Return the host that Knative assigns to the graph. Raises ConfigError, NameFault."""
+    """Return the host that Knative assigns to the graph. Raises ConfigError, InvalidNameError."""
     graph = scope.graph
     return knative_hosts.render_host(
         graph.name,
@@ -94,7 +94,7 @@ def _build_template_annotations(scope: GraphScope) -> dict[str, str]:
         "min-scale": 1 if spec.minReplicas is None else spec.minReplicas,
         "max-scale": spec.maxReplicas or None,
     }
-    if scope.reads.differs(Switch.GRAPH_AUTOSCALING):
+    if scope.reads.is_enabled(Switch.GRAPH_AUTOSCALING):
         scale.update(_get_annotated_bounds(scope))
     scaling = {
         f"{AUTOSCALING}{key}": str(value) for key, value in scale.items() if value is not None
@@ -123,4 +123,4 @@ def _get_annotated_bounds(scope: GraphScope) -> dict[str, str]:
 def _select_autoscaler_class(scope: GraphScope) -> str:
     """Select Knative's autoscaler class. Only the HPA class supports CPU and memory."""
     by_resource = scope.graph.spec.scaleMetric in ("cpu", "memory")
-    return HPA if by_resource and scope.reads.differs(Switch.GRAPH_AUTOSCALING) else KPA
+    return HPA if by_resource and scope.reads.is_enabled(Switch.GRAPH_AUTOSCALING) else KPA

@@ -6,19 +6,27 @@ from datetime import datetime
 from typing import Any
 
 from ingressctl.api import limits
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, FieldTypeError
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
-from ingressctl.core.conditions import Conditions
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Child, Event, Fault, Finding, Keep, Outcome, unreadable
+from ingressctl.core.results.outcome import (
+    Child,
+    Event,
+    Finding,
+    Outcome,
+    PrunePolicy,
+    ReconcileFailure,
+    unreadable,
+)
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.core.status.conditions import Conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,
@@ -47,14 +55,14 @@ from ingressctl.sources.kserve.inferencegraph.targets import UnresolvedTarget
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
     try:
         graph = view.get_view(obj, reads.world)
     except FieldTypeError as error:
         return _reject_malformed(obj, error, reads)
     if graph.leaving:
-        return Outcome(keep=Keep(everything=True))
+        return Outcome(keep=PrunePolicy(everything=True))
     try:
         scope = _build_scope(graph, reads)
         if scope.mode == "Knative" and KNATIVE_SERVICE in reads.settings.absent:
@@ -71,25 +79,25 @@ REQUEUE_SECONDS = 1.0
 """Requeue delay for a graph that has no status yet."""
 
 
-def resolve_mode(graph: GraphView, config: configuration.KServeConfig, reads: Reads) -> str:
+def resolve_mode(graph: GraphView, config: configuration.KServeConfig, reads: Reader) -> str:
     """Resolve the deployment mode, treating anything other than Standard as Knative."""
     return "Standard" if deployment_modes.resolve(graph, config, reads) == "Standard" else "Knative"
 
 
-def _build_scope(graph: GraphView, reads: Reads) -> GraphScope:
+def _build_scope(graph: GraphView, reads: Reader) -> GraphScope:
     router = _load_router_config(reads)
     config = configuration.load(reads)
     mode = resolve_mode(graph, config, reads)
     return GraphScope(graph, config, router, mode, reads, graph.spec)
 
 
-def _load_router_config(reads: Reads) -> configmaps.RouterConfig:
+def _load_router_config(reads: Reader) -> configmaps.RouterConfig:
     """Load the `router` key. In compatible mode, invalid JSON reports KServe's panic."""
     try:
         return configuration.load_router(reads)
     except configmaps.ConfigError as error:
         text = str(error)
-        if not text.startswith("unable to parse") or reads.differs(Switch.GRAPH_CONDITIONS):
+        if not text.startswith("unable to parse") or reads.is_enabled(Switch.GRAPH_CONDITIONS):
             raise
         panic = f"panic: Unable to unmarshall agent json string due to {text} [recovered]"
         raise configmaps.ConfigError(panic) from None
@@ -97,7 +105,7 @@ def _load_router_config(reads: Reads) -> configmaps.RouterConfig:
 
 def _reconcile_running(scope: GraphScope) -> Outcome:
     graph, reads = scope.graph, scope.reads
-    detailed_status = reads.differs(Switch.GRAPH_CONDITIONS)
+    detailed_status = reads.is_enabled(Switch.GRAPH_CONDITIONS)
     violations = validation.validate(graph, scope.mode, reads)
     if violations and limits.find_violation(graph.raw):
         return _reconcile_blocked(scope, violations, ())
@@ -128,7 +136,7 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
 def _reconcile_route(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     if not scope.is_standard:
         return route_phase.check_knative_host(scope)
-    if scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+    if scope.reads.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         return route_phase.reconcile(scope, router)
     return route_phase.skip_route(ConditionState("True"))
 
@@ -147,21 +155,23 @@ def _build_outcome(
     route_result: GraphRoutingResult,
     new_status: dict[str, Any] | None,
     *,
-    errors: tuple[Fault, ...] = (),
+    errors: tuple[ReconcileFailure, ...] = (),
 ) -> Outcome:
     manages_workloads = scope.writes_workloads
     return Outcome(
         children=children,
-        gone=router_objects.list_stale(scope, children) if manages_workloads else (),
+        deletes=router_objects.list_stale(scope, children) if manages_workloads else (),
         routes=route_result.routes,
         provider=route_result.provider,
         status=None if new_status is None or _is_status_managed_elsewhere(scope) else new_status,
         events=_build_events(scope, new_status),
         findings=(*_check_mode(scope), *_check_initial_scale(scope), *route_result.findings),
-        faults=(*route_result.faults, *errors),
-        again=REQUEUE_SECONDS if new_status is None and not errors else route_result.again,
+        errors=(*route_result.errors, *errors),
+        requeue_after=REQUEUE_SECONDS
+        if new_status is None and not errors
+        else route_result.requeue_after,
         keep=route_result.keep,
-        answers_for=_get_write_failure_condition(scope),
+        ready_condition=_get_write_failure_condition(scope),
     )
 
 
@@ -189,27 +199,30 @@ def _check_initial_scale(scope: GraphScope) -> tuple[Finding, ...]:
 
 def _get_write_failure_condition(scope: GraphScope) -> str:
     """Return the condition to set to False if one of the objects cannot be written."""
-    if not scope.reads.differs(Switch.GRAPH_CONDITIONS):
+    if not scope.reads.is_enabled(Switch.GRAPH_CONDITIONS):
         return "Ready"
     return status.ROUTE if scope.is_standard else status.ROUTER
 
 
 def _reconcile_blocked(
-    scope: GraphScope, violations: tuple[Refusal, ...], problems: tuple[UnresolvedTarget, ...]
+    scope: GraphScope, violations: tuple[FieldError, ...], problems: tuple[UnresolvedTarget, ...]
 ) -> Outcome:
     """Report an invalid graph or unresolved targets, keeping the existing objects."""
-    errors = tuple(Fault(refusal.message, "admission", refusal.path) for refusal in violations)
+    errors = tuple(
+        ReconcileFailure(refusal.message, "admission", refusal.path) for refusal in violations
+    )
     errors += tuple(
-        Fault(problem.message, "components", problem.path)
+        ReconcileFailure(problem.message, "components", problem.path)
         for problem in problems
-        if not (problem.waits and scope.reads.differs(Switch.GRAPH_CONDITIONS))
+        if not (problem.waits and scope.reads.is_enabled(Switch.GRAPH_CONDITIONS))
     )
     kept = Outcome(
-        keep=Keep(everything=True, hidden=_should_remove_public_routes(scope)), faults=errors[:1]
+        keep=PrunePolicy(everything=True, remove_public=_should_remove_public_routes(scope)),
+        errors=errors[:1],
     )
     if violations:
         kept = replace(kept, keep=replace(kept.keep, frozen=True))
-    if not scope.reads.differs(Switch.GRAPH_CONDITIONS):
+    if not scope.reads.is_enabled(Switch.GRAPH_CONDITIONS):
         if violations and scope.writes_workloads:
             said = validation.build_valid_condition(violations)
             return replace(kept, status=_not_ready(scope.graph.status, said.reason, said.message))
@@ -229,18 +242,18 @@ def _reconcile_blocked(
         route_result,
     )
     new_status = status.build_status(scope, found)
-    if kept.keep.hidden:  # the route is removed, so drop the public URL too
+    if kept.keep.remove_public:  # the route is removed, so drop the public URL too
         new_status = {key: value for key, value in new_status.items() if key != "url"}
     return replace(
         kept,
         status=None if _is_status_managed_elsewhere(scope) else new_status,
         events=status.build_events(scope.graph, new_status),
         findings=(*_build_target_findings(scope, problems), *_check_mode(scope)),
-        answers_for=_get_write_failure_condition(scope),
+        ready_condition=_get_write_failure_condition(scope),
     )
 
 
-def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
+def recover_routes(obj: Raw, reads: Reader) -> tuple[Route, ...]:
     """Return the xDS route to the existing router, if the status shows that it was served."""
     if not claim_priority.has_public_url(obj, reads):
         return ()
@@ -257,7 +270,7 @@ def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
     return result.routes if claim_priority.has_reported_host(obj, result.routes) else ()
 
 
-def _reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:
+def _reject_malformed(obj: Raw, error: FieldTypeError, reads: Reader) -> Outcome:
     """Report a field of the wrong type, which a CRD without a full schema lets through."""
     outcome = unreadable(error, _keep_after_failure(obj, reads))
     if "workloads" not in reads.settings.write:
@@ -275,13 +288,13 @@ def _not_ready(stored: Raw, reason: str, message: str) -> Raw:
 
 def _should_remove_public_routes(scope: GraphScope) -> bool:
     """Return whether the graph is cluster-local, which applies even while it is blocked."""
-    return scope.reads.differs(Switch.GRAPH_CREATE_ROUTE) and visibility.has_local_label(
+    return scope.reads.is_enabled(Switch.GRAPH_CREATE_ROUTE) and visibility.has_local_label(
         scope.graph, scope.mode, scope.reads
     )
 
 
-def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
-    return cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.GRAPH_CREATE_ROUTE))
+def _keep_after_failure(obj: Raw, reads: Reader) -> PrunePolicy:
+    return cluster_local.keep_after_failure(obj, hides=reads.is_enabled(Switch.GRAPH_CREATE_ROUTE))
 
 
 def _build_target_findings(
@@ -295,7 +308,7 @@ def _build_target_findings(
 
 def _reconcile_stopped(scope: GraphScope) -> Outcome:
     children = router_objects.build_desired_when_stopped(scope)
-    detailed_status = scope.reads.differs(Switch.GRAPH_CONDITIONS)
+    detailed_status = scope.reads.is_enabled(Switch.GRAPH_CONDITIONS)
     route_result = route_phase.skip_route(router_status.STOPPED)
     new_status = (
         status.build_status(scope, status.build_stopped_results())
@@ -309,7 +322,7 @@ def _is_status_managed_elsewhere(scope: GraphScope) -> bool:
     """Return whether another controller manages the graph's router and status.
 
     Two controllers that write the same status would overwrite each other forever. Alongside KServe
-    there is no conflict, because `core.route_status` publishes the status in annotations.
+    there is no conflict, because `core.status.route_status` publishes the status in annotations.
     """
     if scope.writes_workloads or scope.reads.settings.beside_kserve:
         return False
@@ -320,7 +333,7 @@ def _is_status_managed_elsewhere(scope: GraphScope) -> bool:
 def _check_annotation(scope: GraphScope) -> None:
     """Fail, as KServe does, if a graph in Standard mode is annotated with another mode."""
     annotated = scope.graph.annotations.get(MODE_ANNOTATION, "")
-    if not scope.is_standard or not annotated or scope.reads.differs(Switch.RESOLVE_MODE_ONCE):
+    if not scope.is_standard or not annotated or scope.reads.is_enabled(Switch.RESOLVE_MODE_ONCE):
         return
     if deployment_modes.get_annotated_mode(scope.graph, scope.config) != "Standard":
         raise configmaps.ConfigError(f"unsupported deployment mode for workload: {annotated}")
@@ -328,11 +341,11 @@ def _check_annotation(scope: GraphScope) -> None:
 
 def _check_host(scope: GraphScope) -> None:
     """Fail, as KServe does, on an invalid host before any object is created."""
-    if not scope.is_standard or scope.reads.differs(Switch.GRAPH_CREATE_ROUTE):
+    if not scope.is_standard or scope.reads.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         return
     try:
         route_builder.render_host(scope, scope.load_ingress())
-    except naming.NameFault as error:
+    except naming.InvalidNameError as error:
         raise configmaps.ConfigError(str(error)) from None
 
 
@@ -340,7 +353,7 @@ def _check_mode(scope: GraphScope) -> tuple[Finding, ...]:
     return deployment_modes.check_mode(scope.graph, scope.config)
 
 
-def _fail_without_knative(graph: GraphView, reads: Reads) -> Outcome:
+def _fail_without_knative(graph: GraphView, reads: Reader) -> Outcome:
     """Report that Knative is missing. KServe words the Event and the error differently."""
     reason = "ServerlessModeRejected"
     text = (
@@ -348,7 +361,7 @@ def _fail_without_knative(graph: GraphView, reads: Reads) -> Outcome:
         "but Knative Serving is not available"
     )
     failed = _fail(graph, reads, reason, text, "components")
-    if reads.differs(Switch.GRAPH_CONDITIONS):
+    if reads.is_enabled(Switch.GRAPH_CONDITIONS):
         return failed
     event_message = (
         "It is not possible to use Knative deployment mode when Knative Services are not available"
@@ -356,29 +369,29 @@ def _fail_without_knative(graph: GraphView, reads: Reads) -> Outcome:
     return replace(failed, events=(Event("Warning", reason, event_message),))
 
 
-def _fail(graph: GraphView, reads: Reads, reason: str, text: str, where: Any) -> Outcome:
+def _fail(graph: GraphView, reads: Reader, reason: str, text: str, where: Any) -> Outcome:
     """Return a failed outcome. With the detailed status, RouterReady gives the cause."""
-    error = Fault(text, where)
+    error = ReconcileFailure(text, where)
     config_findings = _check_config(reads) if where == "config" else ()
-    if not reads.differs(Switch.GRAPH_CONDITIONS):
+    if not reads.is_enabled(Switch.GRAPH_CONDITIONS):
         return Outcome(
-            faults=(error,), findings=config_findings, keep=_keep_after_failure(graph.raw, reads)
+            errors=(error,), findings=config_findings, keep=_keep_after_failure(graph.raw, reads)
         )
     conditions = Conditions.load((status.ROUTER,), graph.status.get("conditions") or ())
     conditions.set(status.ROUTER, "False", reason, text)
     new_status = {**graph.status, "conditions": conditions.dump()}
     return Outcome(
-        faults=(error,),
+        errors=(error,),
         status=new_status,
         findings=config_findings,
         keep=_keep_after_failure(graph.raw, reads),
     )
 
 
-def _check_config(reads: Reads) -> tuple[Finding, ...]:
+def _check_config(reads: Reader) -> tuple[Finding, ...]:
     """Return a finding for each invalid key of inferenceservice-config."""
     configmap = Ref("", "ConfigMap", reads.settings.config_namespace, configuration.NAME)
     data = (reads.get(configmap) or {}).get("data") or {}
-    optional = reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+    optional = reads.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
     found = config_checks.find_errors(data, gateway_optional=optional, graphs=True)
     return tuple(configuration.build_invalid_key_finding(configmap, error) for error in found)

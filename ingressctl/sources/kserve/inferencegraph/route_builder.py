@@ -12,7 +12,7 @@ from ingressctl.api.formats import durations
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.model import Group, Host, Retries, Route, Rule, Service, Split
+from ingressctl.core.model import Host, HostGroup, Retries, Route, Rule, Service, WeightedBackend
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,
@@ -36,7 +36,7 @@ def is_private(scope: GraphScope, ingress: IngressConfig) -> bool:
 
 
 def render_host(scope: GraphScope, ingress: IngressConfig) -> str:
-    """Return the public host. Raises naming.NameFault."""
+    """Return the public host. Raises InvalidNameError."""
     return domain_templates.render_host(scope.graph, scope.graph.name, ingress, scope.reads)
 
 
@@ -63,7 +63,7 @@ def get_route_name(scope: GraphScope) -> str:
 
 
 def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Route:
-    """Return the graph's route. Raises naming.NameFault."""
+    """Return the graph's route. Raises InvalidNameError."""
     graph, reads = scope.graph, scope.reads
     primary_host = render_host(scope, ingress)
     names = [Host(primary_host), *list_additional_hosts(scope, ingress, primary_host)]
@@ -73,16 +73,16 @@ def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Rou
     )
     rule = Rule(
         name="graph",
-        splits=(Split(Service(graph.namespace, graph.name), standard_workload.PORT),),
+        splits=(WeightedBackend(Service(graph.namespace, graph.name), standard_workload.PORT),),
         timeout=_resolve_timeout(scope, ingress, provider),
-        retries=Retries(0) if reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
+        retries=Retries(0) if reads.is_enabled(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"router of {graph.namespace}/{graph.name}",
     )
     labels, annotations = metadata.build_route_metadata(graph, scope.config, {}, provider, reads)
     result = Route(
         ref=Ref(graph.ref.group, graph.ref.kind, graph.namespace, get_route_name(scope)),
         owner=graph.owner,
-        groups=(Group(tuple(names), gateways.select_gateways(ingress, provider), (rule,)),),
+        groups=(HostGroup(tuple(names), gateways.select_gateways(ingress, provider), (rule,)),),
         labels=labels,
         annotations=annotations,
         regex_paths=ingress.allows_regex(provider),
@@ -96,7 +96,7 @@ def _resolve_timeout(scope: GraphScope, ingress: IngressConfig, provider: str) -
     if ingress.disableHTTPRouteTimeout:
         return ""
     spec = scope.graph.spec
-    seconds = spec.timeout if scope.reads.differs(Switch.GRAPH_REQUEST_DEADLINE) else None
+    seconds = spec.timeout if scope.reads.is_enabled(Switch.GRAPH_REQUEST_DEADLINE) else None
     if seconds is None and spec.routerTimeouts is not None:
         seconds = spec.routerTimeouts.serverWrite
     if seconds is None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core import naming, passes
-from ingressctl.core.conditions import Status
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
+from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import Value, replace
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferencegraph import knative_workload, route_builder
@@ -29,10 +29,10 @@ class GraphRoutingResult(Value, frozen=True):
     provider: str = ""
     url: str = ""
     lost: bool = False
-    keep: Keep = Keep()
+    keep: PrunePolicy = PrunePolicy()
     findings: tuple[Finding, ...] = ()
-    faults: tuple[Fault, ...] = ()
-    again: float | None = None
+    errors: tuple[ReconcileFailure, ...] = ()
+    requeue_after: float | None = None
 
 
 def skip_route(condition: ConditionState) -> GraphRoutingResult:
@@ -44,7 +44,7 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
     """Check that the host Knative would assign is allowed and has no other owner."""
     try:
         host = knative_workload.render_public_host(scope)
-    except (ConfigError, naming.NameFault):  # Knative reports this itself
+    except (ConfigError, naming.InvalidNameError):  # Knative reports this itself
         return skip_route(ConditionState("True"))
     finding = passes.check_host(host, scope.graph.ref, scope.reads) if host else None
     found = (finding,) if finding else ()
@@ -58,23 +58,27 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     ingress = scope.load_ingress()
     if route_builder.is_private(scope, ingress):
         return GraphRoutingResult(
-            NOT_PUBLISHED, url=route_builder.format_internal_url(scope), keep=Keep(hidden=True)
+            NOT_PUBLISHED,
+            url=route_builder.format_internal_url(scope),
+            keep=PrunePolicy(remove_public=True),
         )
     provider = deployment_modes.select_provider(scope.mode, ingress, scope.reads)
     if problem := deployment_modes.check_provider_enabled(provider, scope.reads):
         condition = ConditionState("False", "ProviderNotFollowed", problem)
         return GraphRoutingResult(
-            condition, keep=Keep(everything=True), faults=(Fault(problem, "routes"),)
+            condition,
+            keep=PrunePolicy(everything=True),
+            errors=(ReconcileFailure(problem, "routes"),),
         )
     if not router.ready:
         text = "waiting for the router to become ready"
         return GraphRoutingResult(
-            ConditionState("Unknown", "RouterNotReady", text), keep=Keep(everything=True)
+            ConditionState("Unknown", "RouterNotReady", text), keep=PrunePolicy(everything=True)
         )
     try:
         route = route_builder.build_route(scope, ingress, provider)
         url = f"{ingress.urlScheme}://{route_builder.render_host(scope, ingress)}"
-    except naming.NameFault as error:
+    except naming.InvalidNameError as error:
         return _fail_invalid_host(scope, str(error))
     passed, found = passes.apply((route,), scope.reads)
     if removal := passes.explain_removed_hosts(found):
@@ -86,13 +90,13 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
         return result
     status: Status = "Unknown" if verdict.ready is None else "False"
     condition = ConditionState(status, verdict.reason, verdict.message)
-    return replace(result, said=condition, url="", again=verdict.again)
+    return replace(result, said=condition, url="", requeue_after=verdict.requeue_after)
 
 
 def _fail_invalid_host(scope: GraphScope, text: str) -> GraphRoutingResult:
     return GraphRoutingResult(
         ConditionState("False", "InvalidHost", text),
-        keep=Keep(everything=True),
+        keep=PrunePolicy(everything=True),
         findings=(Finding.of("IC2001", scope.graph.ref, text=text),),
-        faults=(Fault(text, "routes"),),
+        errors=(ReconcileFailure(text, "routes"),),
     )

@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import Ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Child
+from ingressctl.core.results.outcome import Child
+from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import scaling
-from ingressctl.core.world import Kind
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     graph_checksum,
@@ -71,8 +71,8 @@ def _can_prune(kind: Kind, scope: GraphScope) -> bool:
     if kind == CONFIG_MAP:
         return True
     if (kind in STANDARD_KINDS) != scope.is_standard:
-        return scope.reads.differs(Switch.GRAPH_KEEP_DEPLOYMENT_MODE)
-    return kind not in scaling.KINDS or scope.reads.differs(Switch.GRAPH_PRUNE_AUTOSCALERS)
+        return scope.reads.is_enabled(Switch.GRAPH_KEEP_DEPLOYMENT_MODE)
+    return kind not in scaling.KINDS or scope.reads.is_enabled(Switch.GRAPH_PRUNE_AUTOSCALERS)
 
 
 def _build_knative_objects(scope: GraphScope) -> tuple[Child, ...]:

@@ -11,7 +11,7 @@ from ingressctl.api.formats import quantities
 from ingressctl.api.kserve.configmaps import RouterConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferencegraph import graph_json
 from ingressctl.sources.kserve.inferencegraph.scope import CONFIG_MAP, GRAPH_LABEL, GraphScope
 
@@ -66,7 +66,7 @@ def _build_security_context(scope: GraphScope, stored: Raw | None) -> Raw:
         and "seccompProfile" not in (item.get("securityContext") or {})
         for item in pod.get("containers") or ()
     )
-    if is_deferred or not scope.reads.differs(Switch.RESTRICTED_POD_SECURITY):
+    if is_deferred or not scope.reads.is_enabled(Switch.RESTRICTED_POD_SECURITY):
         return _SECURITY
     return {**_SECURITY, "seccompProfile": {"type": "RuntimeDefault"}}
 
@@ -114,7 +114,7 @@ def _build_args(scope: GraphScope, stored: Raw | None) -> list[str]:
     return args if compat == "better" else [*args, "--compat", compat]
 
 
-def format_propagated_headers(router: RouterConfig, reads: Reads) -> str | None:
+def format_propagated_headers(router: RouterConfig, reads: Reader) -> str | None:
     """Return the value of PROPAGATE_HEADERS, or None to omit the variable.
 
     Compatibility switches fix two KServe problems. Empty patterns are dropped, because they would
@@ -123,11 +123,11 @@ def format_propagated_headers(router: RouterConfig, reads: Reads) -> str | None:
     names = router.headers.propagate
     if names is None:
         return None
-    if reads.differs(Switch.ROUTER_EMPTY_HEADER_LIST):
+    if reads.is_enabled(Switch.ROUTER_EMPTY_HEADER_LIST):
         names = tuple(name for name in names if name)
         if not names:
             return None
-    if reads.differs(Switch.ROUTER_EXACT_HEADER_MATCH) and any("," in name for name in names):
+    if reads.is_enabled(Switch.ROUTER_EXACT_HEADER_MATCH) and any("," in name for name in names):
         return json.dumps(names, separators=(",", ":"), ensure_ascii=False)
     return ",".join(names)
 

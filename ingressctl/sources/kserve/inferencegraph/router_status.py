@@ -7,7 +7,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
-from ingressctl.core.conditions import Status
+from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferencegraph import knative_workload
@@ -81,6 +81,6 @@ def get_knative_urls(scope: GraphScope) -> tuple[str, str]:
     internal = f"http://{domain_templates.format_internal_host(graph, graph.name, scope.reads)}"
     try:
         host = knative_workload.render_host(scope)
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return "", internal
     return f"http://{host}", internal

@@ -9,8 +9,8 @@ from ingressctl.api.kserve.configmaps import IngressConfig, RouterConfig
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.kserve.common import configuration, metadata
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
@@ -31,7 +31,7 @@ class GraphScope(Value, frozen=True):
     config: KServeConfig
     router: RouterConfig
     mode: str
-    reads: Reads
+    reads: Reader
     spec: Spec
 
     @property
@@ -62,7 +62,7 @@ class GraphScope(Value, frozen=True):
         own = self.graph.annotations
         disallowed = (
             configuration.load_disallowed_annotations(self.reads)
-            if self.reads.differs(Switch.GRAPH_FILTER_ANNOTATIONS)
+            if self.reads.is_enabled(Switch.GRAPH_FILTER_ANNOTATIONS)
             else ()
         )
         return metadata.drop_disallowed(own, frozenset(disallowed))

@@ -15,7 +15,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.schemas import shapes
 from ingressctl.api.switches import Switch
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import models
 
 RUNTIMES = ("serving.kserve.io", "ServingRuntime")
@@ -33,7 +33,7 @@ class TargetError(Exception):
         self.waits = waits
 
 
-def resolve_url(namespace: str, name: str, path: str, reads: Reads) -> str:
+def resolve_url(namespace: str, name: str, path: str, reads: Reader) -> str:
     """Return the service's URL, using `path` if it is not empty. Raises TargetError."""
     obj = reads.get(Ref(*inferenceservices.KIND, namespace, name))
     if obj is None:
@@ -53,7 +53,7 @@ def resolve_url(namespace: str, name: str, path: str, reads: Reads) -> str:
     return f"{str(address).rstrip('/')}{path or _resolve_path(obj, reads)}"
 
 
-def _resolve_path(obj: Raw, reads: Reads) -> str:
+def _resolve_path(obj: Raw, reads: Reader) -> str:
     spec = obj.get("spec") or {}
     transformer, predictor = spec.get("transformer"), spec.get("predictor") or {}
     if transformer:
@@ -61,7 +61,7 @@ def _resolve_path(obj: Raw, reads: Reads) -> str:
     if models.is_multi_model(predictor):
         return ""
     protocol = _resolve_protocol(obj, predictor, reads)
-    if protocol.startswith("grpc") and reads.differs(Switch.GRAPH_SERVICE_PROTOCOL):
+    if protocol.startswith("grpc") and reads.is_enabled(Switch.GRAPH_SERVICE_PROTOCOL):
         name = obj["metadata"]["name"]
         text = f"service {name} speaks {protocol}, but graph steps support only HTTP; use v1 or v2"
         raise TargetError("ProtocolNotSupported", text, waits=False)
@@ -74,7 +74,7 @@ def _format_path(protocol: str, obj: Raw) -> str:
     return f"/v2/models/{_resolve_model_name(obj)}/infer" if protocol == "v2" else ""
 
 
-def _resolve_protocol(obj: Raw, predictor: Raw, reads: Reads) -> str:
+def _resolve_protocol(obj: Raw, predictor: Raw, reads: Reader) -> str:
     key, model = models.find_model_spec(predictor)
     if model is None:
         return models.get_custom_protocol(predictor)
@@ -84,14 +84,14 @@ def _resolve_protocol(obj: Raw, predictor: Raw, reads: Reads) -> str:
         supported = _get_runtime_protocols(
             str(runtime), obj["metadata"].get("namespace") or "", reads
         )
-        if declared and declared in supported and reads.differs(Switch.GRAPH_SERVICE_PROTOCOL):
+        if declared and declared in supported and reads.is_enabled(Switch.GRAPH_SERVICE_PROTOCOL):
             return declared
         if supported:
             return _select_http_protocol(supported, str(runtime))
     return declared or ("v2" if key in _V2_KEYS else "v1")
 
 
-def _get_runtime_protocols(name: str, namespace: str, reads: Reads) -> tuple[str, ...]:
+def _get_runtime_protocols(name: str, namespace: str, reads: Reader) -> tuple[str, ...]:
     found = reads.get(Ref(*RUNTIMES, namespace, name))
     if found is None:
         found = reads.get(Ref(*CLUSTER_RUNTIMES, "", name))

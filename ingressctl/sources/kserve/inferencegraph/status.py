@@ -9,8 +9,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ingressctl.api.switches import Switch
-from ingressctl.core.conditions import Conditions
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
+from ingressctl.core.status.conditions import Conditions
 from ingressctl.core.values import Value, replace
 from ingressctl.sources.kserve.inferencegraph import graph_updates, route_builder, router_status
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
@@ -58,7 +58,7 @@ def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     if graph.generation:
         fields["observedGeneration"] = graph.generation
-    if scope.reads.differs(Switch.GRAPH_KEEP_DEPLOYMENT_MODE):
+    if scope.reads.is_enabled(Switch.GRAPH_KEEP_DEPLOYMENT_MODE):
         fields["deploymentMode"] = scope.mode
     if graph.stopped:
         return fields

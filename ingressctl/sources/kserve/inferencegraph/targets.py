@@ -15,8 +15,8 @@ from ingressctl.api.kserve.inferencegraphs import Fallback, Node, Spec, Step
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import service_urls
 from ingressctl.sources.kserve.inferencegraph.service_urls import TargetError
@@ -40,7 +40,7 @@ class ResolvedGraph(Value, frozen=True):
     problems: tuple[UnresolvedTarget, ...] = ()
 
 
-def resolve(namespace: str, spec: Spec, reads: Reads) -> ResolvedGraph:
+def resolve(namespace: str, spec: Spec, reads: Reader) -> ResolvedGraph:
     """Resolve all steps and fallbacks, leaving an explicit serviceUrl unchanged."""
     problems: list[UnresolvedTarget] = []
     nodes = {
@@ -51,7 +51,7 @@ def resolve(namespace: str, spec: Spec, reads: Reads) -> ResolvedGraph:
 
 
 def _resolve_node(
-    namespace: str, name: str, node: Node, reads: Reads, problems: list[UnresolvedTarget]
+    namespace: str, name: str, node: Node, reads: Reader, problems: list[UnresolvedTarget]
 ) -> Node:
     if not node.steps:
         return node
@@ -73,7 +73,7 @@ def _resolve_target(
     target: Target,
     path: str,
     field_path: str,
-    reads: Reads,
+    reads: Reader,
     problems: list[UnresolvedTarget],
 ) -> Target:
     """Return the step or fallback with its URL, or unchanged after recording a problem."""
@@ -90,7 +90,7 @@ def _resolve_target(
             UnresolvedTarget(f"{field_path}.{field}", error.reason, str(error), error.waits)
         )
         return target
-    if reads.differs(Switch.GRAPH_VALIDATE_URLS) and (problem := steps.find_url_error(url)):
+    if reads.is_enabled(Switch.GRAPH_VALIDATE_URLS) and (problem := steps.find_url_error(url)):
         text = f"{url} cannot be called: {problem}"
         problems.append(
             UnresolvedTarget(f"{field_path}.{field}", "AddressUnusable", text, waits=True)
@@ -99,7 +99,7 @@ def _resolve_target(
     return msgspec.structs.replace(target, serviceUrl=url)
 
 
-def _resolve_graph_url(namespace: str, name: str, path: str, reads: Reads) -> str:
+def _resolve_graph_url(namespace: str, name: str, path: str, reads: Reader) -> str:
     """Return the URL of another graph, whose Service has the graph's name in both modes."""
     graph = reads.get(Ref(*inferencegraphs.KIND, namespace, name))
     if graph is None:

@@ -6,15 +6,15 @@ Cycles across graphs are detected by following graphName references.
 from __future__ import annotations
 
 from ingressctl.api import admission
-from ingressctl.api.admission import Refusal, size
+from ingressctl.api.admission import FieldError, size
 from ingressctl.api.admission.graphs import cross_graph
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import public_access
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 
-def validate(graph: GraphView, mode: str, reads: Reads) -> tuple[Refusal, ...]:
+def validate(graph: GraphView, mode: str, reads: Reader) -> tuple[FieldError, ...]:
     """Return the validation errors of the graph in the given deployment mode."""
     if exceeded := size.find_errors(graph.raw):
         return exceeded
@@ -23,13 +23,13 @@ def validate(graph: GraphView, mode: str, reads: Reads) -> tuple[Refusal, ...]:
         pinned,
         operation="create",
         config={},
-        differs=reads.differs,
+        differs=reads.is_enabled,
         peers=tuple(cross_graph.iter_peers(graph.raw, reads.get)),
     )
     return (*errors, *public_access.find_errors(graph.annotations))
 
 
-def build_valid_condition(errors: tuple[Refusal, ...]) -> ConditionState:
+def build_valid_condition(errors: tuple[FieldError, ...]) -> ConditionState:
     """Return the GraphValid condition, with the first error as its message."""
     if not errors:
         return ConditionState("True")

@@ -15,7 +15,7 @@ from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, FieldTypeError
 from ingressctl.api.refs import Owner, Raw, annotations_of, labels_of, owner_of, ref_of
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 
 class GraphView:
@@ -78,7 +78,7 @@ def _sanitize_status(status: Any) -> Mapping[str, Any]:
     return {key: value for key, value in status.items() if key not in wrong}
 
 
-def get_view(obj: Raw, world: World) -> GraphView:
+def get_view(obj: Raw, world: Snapshot) -> GraphView:
     """Return the object's view, cached per snapshot. Raises FieldTypeError."""
     key = (GraphView, id(obj))
     graph: GraphView | None = world.memo.get(key)

@@ -13,9 +13,10 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
 from ingressctl.core.model import Host
-from ingressctl.core.world import Claim, Claimant, Reads
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,
@@ -29,7 +30,7 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDra
 from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, tag_hosts
 
 
-def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
+def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return a claim for each public host of the service."""
     try:
         config, ingress = configuration.load(reads), configuration.load_ingress(reads)
@@ -41,7 +42,7 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
                 service, deployment_modes.resolve(service, config, reads), ingress, reads
             )
         )
-    except (configmaps.ConfigError, FieldTypeError, naming.NameFault):
+    except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
         return claim_priority.build_claims(obj, (), reads, kept=True)
     return claim_priority.build_claims(
         obj, names, reads, kept=should_skip_update(service, config, reads)
@@ -49,7 +50,7 @@ def list_claims(obj: Raw, reads: Reads) -> tuple[Claim, ...]:
 
 
 def _list_public_hosts(
-    service: InferenceService, resolved: str, ingress: IngressConfig, reads: Reads
+    service: InferenceService, resolved: str, ingress: IngressConfig, reads: Reader
 ) -> Iterable[str]:
     if service.stopped:
         return ()
@@ -61,7 +62,7 @@ def _list_public_hosts(
 
 
 def _iter_standard_hosts(
-    service: InferenceService, ingress: IngressConfig, provider: str, reads: Reads
+    service: InferenceService, ingress: IngressConfig, provider: str, reads: Reader
 ) -> Iterator[str]:
     if ingress.disableIngressCreation or visibility.is_local_in_standard_mode(
         service, ingress, reads
@@ -83,7 +84,7 @@ def _iter_standard_hosts(
 
 
 def _iter_knative_hosts(
-    service: InferenceService, ingress: IngressConfig, reads: Reads
+    service: InferenceService, ingress: IngressConfig, reads: Reader
 ) -> Iterator[str]:
     private = visibility.has_local_label(service, "Knative", reads)
     if ingress.disableIstioVirtualHost or private:
@@ -101,7 +102,7 @@ def _iter_knative_hosts(
         )
 
 
-def _build_url_resolver(service: InferenceService, reads: Reads) -> Callable[[str], str]:
+def _build_url_resolver(service: InferenceService, reads: Reader) -> Callable[[str], str]:
     """Return a function that gives a component's stored or predicted Knative URL.
 
     The prediction lets a new service claim its host before it is ready.

@@ -13,7 +13,7 @@ from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, Canary
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.outcome import Event, Fault, Finding
+from ingressctl.core.results.outcome import Event, Finding, ReconcileFailure
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.errors import (
@@ -55,10 +55,10 @@ def reconcile(scope: ServiceScope, now: datetime) -> ComponentsResult:
         _reconcile_components(scope, result, now)
     except ComponentError as error:
         _record_failure(scope, result, error)
-    except naming.NameFault as error:
+    except naming.InvalidNameError as error:
         _record_failure(scope, result, ComponentError(str(error)))
     else:
-        result.gone = _list_stale_workloads(scope, result)
+        result.deletes = _list_stale_workloads(scope, result)
     handover.reconcile(scope, result, now)
     return result
 
@@ -80,7 +80,7 @@ def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: da
     _check_mode(scope)
     if scope.mode == "ModelMesh":
         if not scope.draft.get_component_url("predictor"):
-            result.again, result.writes_status = MODELMESH_REQUEUE_SECONDS, False
+            result.requeue_after, result.writes_status = MODELMESH_REQUEUE_SECONDS, False
             return
     else:
         _reconcile_predictor(scope, result)
@@ -97,7 +97,7 @@ def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: da
 def _check_mode(scope: ServiceScope) -> None:
     """Fail, as KServe does, if a service in Standard mode is annotated with another mode."""
     annotated = scope.service.annotations.get(MODE_ANNOTATION, "")
-    if not scope.is_standard or not annotated or scope.reads.differs(Switch.RESOLVE_MODE_ONCE):
+    if not scope.is_standard or not annotated or scope.reads.is_enabled(Switch.RESOLVE_MODE_ONCE):
         return
     if deployment_modes.get_annotated_mode(scope.service, scope.config) != "Standard":
         raise ComponentError(f"unsupported deployment mode for workload: {annotated}")
@@ -141,7 +141,7 @@ def _reconcile_canaries(
             built.append(component_objects.add_canary(scope, result, canary, raw, stable))
         except ComponentError as error:
             name = canary.predictor.name
-            if not scope.reads.differs(Switch.SELECT_CANARY_RUNTIME):
+            if not scope.reads.is_enabled(Switch.SELECT_CANARY_RUNTIME):
                 raise _wrap_canary_error(name, error) from None
             result.kept.add(scope.service.canary_name(canary))
             path, text = f"spec.canary[{index}].predictor", f"canary {name}: {error}"
@@ -169,7 +169,7 @@ def _wrap_canary_error(name: str | None, error: ComponentError) -> ComponentErro
 
 def _list_stale_workloads(scope: ServiceScope, result: ComponentsResult) -> tuple[Ref, ...]:
     """Return the workloads to delete, or none if ingressctl does not manage workloads."""
-    if result.again is not None or "workloads" not in scope.reads.settings.write:
+    if result.requeue_after is not None or "workloads" not in scope.reads.settings.write:
         return ()
     desired = {child.ref for child in result.children}
     return (*stale_workloads.list_stale(scope, desired, result.kept), *result.stopped)
@@ -177,7 +177,7 @@ def _list_stale_workloads(scope: ServiceScope, result: ComponentsResult) -> tupl
 
 def _clear_removed_components(scope: ServiceScope) -> None:
     """Drop the status of a transformer or explainer that is no longer in the spec."""
-    if not scope.reads.differs(Switch.PRUNE_COMPONENT_STATUS):
+    if not scope.reads.is_enabled(Switch.PRUNE_COMPONENT_STATUS):
         return
     present = dict(scope.service.components)
     fields, conditions = scope.draft.fields, scope.draft.conditions
@@ -201,19 +201,21 @@ def _record_failure(scope: ServiceScope, result: ComponentsResult, error: Compon
         stored = draft.fields.get("modelStatus") or {}
         draft.fields["modelStatus"] = error.build_model_status(stored)
         reason = error.reason
-    if isinstance(error, InvalidObjectError) or scope.reads.differs(Switch.REPORT_MISSING_RUNTIME):
+    if isinstance(error, InvalidObjectError) or scope.reads.is_enabled(
+        Switch.REPORT_MISSING_RUNTIME
+    ):
         draft.conditions.set(readiness.READY[error.component], "False", reason, text)
     result.writes_status = not isinstance(error, KServePanicError)
     result.events.append(Event("Warning", "InternalError", text))
     remedy = _suggest_fix(scope, error)
     result.findings.append(Finding.of("IC3001", scope.service.ref, text=text, remedy=remedy))
-    result.faults = (Fault(f"fails to reconcile component: {text}", "components"),)
+    result.errors = (ReconcileFailure(f"fails to reconcile component: {text}", "components"),)
 
 
 def _suggest_fix(scope: ServiceScope, error: ComponentError) -> str:
     """Return help text. If there are no runtimes at all, the input may be incomplete."""
     if str(error).endswith(storage_uris.TWO_LOCATIONS):
-        if scope.service.canaries and not scope.reads.differs(Switch.SELECT_CANARY_RUNTIME):
+        if scope.service.canaries and not scope.reads.is_enabled(Switch.SELECT_CANARY_RUNTIME):
             return "a canary inherits both fields from spec.predictor, so use the same one in each"
         return "remove storageUri or storage.path"
     if not isinstance(error, ModelError):

@@ -10,13 +10,13 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ingressctl.api import dns
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.ports import InClusterSplit, Provider, get_traits
-from ingressctl.core.world import Reads
+from ingressctl.core.provider import InClusterSplit, Provider, get_traits
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 
 ANNOTATION = "ingressctl.dev/split-in-cluster"
@@ -35,12 +35,12 @@ def is_requested(service: InferenceService) -> bool:
     return service.annotations.get(ANNOTATION, "").lower() == "true"
 
 
-def find_errors(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+def find_errors(service: InferenceService, reads: Reader) -> Iterator[FieldError]:
     """Reject an annotation value other than true or false."""
     value = service.annotations.get(ANNOTATION, "false")
-    if value.lower() not in ("true", "false") and reads.differs(Switch.PRUNE_STALE_ROUTES):
+    if value.lower() not in ("true", "false") and reads.is_enabled(Switch.PRUNE_STALE_ROUTES):
         message = f"annotation {ANNOTATION} has the invalid value {value!r}"
-        yield Refusal(message, ANNOTATION_PATH, 'set it to "true" or "false"')
+        yield FieldError(message, ANNOTATION_PATH, 'set it to "true" or "false"')
 
 
 def get_route_name(service: InferenceService) -> str:
@@ -53,27 +53,27 @@ def get_alias_ref(service: InferenceService) -> Ref:
     return Ref("", "Service", service.namespace, get_route_name(service))
 
 
-def find_provider(reads: Reads) -> Provider | None:
+def find_provider(reads: Reader) -> Provider | None:
     """Return the provider of Standard mode if it is enabled. Raises ConfigError."""
     ingress = configuration.load_ingress(reads)
     return reads.providers.get(deployment_modes.select_provider("Standard", ingress, reads))
 
 
-def select_mechanism(service: InferenceService, reads: Reads) -> InClusterSplit:
+def select_mechanism(service: InferenceService, reads: Reader) -> InClusterSplit:
     """Return what splits a Standard-mode service's in-cluster traffic, or "" if nothing does."""
     if not is_requested(service) or find_obstacle(service, reads):
         return ""
     return get_traits(find_provider(reads)).in_cluster_split
 
 
-def resolve_service_name(service: InferenceService, predictor: str, reads: Reads) -> str:
+def resolve_service_name(service: InferenceService, predictor: str, reads: Reader) -> str:
     """Return the Service that in-cluster callers of the `predictor` Service should use."""
     return get_route_name(service) if select_mechanism(service, reads) == "gateway" else predictor
 
 
-def find_obstacle(service: InferenceService, reads: Reads) -> Obstacle | None:
+def find_obstacle(service: InferenceService, reads: Reader) -> Obstacle | None:
     """Return what would make the annotation ineffective in Standard mode. Raises ConfigError."""
-    if not reads.differs(Switch.PRUNE_STALE_ROUTES):  # the route would outlive the annotation
+    if not reads.is_enabled(Switch.PRUNE_STALE_ROUTES):  # the route would outlive the annotation
         return Obstacle("KServe compatibility is on", "use --compat better")
     if configuration.load_ingress(reads).disableIngressCreation:
         return Obstacle("route creation is disabled", "unset ingress.disableIngressCreation")
@@ -93,7 +93,7 @@ def find_obstacle(service: InferenceService, reads: Reads) -> Obstacle | None:
     return None
 
 
-def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
+def _check_alias(service: InferenceService, reads: Reader) -> Obstacle | None:
     """Callers must not be sent to a name that resolves to anything but the gateway."""
     if obstacle := _check_internal_gateway(reads):
         return obstacle
@@ -104,7 +104,7 @@ def _check_alias(service: InferenceService, reads: Reads) -> Obstacle | None:
     return None
 
 
-def _check_internal_gateway(reads: Reads) -> Obstacle | None:
+def _check_internal_gateway(reads: Reader) -> Obstacle | None:
     """KServe's default is Istio's gateway. It only passes in input that has no configuration."""
     ingress = configuration.load_ingress(reads)
     stock = str(configmaps.KSERVE_DEFAULTS["ingress"]["localGatewayService"])

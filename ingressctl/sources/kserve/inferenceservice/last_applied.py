@@ -17,7 +17,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core.model import Route
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import claim_priority, configuration, deployment_modes
 from ingressctl.sources.kserve.inferenceservice import readiness, reconcile, views
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
@@ -26,7 +26,7 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 
-def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
+def recover_routes(obj: Raw, reads: Reader) -> tuple[Route, ...]:
     """Route the components that have been ready as if they still were. Raises ConfigError."""
     if not obj["status"].get("url"):
         return ()
@@ -54,7 +54,7 @@ def recover_routes(obj: Raw, reads: Reads) -> tuple[Route, ...]:
     return routes if not is_public or claim_priority.has_reported_host(obj, routes) else ()
 
 
-def _reconstruct(service: InferenceService, reads: Reads) -> InferenceService | None:
+def _reconstruct(service: InferenceService, reads: Reader) -> InferenceService | None:
     """Return the service as it was last routed, or None if that cannot be determined."""
     components = service.status.get("components") or {}
     served = [name for name in readiness.READY if (components.get(name) or {}).get("url")]
@@ -84,7 +84,7 @@ def _recorded_canaries(service: InferenceService) -> list[Raw]:
 
 
 def _find_predictor_name(
-    service: InferenceService, canaries: list[Raw], reads: Reads
+    service: InferenceService, canaries: list[Raw], reads: Reader
 ) -> str | None:
     """Derive spec.predictor.name from the oldest Service, which serves until a rename is done."""
     services = (obj for obj in reads.owned(service.owner) if obj.get("kind") == "Service")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.outcome import Child, Event, Fault, Finding
+from ingressctl.core.results.outcome import Child, Event, Finding, ReconcileFailure
 
 SERVICE = ("", "Service")
 
@@ -16,23 +16,23 @@ SERVICE = ("", "Service")
 class ComponentsResult:
     """The desired workloads, with the findings, Events and errors from building them.
 
-    `labels` are added to every route by the runtime. `gone` and `stopped` list objects to delete,
-    `serving` names those that still receive traffic, and `kept` names objects exempt from pruning.
-    `writes_status` is False where KServe returns before updating the status. `again` is the requeue
-    delay in seconds.
+    `labels` are added to every route by the runtime. `deletes` and `stopped` list objects to
+    delete, `serving` names those that still receive traffic, and `kept` names objects exempt from
+    pruning. `writes_status` is False where KServe returns before updating the status.
+    `requeue_after` is the requeue delay in seconds.
     """
 
     children: list[Child] = field(default_factory=list)
-    gone: tuple[Ref, ...] = ()
+    deletes: tuple[Ref, ...] = ()
     serving: tuple[str, ...] = ()
     kept: set[str] = field(default_factory=set)
     stopped: list[Ref] = field(default_factory=list)
     labels: Mapping[str, str] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
     events: list[Event] = field(default_factory=list)
-    faults: tuple[Fault, ...] = ()
+    errors: tuple[ReconcileFailure, ...] = ()
     writes_status: bool = True
-    again: float | None = None
+    requeue_after: float | None = None
 
     def add(
         self, body: Raw, ref: Ref, *after: Ref, assumed: Mapping[str, Any] | None = None

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core.conditions import Conditions, get_status
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
+from ingressctl.core.status.conditions import Conditions, get_status
 
 READY = {
     "predictor": "PredictorReady",

@@ -11,11 +11,11 @@ from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import passes
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.outcome import Fault, Keep, Outcome, unreadable
-from ingressctl.core.shared_objects import Finalizers
+from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure, unreadable
+from ingressctl.core.results.shared_objects import Finalizers
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,
@@ -48,7 +48,7 @@ KSERVE_FINALIZER = "inferenceservice.finalizers"
 DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 
 
-def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     outcome = _reconcile(obj, reads, now)
     replaces_kserve = "workloads" in reads.settings.write and not reads.settings.beside_kserve
@@ -57,7 +57,7 @@ def reconcile(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
     return outcome
 
 
-def _reconcile(obj: Raw, reads: Reads, now: datetime) -> Outcome:
+def _reconcile(obj: Raw, reads: Reader, now: datetime) -> Outcome:
     try:
         service = views.get_view(obj, reads.world)
         config = configuration.load(reads)
@@ -87,7 +87,7 @@ def _reconcile(obj: Raw, reads: Reads, now: datetime) -> Outcome:
         return _fail_invalid_config(str(error), _keep_after_failure(obj, reads), reads)
 
 
-def reconcile_routes(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile_routes(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Run only the routing phase, taking readiness and URLs from the stored status."""
     try:
         service = views.get_view(obj, reads.world)
@@ -106,14 +106,14 @@ def reconcile_routes(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         provider=provider,
         status=draft.dump(),
         findings=(*deployment_modes.check_mode(service, config), *routing.findings),
-        faults=routing.faults,
-        again=routing.again,
+        errors=routing.errors,
+        requeue_after=routing.requeue_after,
         keep=routing.keep,
-        answers_for="IngressReady",
+        ready_condition="IngressReady",
     )
 
 
-def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
+def reconcile_status(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Compute only the status from existing workloads, without building objects."""
     try:
         service = views.get_view(obj, reads.world)
@@ -126,7 +126,7 @@ def reconcile_status(obj: Raw, *, reads: Reads, now: datetime) -> Outcome:
         return unreadable(error, _keep_after_failure(obj, reads))
     except configmaps.ConfigError as error:
         return _fail_invalid_config(str(error), _keep_after_failure(obj, reads), reads)
-    return Outcome(status=draft.dump(), keep=Keep(everything=True))
+    return Outcome(status=draft.dump(), keep=PrunePolicy(everything=True))
 
 
 def run_routing_phase(
@@ -135,7 +135,7 @@ def run_routing_phase(
     deployment_mode: str,
     labels: Mapping[str, str],
     draft: StatusDraft,
-    reads: Reads,
+    reads: Reader,
     desired_services: Iterable[Raw] = (),
 ) -> tuple[RoutingResult, str]:
     """Return the routing result and its provider. Raises ConfigError.
@@ -155,14 +155,16 @@ def run_routing_phase(
         return stopping.reconcile_routes(context, deployment_mode), provider
     step = standard_mode if deployment_mode == "Standard" else knative_mode
     routing = _run_passes(step.reconcile_routes(context), context)
-    if not reads.differs(Switch.PRUNE_STALE_ROUTES):
-        routing = replace(routing, keep=Keep(everything=True))
+    if not reads.is_enabled(Switch.PRUNE_STALE_ROUTES):
+        routing = replace(routing, keep=PrunePolicy(everything=True))
     return routing, provider
 
 
 def _fail_routing(text: str) -> tuple[RoutingResult, str]:
     """Return a routing error that keeps the existing routes."""
-    return RoutingResult(keep=Keep(everything=True), faults=(Fault(text, "routes"),)), ""
+    return RoutingResult(
+        keep=PrunePolicy(everything=True), errors=(ReconcileFailure(text, "routes"),)
+    ), ""
 
 
 def _run_passes(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
@@ -177,7 +179,7 @@ def _run_passes(routing: RoutingResult, context: RoutingContext) -> RoutingResul
 
 
 def should_skip_update(
-    service: InferenceService, config: configuration.KServeConfig, reads: Reads
+    service: InferenceService, config: configuration.KServeConfig, reads: Reader
 ) -> bool:
     """Return whether the service's objects must be left unchanged.
 
@@ -190,7 +192,7 @@ def should_skip_update(
         return False
     if service.annotations.get(DISABLE_AUTO_UPDATE) != "true":
         return False
-    if _keep_after_failure(service.raw, reads).hidden and claim_priority.has_public_url(
+    if _keep_after_failure(service.raw, reads).remove_public and claim_priority.has_public_url(
         service.raw, reads
     ):
         return False
@@ -204,7 +206,7 @@ def _reconcile_components(scope: ServiceScope, now: datetime) -> ComponentsResul
     components = (
         stopping.reconcile_workloads(scope) if stopped else components_phase.reconcile(scope, now)
     )
-    if not components.faults:
+    if not components.errors:
         scope.draft.conditions.set("Stopped", "True" if stopped else "False")
     return components
 
@@ -215,7 +217,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
     status = scope.draft.dump() if components.writes_status else None
     return Outcome(
         children=tuple(components.children),
-        gone=components.gone,
+        deletes=components.deletes,
         serving=components.serving,
         routes=routing.routes,
         provider=provider,
@@ -229,10 +231,10 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
             *components.findings,
             *routing.findings,
         ),
-        faults=(*components.faults, *routing.faults),
-        again=routing.again,
-        keep=replace(routing.keep, hidden=_should_remove_public_routes(scope)),
-        answers_for="IngressReady",
+        errors=(*components.errors, *routing.errors),
+        requeue_after=routing.requeue_after,
+        keep=replace(routing.keep, remove_public=_should_remove_public_routes(scope)),
+        ready_condition="IngressReady",
     )
 
 
@@ -240,8 +242,10 @@ def _route_components(
     scope: ServiceScope, components: ComponentsResult
 ) -> tuple[RoutingResult, str]:
     """Build routes, or keep the existing ones if the components phase did not finish."""
-    if components.faults or components.again is not None:
-        return RoutingResult(keep=Keep(everything=True), again=components.again), ""
+    if components.errors or components.requeue_after is not None:
+        return RoutingResult(
+            keep=PrunePolicy(everything=True), requeue_after=components.requeue_after
+        ), ""
     services = _list_services_to_overlay(scope, components)
     return run_routing_phase(
         scope.service,
@@ -256,7 +260,7 @@ def _route_components(
 
 def _should_remove_public_routes(scope: ServiceScope) -> bool:
     """Return whether the service is cluster-local, which applies even after a failure."""
-    return scope.reads.differs(Switch.PRUNE_STALE_ROUTES) and visibility.has_local_label(
+    return scope.reads.is_enabled(Switch.PRUNE_STALE_ROUTES) and visibility.has_local_label(
         scope.service, scope.mode, scope.reads
     )
 
@@ -286,29 +290,29 @@ def _is_written_first(stored: Raw, scope: ServiceScope) -> bool:
     return not (is_paused(stored) or (is_xds and uid_of(stored)))
 
 
-def _record_modelmesh_mode(service: InferenceService, reads: Reads) -> Outcome:
+def _record_modelmesh_mode(service: InferenceService, reads: Reader) -> Outcome:
     """Record only the mode. ModelMesh's controller handles services with no transformer."""
     draft = StatusDraft.of(service, reads)
     draft.fields["deploymentMode"] = "ModelMesh"
     return Outcome(status=draft.dump(), keep=_keep_after_failure(service.raw, reads))
 
 
-def _keep_after_failure(obj: Raw, reads: Reads) -> Keep:
-    return cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+def _keep_after_failure(obj: Raw, reads: Reader) -> PrunePolicy:
+    return cluster_local.keep_after_failure(obj, hides=reads.is_enabled(Switch.PRUNE_STALE_ROUTES))
 
 
-def _fail_invalid_config(text: str, keep: Keep, reads: Reads) -> Outcome:
+def _fail_invalid_config(text: str, keep: PrunePolicy, reads: Reader) -> Outcome:
     """Return a failed outcome with a finding for each invalid ConfigMap key."""
     configmap = Ref("", "ConfigMap", reads.settings.config_namespace, configuration.NAME)
     data = (reads.get(configmap) or {}).get("data") or {}
     config_findings = tuple(
         configuration.build_invalid_key_finding(configmap, error)
         for error in config_checks.find_errors(
-            data, gateway_optional=reads.differs(Switch.OPTIONAL_INGRESS_GATEWAY)
+            data, gateway_optional=reads.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
         )
     )
     return Outcome(
         findings=config_findings,
-        faults=(Fault(text, "config"),),
+        errors=(ReconcileFailure(text, "config"),),
         keep=keep,
     )

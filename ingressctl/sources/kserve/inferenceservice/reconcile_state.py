@@ -10,11 +10,11 @@ from urllib.parse import urlsplit, urlunsplit
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.api.switches import Switch
-from ingressctl.core.conditions import Conditions
 from ingressctl.core.model import Route
-from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status.conditions import Conditions
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
 
@@ -35,7 +35,7 @@ class StatusDraft:
     former: str = ""
 
     @classmethod
-    def of(cls, service: InferenceService, reads: Reads) -> StatusDraft:
+    def of(cls, service: InferenceService, reads: Reader) -> StatusDraft:
         """Start a draft from the stored status."""
         fields = dict(service.status)
         stored = fields.pop("conditions", None) or ()
@@ -71,10 +71,10 @@ class StatusDraft:
         return {**self.fields, "conditions": self.conditions.dump()}
 
 
-def _list_ready_dependents(service: InferenceService, reads: Reads) -> tuple[str, ...]:
+def _list_ready_dependents(service: InferenceService, reads: Reader) -> tuple[str, ...]:
     """Return the conditions that Ready depends on. A switch includes every component."""
     if (
-        not reads.differs(Switch.READY_REQUIRES_COMPONENTS)
+        not reads.is_enabled(Switch.READY_REQUIRES_COMPONENTS)
         or service.entry == "predictor" == service.components[-1][0]
     ):
         return DEPENDENTS
@@ -90,7 +90,7 @@ class RoutingContext(Value, frozen=True):
     provider: str
     labels: Mapping[str, str]
     draft: StatusDraft
-    reads: Reads
+    reads: Reader
 
     def get_backend_name(self, component: str) -> str:
         """Return the name of the Service that receives a component's traffic."""
@@ -106,7 +106,7 @@ class RoutingResult(Value, frozen=True):
     """
 
     routes: tuple[Route, ...] = ()
-    keep: Keep = Keep()
+    keep: PrunePolicy = PrunePolicy()
     findings: tuple[Finding, ...] = ()
-    faults: tuple[Fault, ...] = ()
-    again: float | None = None
+    errors: tuple[ReconcileFailure, ...] = ()
+    requeue_after: float | None = None

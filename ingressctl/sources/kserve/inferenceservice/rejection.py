@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
     FieldTypeError,
@@ -10,11 +10,11 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions
-from ingressctl.core.outcome import Event, Fault, Finding, Outcome, unreadable
+from ingressctl.core.results.outcome import Event, Finding, Outcome, ReconcileFailure, unreadable
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import claim_priority
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
@@ -26,7 +26,9 @@ _CONDITION = "IngressReady"
 _MAX_LISTED_ERRORS = 5
 
 
-def reject_spec(service: InferenceService, errors: tuple[Refusal, ...], reads: Reads) -> Outcome:
+def reject_spec(
+    service: InferenceService, errors: tuple[FieldError, ...], reads: Reader
+) -> Outcome:
     """Name the invalid fields in the status."""
     messages = [_format_error(error) for error in errors[:_MAX_LISTED_ERRORS]]
     if len(errors) > len(messages):
@@ -35,24 +37,25 @@ def reject_spec(service: InferenceService, errors: tuple[Refusal, ...], reads: R
     return replace(
         _reject(service, INVALID_SPEC, message, reads),
         findings=tuple(_to_finding(service, error) for error in errors),
-        faults=(Fault(message, "admission", errors[0].path),),
+        errors=(ReconcileFailure(message, "admission", errors[0].path),),
     )
 
 
-def reject_malformed(obj: Raw, error: FieldTypeError, reads: Reads) -> Outcome:
+def reject_malformed(obj: Raw, error: FieldTypeError, reads: Reader) -> Outcome:
     """Report a field of the wrong type, which a CRD without a full schema lets through."""
     outcome = unreadable(
-        error, cluster_local.keep_after_failure(obj, hides=reads.differs(Switch.PRUNE_STALE_ROUTES))
+        error,
+        cluster_local.keep_after_failure(obj, hides=reads.is_enabled(Switch.PRUNE_STALE_ROUTES)),
     )
     try:
         service = InferenceService({**obj, "spec": {}})
     except FieldTypeError:  # malformed metadata, which only a file can have
         return outcome
     rejected = _reject(service, INVALID_SPEC, f"{error.path}: {error.text}", reads)
-    return replace(rejected, findings=outcome.findings, faults=outcome.faults)
+    return replace(rejected, findings=outcome.findings, errors=outcome.errors)
 
 
-def reject_knative_mode(service: InferenceService, reads: Reads) -> Outcome:
+def reject_knative_mode(service: InferenceService, reads: Reader) -> Outcome:
     """Report that the service needs Knative Serving and the cluster does not have it."""
     message = (
         "It is not possible to use Knative deployment mode when Knative Services are not "
@@ -63,7 +66,7 @@ def reject_knative_mode(service: InferenceService, reads: Reads) -> Outcome:
     return replace(
         outcome,
         events=(*outcome.events, Event("Warning", KNATIVE_MISSING, message)),
-        faults=(Fault(message, "components"),),
+        errors=(ReconcileFailure(message, "components"),),
     )
 
 
@@ -73,26 +76,26 @@ def clear(current: conditions.Conditions) -> None:
         current.set(_CONDITION, "Unknown")
 
 
-def _reject(service: InferenceService, reason: str, message: str, reads: Reads) -> Outcome:
+def _reject(service: InferenceService, reason: str, message: str, reads: Reader) -> Outcome:
     keep = cluster_local.keep_after_failure(
-        service.raw, hides=reads.differs(Switch.PRUNE_STALE_ROUTES)
+        service.raw, hides=reads.is_enabled(Switch.PRUNE_STALE_ROUTES)
     )
     draft = StatusDraft.of(service, reads)
     draft.conditions.set(_CONDITION, "False", reason, message)
-    if keep.hidden and claim_priority.has_public_url(service.raw, reads):
+    if keep.remove_public and claim_priority.has_public_url(service.raw, reads):
         draft.fields.pop("url", None)
     if reason == KNATIVE_MISSING and not draft.fields.get("components"):
         draft.fields.pop("deploymentMode", None)  # a recorded mode would override the annotation
     events = readiness.build_events(service, draft.conditions)
-    return Outcome(status=draft.dump(), events=events, keep=keep, answers_for=_CONDITION)
+    return Outcome(status=draft.dump(), events=events, keep=keep, ready_condition=_CONDITION)
 
 
-def _format_error(error: Refusal) -> str:
+def _format_error(error: FieldError) -> str:
     field = "" if error.path in error.message else f"{error.path}: "
     return f"{field}{error.message} ({error.remedy})"
 
 
-def _to_finding(service: InferenceService, error: Refusal) -> Finding:
+def _to_finding(service: InferenceService, error: FieldError) -> Finding:
     return Finding.of(
         "IC1302",
         service.ref,

@@ -8,8 +8,8 @@ from typing import Any
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
@@ -25,7 +25,7 @@ class ServiceScope(Value, frozen=True):
     config: KServeConfig
     mode: str
     draft: StatusDraft
-    reads: Reads
+    reads: Reader
 
     @property
     def is_standard(self) -> bool:

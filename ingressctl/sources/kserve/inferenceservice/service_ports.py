@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 COMMON_PORT = 80
 
@@ -29,7 +29,7 @@ class ServicePorts(Value, frozen=True):
         return self.first if existing else COMMON_PORT
 
 
-def get_ports(namespace: str, name: str, reads: Reads) -> ServicePorts:
+def get_ports(namespace: str, name: str, reads: Reader) -> ServicePorts:
     """Return the named Service's ports, or the defaults if it does not exist."""
     obj = reads.get(Ref("", "Service", namespace, name))
     return ServicePorts() if obj is None else detect(obj)

@@ -7,7 +7,7 @@ restarts when the service resumes.
 from __future__ import annotations
 
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.sources.kserve.common import visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
@@ -28,7 +28,7 @@ def reconcile_workloads(scope: ServiceScope) -> ComponentsResult:
         draft.conditions.set(readiness.READY[name], "False", REASON)
     if scope.service.canaries and scope.is_standard:
         draft.conditions.set("CanaryPredictorReady", "False", REASON)
-    return ComponentsResult(gone=stale_workloads.list_all(scope))
+    return ComponentsResult(deletes=stale_workloads.list_all(scope))
 
 
 def reconcile_routes(context: RoutingContext, mode: str) -> RoutingResult:
@@ -36,13 +36,13 @@ def reconcile_routes(context: RoutingContext, mode: str) -> RoutingResult:
 
     In Standard mode, KServe skips this for services that are not exposed.
     """
-    if mode == "Standard" and not context.reads.differs(Switch.PRUNE_STALE_ROUTES):
+    if mode == "Standard" and not context.reads.is_enabled(Switch.PRUNE_STALE_ROUTES):
         local = visibility.is_local_in_standard_mode(
             context.service, context.ingress, context.reads
         )
         if local or context.ingress.disableIngressCreation:
             context.draft.conditions.set("IngressReady", "True")
-            return RoutingResult(keep=Keep(everything=True))
+            return RoutingResult(keep=PrunePolicy(everything=True))
     context.draft.fields.pop("url", None)
     context.draft.fields.pop("address", None)
     context.draft.conditions.set("IngressReady", "False", "Stopped")

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import admission
-from ingressctl.api.admission import Refusal, canaries, size
+from ingressctl.api.admission import FieldError, canaries, size
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
@@ -31,7 +31,7 @@ _MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", 
 them."""
 
 
-def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
+def find_errors(service: InferenceService, mode: str, reads: Reader) -> tuple[FieldError, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
     if exceeded := size.find_errors(service.raw):
         return exceeded
@@ -50,7 +50,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     )
 
 
-def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[Refusal, ...]:
+def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[FieldError, ...]:
     """Defaulting copies the whole spec, so it only runs where it can change the result."""
     annotated = service.annotations.get(MODE_ANNOTATION) or mode
     annotations = {
@@ -64,7 +64,7 @@ def _check_kserve_rules(service: InferenceService, mode: str) -> tuple[Refusal, 
     return _validate(admission.default(obj, config={}, differs=_is_never_enabled))
 
 
-def _validate(obj: Raw) -> tuple[Refusal, ...]:
+def _validate(obj: Raw) -> tuple[FieldError, ...]:
     """Return KServe's errors, but allow canaries of a predictor with custom containers."""
     errors = admission.validate(obj, operation="create", config={}, differs=_is_never_enabled)
     return tuple(
@@ -79,7 +79,7 @@ def _is_never_enabled(_switch: str) -> bool:
     return False
 
 
-def _check_backend_count(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+def _check_backend_count(service: InferenceService, reads: Reader) -> Iterator[FieldError]:
     """Routes only list ready canaries, so the provider would notice after all are deployed."""
     count, limit = len(service.canaries), route_limits.MAX_BACKEND_REFS
     if count < limit:
@@ -91,7 +91,7 @@ def _check_backend_count(service: InferenceService, reads: Reads) -> Iterator[Re
     if (
         not unrouted or in_cluster.select_mechanism(service, reads)
     ) and deployment_modes.select_provider("Standard", ingress, reads) == "gateway_api":
-        yield Refusal(
+        yield FieldError(
             f"{count} canaries and the predictor need {count + 1} backendRefs; "
             f"an HTTPRoute rule allows at most {limit}",
             "spec.canary",
@@ -99,15 +99,15 @@ def _check_backend_count(service: InferenceService, reads: Reads) -> Iterator[Re
         )
 
 
-def _check_revision_split(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+def _check_revision_split(service: InferenceService, reads: Reader) -> Iterator[FieldError]:
     """KServe admits any percentage, but Knative rejects it once two revisions share traffic."""
     for name, component in service.components:
         percent = component.canaryTrafficPercent or 0
-        if 0 <= percent <= 100 or not reads.differs(Switch.VALIDATE_CANARY_PERCENT):
+        if 0 <= percent <= 100 or not reads.is_enabled(Switch.VALIDATE_CANARY_PERCENT):
             continue
         if service.status.get("components", {}).get(name, {}).get("latestRolledoutRevision"):
             path = f"spec.{name}.canaryTrafficPercent"
             message = f"{path} must be between 0 and 100, it is {percent}"
-            yield Refusal(
+            yield FieldError(
                 message, path, "write a whole number from 0 to 100", Switch.VALIDATE_CANARY_PERCENT
             )

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 
 
-def get_view(obj: Raw, world: World) -> InferenceService:
+def get_view(obj: Raw, world: Snapshot) -> InferenceService:
     """Return the object's cached view. Raises FieldTypeError."""
     key = (InferenceService, id(obj))
     service: InferenceService | None = world.memo.get(key)

@@ -12,8 +12,8 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import metadata
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
@@ -81,7 +81,7 @@ class Workload(Value, frozen=True):
             meta["annotations"] = dict(annotations)
         return {"apiVersion": api_version, "kind": kind, "metadata": meta}
 
-    def get_stored_template(self, reads: Reads, *, standard: bool) -> Raw:
+    def get_stored_template(self, reads: Reader, *, standard: bool) -> Raw:
         """Return the pod template of the existing Deployment or Knative Service, or {}."""
         stored = reads.get(
             self.build_ref(*(("apps", "Deployment") if standard else KNATIVE_SERVICE))

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from ingressctl.api.kserve import pod_config
 from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.pod_mutation import Fetched
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -34,7 +34,7 @@ class PodContext:
 
     namespace: str
     annotations: Mapping[str, str]
-    reads: Reads
+    reads: Reader
     fetched: Fetched | None = None
 
     def load_config(self, model: type[pod_config.C]) -> pod_config.C:

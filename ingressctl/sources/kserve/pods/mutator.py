@@ -12,8 +12,8 @@ from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP, SECRET, Resource
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.pod_mutation import Fetched, PodMutation, PodMutator
-from ingressctl.core.world import Reads, World
 from ingressctl.sources.kserve.pods import (
     agent,
     ca_bundle,
@@ -34,11 +34,11 @@ ACCELERATOR_ANNOTATION = "serving.kserve.io/gke-accelerator"
 ACCELERATOR_SELECTOR = "cloud.google.com/gke-accelerator"
 
 
-def mutate(pod: Raw, *, world: World, settings: Settings, fetched: Fetched) -> PodMutation:
+def mutate(pod: Raw, *, world: Snapshot, settings: Settings, fetched: Fetched) -> PodMutation:
     """Return the completed pod. Pods of other workloads are returned unchanged."""
     if names.SERVICE_LABEL not in labels_of(pod) or not (pod.get("spec") or {}).get("containers"):
         return PodMutation(pod)
-    reads = Reads(world, settings, providers={})
+    reads = Reader(world, settings, providers={})
     context = PodContext(ref_of(pod).namespace, annotations_of(pod), reads, fetched)
     try:
         completed = _complete(pod, context)
@@ -51,7 +51,7 @@ def mutate(pod: Raw, *, world: World, settings: Settings, fetched: Fetched) -> P
 
 
 def _complete(original: Raw, context: PodContext) -> Raw:
-    if not context.reads.differs(Switch.DEFAULT_AGENT_CONFIG):
+    if not context.reads.is_enabled(Switch.DEFAULT_AGENT_CONFIG):
         _require_complete_config(context)
     serialized = orjson.dumps(original["spec"])
     if len(serialized) > MAX_SPEC_BYTES:
@@ -64,7 +64,7 @@ def _complete(original: Raw, context: PodContext) -> Raw:
     agent.add_agent(pod, context)
     storage.add_oci_uri(spec, context)
     istio_cni.set_initializer_user(spec, context.annotations)
-    if context.reads.differs(Switch.RESTRICTED_POD_SECURITY):
+    if context.reads.is_enabled(Switch.RESTRICTED_POD_SECURITY):
         security.restrict_injected_containers(spec)
     metrics.add_annotations(pod, context)
     return pod

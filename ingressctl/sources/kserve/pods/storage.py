@@ -71,7 +71,7 @@ def _add_claims_and_downloads(
             "multi-model download; use the default kserve storage initializer or a compatible "
             "storage container"
         )
-    keeps_sub_path = context.reads.differs(Switch.MOUNT_CLAIM_SUBPATH)
+    keeps_sub_path = context.reads.is_enabled(Switch.MOUNT_CLAIM_SUBPATH)
     for uri, path in models:
         if uri.startswith(PVC):
             source = uri if keeps_sub_path else PVC + parse_claim(uri)[0]

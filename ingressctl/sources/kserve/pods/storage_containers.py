@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Kind, Raw, Ref
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.pods.context import PodError
 from ingressctl.sources.kserve.pods.names import INTERNAL
 
@@ -14,7 +14,7 @@ INIT_CONTAINER = "initContainer"
 """The default workloadType, and the only one that downloads models for pods."""
 
 
-def select(uri: str, name: str | None, reads: Reads) -> Raw | None:
+def select(uri: str, name: str | None, reads: Reader) -> Raw | None:
     """Return the spec of the named container, or else of the first that supports the URI.
 
     Raises PodError if the named container cannot be used.

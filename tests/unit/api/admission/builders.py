@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from ingressctl.api import admission
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION
 from ingressctl.api.refs import Raw
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 
 STANDARD = {MODE_ANNOTATION: "Standard"}
 MODEL: dict[str, Any] = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/v1"}
@@ -68,7 +68,7 @@ def collect_errors(
         old=old,
         operation="create" if old is None else "update",
         config=config or {},
-        differs=compat.differs,
+        differs=compat.is_enabled,
         peers=peers,
     )
     messages = {refusal.path: refusal.message for refusal in refusals}
@@ -84,7 +84,7 @@ def default(
     compat: Compat = BETTER,
     config: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    return dict(admission.default(obj, config=config or {}, differs=compat.differs, old=old))
+    return dict(admission.default(obj, config=config or {}, differs=compat.is_enabled, old=old))
 
 
 KEYS = st.sampled_from(

@@ -10,7 +10,7 @@ from hypothesis import given
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from tests.unit.api.admission import builders
 from tests.unit.api.admission.builders import CONFIG, default, service
 

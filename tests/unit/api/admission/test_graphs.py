@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from ingressctl.api import admission
 from ingressctl.api.admission import graphs
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from tests.unit.api.admission.builders import collect_errors
 
 STANDARD = {"serving.kserve.io/deploymentMode": "Standard"}
@@ -287,7 +287,7 @@ def test_what_is_stored_may_stay() -> None:
 
 
 def warned(obj: dict[str, Any], compat: Compat = BETTER) -> dict[str, str]:
-    admitted = admission.admit(obj, operation="create", config={}, differs=compat.differs)
+    admitted = admission.admit(obj, operation="create", config={}, differs=compat.is_enabled)
     assert admitted.refusals == ()
     return {warning.path: warning.message for warning in admitted.warnings}
 
@@ -374,7 +374,7 @@ def test_a_step_that_may_take_longer_than_the_graph() -> None:
 
 def started(obj: dict[str, Any], compat: Compat = BETTER) -> list[tuple[str, str]]:
     spec = inferencegraphs.parse_spec(obj["spec"])
-    refusals = graphs.validate_for_router(spec, differs=compat.differs)
+    refusals = graphs.validate_for_router(spec, differs=compat.is_enabled)
     return [(refusal.path, refusal.difference) for refusal in refusals]
 
 
@@ -437,7 +437,7 @@ SHAPES = [
 
 @pytest.mark.parametrize(("refused", "path", "remedy"), SHAPES)
 def test_the_right_form_is_named(refused: dict[str, Any], path: str, remedy: str) -> None:
-    admitted = admission.admit(refused, operation="create", config={}, differs=BETTER.differs)
+    admitted = admission.admit(refused, operation="create", config={}, differs=BETTER.is_enabled)
     assert {item.path: remedy in item.remedy for item in admitted.refusals} == {path: True}
 
 
@@ -476,7 +476,7 @@ any_nodes = st.dictionaries(
 def test_any_graph_is_judged(nodes: dict[str, Any]) -> None:
     """And no loop is ever admitted: a walk over what is accepted comes to an end."""
     whole = graph(nodes) | {"spec": {"nodes": nodes}}
-    refusals = admission.validate(whole, operation="create", config={}, differs=BETTER.differs)
+    refusals = admission.validate(whole, operation="create", config={}, differs=BETTER.is_enabled)
     assert all(refusal.path and refusal.remedy for refusal in refusals)
     if not refusals:
         _walk(nodes, "root", ())

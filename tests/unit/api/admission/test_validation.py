@@ -16,7 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
     FieldTypeError,
     InferenceService,
 )
-from ingressctl.core.differences import BETTER, KSERVE, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from tests.unit.api.admission import builders
 from tests.unit.api.admission.builders import (
     MODEL,
@@ -39,7 +39,7 @@ def test_arbitrary_json_is_no_exception(
             old=old if operation == "update" else None,
             operation=operation,
             config=builders.CONFIG,
-            differs=compat.differs,
+            differs=compat.is_enabled,
             peers=[old, {**new, "kind": kind}],
         )
 
@@ -47,7 +47,7 @@ def test_arbitrary_json_is_no_exception(
 @given(builders.SERVICES | builders.corrupted_services(), builders.COMPATS)
 def test_admission_of_a_service_is_no_exception(obj: dict[str, Any], compat: Compat) -> None:
     admitted = admission.admit(
-        obj, operation="create", config=builders.CONFIG, differs=compat.differs
+        obj, operation="create", config=builders.CONFIG, differs=compat.is_enabled
     )
     assert all(refusal.path and refusal.remedy for refusal in admitted.refusals)
 
@@ -386,7 +386,7 @@ class TestMultiNode:
             old=self.worker(),
             operation="update",
             config={},
-            differs=BETTER.differs,
+            differs=BETTER.is_enabled,
             peers=peers,
         )
         assert found == ()
@@ -512,7 +512,9 @@ def test_no_implementation_is_the_panic_of_the_reference() -> None:
     """Q51: through the whole of admission, where its defaulting comes first."""
     empty = service({"predictor": {"minReplicas": 1}})
     texts = {
-        compat.text: admission.admit(empty, operation="create", config={}, differs=compat.differs)
+        compat.text: admission.admit(
+            empty, operation="create", config={}, differs=compat.is_enabled
+        )
         .refusals[0]
         .message
         for compat in (KSERVE, BETTER)

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import cache_filter
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.resources import cache_filter
 
 STATUSES: list[Any] = [
     [],
@@ -33,7 +33,7 @@ def test_a_status_of_another_shape_is_made_anew(status: Any) -> None:
         "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}},
         "status": status,
     }
-    world = World.of([obj])
+    world = Snapshot.of([obj])
     done = engine.run(world, Settings(), now=datetime(2026, 1, 1, tzinfo=UTC))
     (step,) = done.steps
     assert step.status is not None

@@ -17,7 +17,7 @@ from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.runtime import Pod, ScalingRequest, ScrapeTarget
 from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from tests.unit.cluster.autoscaler.conftest import encode_stat
 from tests.unit.sources.pod_autoscaler.cluster import Cluster
 
@@ -44,7 +44,7 @@ def build_slice(family, *endpoints):
 class Harness:
     def __init__(self):
         self.registry, self.requeued, self.expedited = CollectorRegistry(), [], []
-        world = World.of([build_slice("IPv4", ("activator", "127.0.0.1", {}))])
+        world = Snapshot.of([build_slice("IPv4", ("activator", "127.0.0.1", {}))])
         self.runtime = AutoscalerRuntime(
             world,
             Settings(),
@@ -147,7 +147,7 @@ async def test_a_recreated_autoscaler_does_not_inherit_the_decision(harness):
 
 def test_each_activator_is_listed_once_including_those_that_drain_or_start():
     draining = {"ready": False, "serving": True, "terminating": True}
-    world = World.of(
+    world = Snapshot.of(
         [
             build_slice("IPv6", ("a", "fd00::1", {})),
             build_slice("IPv4", ("a", "10.0.0.1", draining), ("b", "10.0.0.2", {"ready": False})),

@@ -11,11 +11,11 @@ from ingressctl.cluster.cache.cluster_cache import BULK_THRESHOLD, ClusterCache
 from ingressctl.cluster.cache.informers import InformerState
 from ingressctl.cluster.workqueue import Priority
 from ingressctl.core.kinds import Resource
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Claim, Claimant, Lookup
-from ingressctl.plan import kinds
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Claim, Claimant, Lookup
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders
 
 ISVC = kinds.BY_IDENTITY[kinds.INFERENCE_SERVICE]
@@ -64,8 +64,8 @@ class FakeInformer:
 def mirror(seen: Seen) -> ClusterCache:
     return ClusterCache(
         Settings(),
-        claimants=engine.CLAIMANTS,
-        sources=engine.SOURCES,
+        claimants=pipeline.CLAIMANTS,
+        sources=pipeline.SOURCES,
         enqueue=seen.wake,
         observer=seen,
     )
@@ -329,7 +329,11 @@ async def test_a_claimant_that_fails_stops_nobody() -> None:
 
     claimant = Claimant(("serving.kserve.io", "InferenceService"), fail)
     made_of = ClusterCache(
-        Settings(), claimants=(claimant,), sources=engine.SOURCES, enqueue=seen.wake, observer=seen
+        Settings(),
+        claimants=(claimant,),
+        sources=pipeline.SOURCES,
+        enqueue=seen.wake,
+        observer=seen,
     )
     made_of.put(versioned(builders.service("iris"), 1))
     await made_of.start()

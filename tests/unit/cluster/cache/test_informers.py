@@ -18,7 +18,7 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
-from ingressctl.plan.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 from tests.apiserver import builders, statuses
 from tests.apiserver import server as servers
 from tests.apiserver.replica import eventually

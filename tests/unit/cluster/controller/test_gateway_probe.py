@@ -11,7 +11,7 @@ from aiohttp import web
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.controller import gateway_probe
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
-from ingressctl.plan.apply.gateway_probes import GatewayProbe
+from ingressctl.reconcile.writes.gateway_probes import GatewayProbe
 
 OWNER = Ref("serving.kserve.io", "InferenceService", "team-a", "iris")
 HOST = "iris.team-a.example.com"

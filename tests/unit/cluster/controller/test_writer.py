@@ -13,8 +13,8 @@ from ingressctl.cluster.controller.writer import (
     MAX_CONCURRENT_WRITES,
     PlanWriter,
 )
-from ingressctl.plan.apply.planner import Apply, WritePlan
-from ingressctl.plan.apply.write_conflicts import ConflictTracker
+from ingressctl.reconcile.writes.planner import Apply, WritePlan
+from ingressctl.reconcile.writes.write_conflicts import ConflictTracker
 
 OWNER: Raw = {
     "apiVersion": "serving.kserve.io/v1beta1",

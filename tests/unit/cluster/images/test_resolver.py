@@ -9,12 +9,12 @@ from aiohttp import web
 
 from ingressctl.api.formats import image_references
 from ingressctl.cluster.images import addresses, registry_client, resolver
-from ingressctl.core import conditions
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.revision.reconcile import reconcile
 from tests import tls
 from tests.unit.cluster.images.registry import (
@@ -41,9 +41,11 @@ class Controller:
             "imagePullSecrets": [{"name": "absent"}, {"name": "pull"}],
         }
         obj = build(REVISION, namespace="team-a", spec=spec)
-        world = World.of([build(CONFIG_MAP, "config-deployment", "knative-serving", data=config)])
+        world = Snapshot.of(
+            [build(CONFIG_MAP, "config-deployment", "knative-serving", data=config)]
+        )
         world.digests = self.resolver
-        outcome = reconcile(obj, reads=Reads(world, self.settings, providers={}), now=NOW)
+        outcome = reconcile(obj, reads=Reader(world, self.settings, providers={}), now=NOW)
         self.resolver.watch(obj, outcome.digests)
         return outcome
 

@@ -7,7 +7,7 @@ import asyncio
 from ingressctl.api.refs import Raw
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.telemetry.events import EventRecorder
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer

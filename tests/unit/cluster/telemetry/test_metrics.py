@@ -16,9 +16,9 @@ from ingressctl.cluster.controller.cache_reporter import CacheReporter
 from ingressctl.cluster.telemetry import logs
 from ingressctl.cluster.telemetry.health import HealthServer, ListenError
 from ingressctl.cluster.telemetry.metrics import Metrics
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.plan import kinds
+from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica
 from tests.apiserver.server import ApiServer

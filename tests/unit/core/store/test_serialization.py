@@ -17,7 +17,7 @@ from ingressctl.api.refs import Raw, controller_ref
 from ingressctl.core.settings import Settings
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, SerializedObject
-from ingressctl.plan import cache_filter
+from ingressctl.reconcile.resources import cache_filter
 
 CLUSTER = Path(__file__).parents[3] / "takeover" / "kserve-standard-gateway-api"
 KINDS = ("inferenceservices", "deployments", "services", "httproutes", "horizontalpodautoscalers")

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.core.differences import BETTER
+from ingressctl.core.compat.differences import BETTER
 from ingressctl.dataplane.router.execution import engine
 from ingressctl.dataplane.router.runtime import graph_loader, worker_process
 from tests.unit.dataplane.http.programs import graph

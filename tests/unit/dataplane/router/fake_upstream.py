@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 import orjson
 
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import Headers, Request, Response, Target, UpstreamError
 from ingressctl.dataplane.router.execution import engine
 

@@ -13,7 +13,7 @@ import orjson
 import pytest
 
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.dataplane.http.interfaces import (
     DropConnectionError,
     Request,

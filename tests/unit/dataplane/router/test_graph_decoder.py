@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.differences import BETTER
+from ingressctl.core.compat.differences import BETTER
 from ingressctl.dataplane.router.runtime import graph_loader
 
 

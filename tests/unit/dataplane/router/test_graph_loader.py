@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.core.differences import BETTER, KSERVE
+from ingressctl.core.compat.differences import BETTER, KSERVE
 from ingressctl.dataplane.router.runtime import graph_loader
 
 

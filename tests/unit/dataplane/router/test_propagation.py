@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.router.messages import propagation, trace_context
 from tests.unit.dataplane.router.fake_upstream import FakeUpstream, graph, run_graph, step
 

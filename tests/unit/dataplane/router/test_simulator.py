@@ -9,7 +9,7 @@ from typing import Any
 import orjson
 
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http.interfaces import Request
 from ingressctl.dataplane.router import simulator
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, StepEvent, Stub

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.apply import planner
-from ingressctl.plan.apply.planner import ApplyContext, WritePlan
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.writes import planner
+from ingressctl.reconcile.writes.planner import ApplyContext, WritePlan
 from tests.unit.sources.kserve.inferenceservice import builders
 
 OLD, NEW = "iris-team-a.old.test", "iris-team-a.example.com"
@@ -104,7 +104,7 @@ def planned(obj: Raw, *others: Raw, settle: float = SETTLE) -> WritePlan:
     return planner.build_plan(
         obj,
         builders.step(obj, *stored[2:], chosen=chosen),
-        World.of(stored),
+        Snapshot.of(stored),
         chosen,
         kinds=registry.list_routing_kinds(registry.load_providers()),
         context=ApplyContext(settle=settle),
@@ -122,7 +122,7 @@ def test_the_new_url_is_told_when_gateways_follow() -> None:
     told = {"http://iris-team-a.old.test"}
     plan = planned(served(), FORMER)
     assert urls(plan) == told
-    assert plan.again == SETTLE
+    assert plan.requeue_after == SETTLE
     assert told.isdisjoint(urls(planned(served(), FORMER, settle=0.0)))
 
 
@@ -211,7 +211,7 @@ def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) ->
     assert not plan.deletes
     assert led_to(plan) == {"iris-next-predictor"}
     assert plan.waiting
-    assert plan.again
+    assert plan.requeue_after
 
 
 def test_the_predictor_takes_over_when_it_has_rolled() -> None:

@@ -9,20 +9,20 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, owner_of, ref_of
-from ingressctl.core import conditions
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.control_annotations import PAUSED
-from ingressctl.core.differences import Compat
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.model import Group, Host, Route
-from ingressctl.core.outcome import Child, Event, Keep, Outcome
-from ingressctl.core.ports import Emission
+from ingressctl.core.model import Host, HostGroup, Route
+from ingressctl.core.provider import ProviderOutput
+from ingressctl.core.results.outcome import Child, Event, Outcome, PrunePolicy
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import Lookup, World
-from ingressctl.plan.apply import planner
-from ingressctl.plan.apply.planner import ApplyContext, WritePlan
-from ingressctl.plan.simulate.engine import ReconcileResult
-from ingressctl.plan.simulate.sync_and_prune import SyncResult
+from ingressctl.reconcile.diff.sync_and_prune import SyncResult
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes import planner
+from ingressctl.reconcile.writes.planner import ApplyContext, WritePlan
 from tests.apiserver import builders
 
 NOW = datetime(2026, 1, 1, 12, 0, 0, tzinfo=UTC)
@@ -64,7 +64,7 @@ def child(raw: Raw, *after: Raw) -> Child:
 
 
 def serving(host: str) -> Route:
-    return Route(ref_of(OWNER), owner_of(OWNER), (Group((Host(host),), (), ()),))
+    return Route(ref_of(OWNER), owner_of(OWNER), (HostGroup((Host(host),), (), ()),))
 
 
 def step(
@@ -84,14 +84,14 @@ def step(
         routes=tuple(serving(host) for host in hosts),
         status=status,
         events=events,
-        answers_for="IngressReady",
+        ready_condition="IngressReady",
     )
     settlement = SyncResult(
         created=tuple(created),
         changed=tuple(changed),
         deleted=tuple(map(ref_of, deleted)),
     )
-    emission = Emission(owner_of(OWNER), objects=tuple(routes))
+    emission = ProviderOutput(owner_of(OWNER), objects=tuple(routes))
     return ReconcileResult(ref_of(OWNER), outcome, emission, settlement, lookups)
 
 
@@ -106,7 +106,7 @@ def planned(
     return planner.build_plan(
         owner,
         given,
-        World.of(stored),
+        Snapshot.of(stored),
         settings,
         kinds=(ROUTE_KIND, ISTIO_KIND),
         context=bearings or ApplyContext(settle=5.0),
@@ -171,7 +171,7 @@ def test_nothing_is_to_be_done_where_nothing_differs() -> None:
     route = obj("HTTPRoute", "r", written=NOW - timedelta(hours=1))
     plan = planned(step(routes=[route], status={}), route)
     assert plan.is_empty
-    assert plan.again is None
+    assert plan.requeue_after is None
 
 
 def test_a_route_goes_at_once_and_its_target_when_the_gateways_have_let_go() -> None:
@@ -181,17 +181,19 @@ def test_a_route_goes_at_once_and_its_target_when_the_gateways_have_let_go() -> 
     plan = planned(given, route, target, kept)
     assert deleted(plan) == ["old"]
     assert [ref.name for ref in plan.waiting] == ["target"]
-    assert plan.again == 5.0, "gateways have to follow the end of a route as well"
+    assert plan.requeue_after == 5.0, "gateways have to follow the end of a route as well"
     assert plan.status is not None
     assert conditions.get_status(plan.status, planner.SETTLED) == "False"
     rest = step(routes=[kept], deleted=[target], status={})
     soon = planned(rest, target, kept)
     assert deleted(soon) == []
-    assert soon.again == pytest.approx(4.0), "5 s, and one that the clock of writes may hide"
+    assert soon.requeue_after == pytest.approx(4.0), (
+        "5 s, and one that the clock of writes may hide"
+    )
     aged = obj("HTTPRoute", "r", written=NOW - timedelta(seconds=7))
     later = planned(rest, target, aged)
     assert deleted(later) == ["target"]
-    assert later.again is None
+    assert later.requeue_after is None
 
 
 def test_a_route_of_another_provider_stays_until_gateways_follow_what_takes_its_place() -> None:
@@ -242,13 +244,13 @@ def test_a_route_that_cannot_go_keeps_what_it_leads_to_and_nothing_else(stays: A
     plan = planned(given, route, obj("Deployment", "target"), obj("Deployment", "other"))
     assert deleted(plan) == ["other"]
     assert [ref.name for ref in plan.waiting] == ["target"]
-    assert plan.again is None, "whoever holds it wakes its owner"
+    assert plan.requeue_after is None, "whoever holds it wakes its owner"
 
 
 def test_a_target_waits_for_the_route_that_is_written_now() -> None:
     route, target = obj("HTTPRoute", "r"), obj("Deployment", "target")
     plan = planned(step(routes=[route], changed=[route], deleted=[target]), route, target)
-    assert (deleted(plan), plan.again) == ([], 5.0)
+    assert (deleted(plan), plan.requeue_after) == ([], 5.0)
 
 
 def test_a_target_waits_for_a_proxy_of_ours_that_holds_it() -> None:
@@ -259,7 +261,7 @@ def test_a_target_waits_for_a_proxy_of_ours_that_holds_it() -> None:
     assert deleted(planned(given, target, bearings=ApplyContext())) == ["target"]
     waiting = ApplyContext(unacknowledged=frozenset({ref_of(OWNER)}))
     plan = planned(given, target, bearings=waiting)
-    assert (deleted(plan), plan.again) == ([], 1.0)
+    assert (deleted(plan), plan.requeue_after) == ([], 1.0)
 
 
 def test_settled_is_told_after_it_has_been_waited_for() -> None:
@@ -320,7 +322,7 @@ def test_the_first_ready_waits_until_gateways_follow() -> None:
     assert conditions.get_status(plan.status, "IngressReady") == "Unknown"
     assert conditions.get_status(plan.status, "Ready") != "True"
     assert [event.reason for event in plan.events] == ["Odd"]
-    assert plan.again == 5.0
+    assert plan.requeue_after == 5.0
     before = planned(given, route, owner={**OWNER, "status": READY})
     assert conditions.get_status(before.status or READY, "Ready") == "True"
     kserve = Settings(write=ALL.write, compat=Compat.parse("kserve"))
@@ -338,17 +340,17 @@ def test_a_status_passes_that_tells_only_of_gateways_which_have_not_read_the_rou
     before = {**OWNER, "status": READY}
     given = step(routes=[route], created=[route], status=unread)
     plan = planned(given, owner=before)
-    assert plan.passing
+    assert plan.is_transient
     assert plan.without_status().stages == plan.stages
     assert plan.without_status().status is None
     assert plan.without_status().events == ()
-    assert not planned(given, owner=OWNER | {"status": {**READY, "url": "http://old"}}).passing
+    assert not planned(given, owner=OWNER | {"status": {**READY, "url": "http://old"}}).is_transient
     later = planned(step(status=unread), owner=before)
-    assert (later.passing, later.routed, plan.routed) == (True, False, True)
+    assert (later.is_transient, later.writes_routes, plan.writes_routes) == (True, False, True)
     leaving = step(
         routes=[route], created=[route], status=unread, deleted=[backend], hosts=("a.b",)
     )
-    assert not planned(leaving, backend, owner=before).passing
+    assert not planned(leaving, backend, owner=before).is_transient
 
 
 def test_a_condition_that_turns_false_is_an_event_once() -> None:
@@ -371,7 +373,7 @@ def test_a_condition_that_turns_false_is_an_event_once() -> None:
 def hiding(*deleted_: Raw, lookups: tuple[Lookup, ...] = ()) -> ReconcileResult:
     """The step of an owner that asked to be private."""
     given = step(deleted=deleted_, status={}, lookups=lookups)
-    return replace(given, outcome=replace(given.outcome, keep=Keep(hidden=True)))
+    return replace(given, outcome=replace(given.outcome, keep=PrunePolicy(remove_public=True)))
 
 
 def test_what_is_private_goes_before_anything_is_written() -> None:
@@ -423,5 +425,5 @@ def test_the_route_of_a_private_owner_is_changed_without_waiting_for_new_childre
         children=[child(service)], routes=[stored, new], created=[service, new], changed=[stored]
     )
     assert names(planned(given, stored)) == [{"s"}, {"r", "new"}]
-    private = replace(given, outcome=replace(given.outcome, keep=Keep(hidden=True)))
+    private = replace(given, outcome=replace(given.outcome, keep=PrunePolicy(remove_public=True)))
     assert names(planned(private, stored)) == [{"s", "r"}, {"new"}]

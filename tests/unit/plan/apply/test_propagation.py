@@ -10,15 +10,15 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.cli import plugins
-from ingressctl.core import conditions
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.core.world import World
-from ingressctl.plan.apply import gateway_probes, propagation
-from ingressctl.plan.apply.gateway_probes import GatewayProbe, ProbeResult
-from ingressctl.plan.apply.propagation import ApplyContext
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.simulate.engine import ReconcileResult
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes import gateway_probes, propagation
+from ingressctl.reconcile.writes.gateway_probes import GatewayProbe, ProbeResult
+from ingressctl.reconcile.writes.propagation import ApplyContext
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 GATEWAY, LOCAL = "kserve/public", "knative-serving/knative-local-gateway"
@@ -35,7 +35,7 @@ SERVICE: dict[str, Any] = {
 }
 
 
-def world(**status: Any) -> World:
+def world(**status: Any) -> Snapshot:
     """A service, its configuration and the public Gateway with this status."""
     ingress = {
         "enableGatewayApi": True,
@@ -61,7 +61,7 @@ def world(**status: Any) -> World:
         },
         "status": status,
     }
-    return World.of([SERVICE, config, gateway])
+    return Snapshot.of([SERVICE, config, gateway])
 
 
 def reconciled(provider: str = "gateway_api") -> ReconcileResult:

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from ingressctl.api.kserve import rollout_plans, rollouts
-from ingressctl.plan.apply.rollout_steps import GateCheck, GateResult, decide
+from ingressctl.reconcile.writes.rollout_steps import GateCheck, GateResult, decide
 
 START = datetime(2030, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"

@@ -8,9 +8,9 @@ import pytest
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Claim, Claimant, Reads
-from ingressctl.plan.apply import served_hosts
+from ingressctl.reconcile.writes import served_hosts
 
 KIND = ("serving.kserve.io", "InferenceService")
 
@@ -28,7 +28,7 @@ def service(
     }
 
 
-def claimed(obj: Raw, _: Reads) -> tuple[Claim, ...]:
+def claimed(obj: Raw, _: Reader) -> tuple[Claim, ...]:
     meta = obj["metadata"]
     hosts = meta["claims"].split()
     return tuple(Claim(ref_of(obj), host, True, meta["creationTimestamp"]) for host in hosts)

@@ -6,8 +6,12 @@ from typing import Any
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core import findings
-from ingressctl.plan.apply.status_conflicts import StatusConflictTracker
-from ingressctl.plan.apply.write_conflicts import BACKOFF_SECONDS, MAX_REWRITES, WINDOW_SECONDS
+from ingressctl.reconcile.writes.status_conflicts import StatusConflictTracker
+from ingressctl.reconcile.writes.write_conflicts import (
+    BACKOFF_SECONDS,
+    MAX_REWRITES,
+    WINDOW_SECONDS,
+)
 from tests.apiserver import builders
 
 

@@ -6,8 +6,8 @@ from typing import Any
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import findings
-from ingressctl.plan.apply.planner import Apply
-from ingressctl.plan.apply.write_conflicts import (
+from ingressctl.reconcile.writes.planner import Apply
+from ingressctl.reconcile.writes.write_conflicts import (
     BACKOFF_SECONDS,
     DELETED_BACKOFF_SECONDS,
     MAX_REWRITES,

@@ -10,9 +10,9 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli.output import describe_format
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector, owner_chain, ready_state
+from ingressctl.reconcile import registry
 from tests.unit.plan.describe import owner_chains
 from tests.unit.plan.describe.owner_chains import build_object, ready
 
@@ -23,7 +23,7 @@ KNATIVE = "serving.knative.dev/v1"
 def describe(obj: dict[str, Any], *others: dict[str, Any]) -> inspector.Description:
     return inspector.describe(
         obj,
-        World.of([obj, *others]),
+        Snapshot.of([obj, *others]),
         Settings(),
         now=NOW,
         providers=registry.load_providers(),
@@ -113,7 +113,7 @@ def test_a_virtual_service_of_another_namespace_is_found_by_label() -> None:
     vs = build_object("networking.istio.io/v1", "VirtualService", "far", metadata={
         "namespace": "istio", "labels": labels,
     }, spec={})  # fmt: skip
-    world = World.of([route, vs])
+    world = Snapshot.of([route, vs])
     assert owner_chain.list_owners(vs, world) == (ref_of(route),)
     assert [node.ref for node in owner_chain.build_tree(route, world).walk()] == [
         ref_of(route),
@@ -128,7 +128,7 @@ def test_owners_in_a_circle_end() -> None:
         {"apiVersion": "v1", "kind": "Service", "name": "two", "uid": "Service-two",
          "controller": True}
     ]  # fmt: skip
-    world = World.of([one, two])
+    world = Snapshot.of([one, two])
     assert len(list(owner_chain.build_tree(one, world).walk())) == 2
     assert owner_chain.list_owners(one, world) == (ref_of(two), ref_of(one))
 

@@ -9,9 +9,10 @@ import pytest
 
 from ingressctl.cli.output import printer_columns
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import kind_names, registry
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.describe import route_rows
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.resources import kind_names
 
 NOW = datetime(2026, 5, 1, 12, tzinfo=UTC)
 
@@ -26,7 +27,7 @@ def virtual_service(**http: Any) -> dict[str, Any]:
 
 
 def rows(*objects: dict[str, Any]) -> tuple[route_rows.RouteRow, ...]:
-    reads = Reads(World.of(objects), Settings(), providers=registry.load_providers())
+    reads = Reader(Snapshot.of(objects), Settings(), providers=registry.load_providers())
     return route_rows.list_rows(route_rows.build_tables(reads), reads)
 
 

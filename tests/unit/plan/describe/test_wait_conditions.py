@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
+from ingressctl.reconcile import registry
 from tests.unit.plan.describe import owner_chains
 from tests.unit.plan.describe.owner_chains import build_object, ready
 
@@ -23,7 +23,7 @@ CONFIG = {"apiVersion": "v1", "kind": "ConfigMap",
 def look(*objects: dict[str, Any], settings: Settings = Settings()) -> WaitStatus:  # noqa: B008
     told = inspector.describe(
         objects[0],
-        World.of([*objects, owner_chains.RUNTIME]),
+        Snapshot.of([*objects, owner_chains.RUNTIME]),
         settings,
         now=NOW,
         providers=registry.load_providers(),

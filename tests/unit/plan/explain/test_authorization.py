@@ -8,10 +8,10 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import Reads, World
 from ingressctl.plan.explain import authorization
 
 ENTRY = "kubeflow/kubeflow-gateway"
@@ -32,8 +32,8 @@ def policy(namespace: str, **spec: Any) -> Raw:
     }
 
 
-def reads(*given: Raw) -> Reads:
-    return Reads(World.of([GATEWAY, *given]), Settings(), providers={})
+def reads(*given: Raw) -> Reader:
+    return Reader(Snapshot.of([GATEWAY, *given]), Settings(), providers={})
 
 
 def request(**headers: str) -> Request:

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.model import Service
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.explain import graph_resolver
 from tests.unit.sources.kserve.inferencegraph import builders
 
@@ -38,21 +38,21 @@ def owned(name: str, owner: str) -> dict[str, Any]:
 
 
 def test_a_service_leads_to_the_graph_that_owns_it() -> None:
-    world = World.of([graph("g", {"serviceName": "x"}), owned("anything", "g")])
+    world = Snapshot.of([graph("g", {"serviceName": "x"}), owned("anything", "g")])
     found = graph_resolver.find_by_service(Service("a", "anything"), world)
     assert found is not None
     assert found["metadata"]["name"] == "g"
 
 
 def test_a_revision_leads_to_the_graph_of_its_name() -> None:
-    world = World.of([graph("g", {"serviceName": "x"})])
+    world = Snapshot.of([graph("g", {"serviceName": "x"})])
     assert graph_resolver.find_by_service(Service("a", "g-00001"), world) is not None
     assert graph_resolver.find_by_service(Service("a", "g-1"), world) is None
     assert graph_resolver.find_by_service(Service("b", "g"), world) is None
 
 
 def test_what_is_not_ready_is_called_by_its_name() -> None:
-    world = World.of([graph("g", {"serviceName": "x"}, {"serviceUrl": "http://out/p"})])
+    world = Snapshot.of([graph("g", {"serviceName": "x"}, {"serviceUrl": "http://out/p"})])
     obj = world.get(Ref(*IG, "a", "g"))
     assert obj is not None
     ready = graph_resolver.resolve(obj, world, Settings(), {})
@@ -63,7 +63,7 @@ def test_what_is_not_ready_is_called_by_its_name() -> None:
 
 
 def test_urls_are_replaced_where_they_are() -> None:
-    world = World.of([graph("g", {"nodeName": "root"}, {"serviceUrl": "http://out/p"})])
+    world = Snapshot.of([graph("g", {"nodeName": "root"}, {"serviceUrl": "http://out/p"})])
     obj = world.get(Ref(*IG, "a", "g"))
     assert obj is not None
     spec = graph_resolver.resolve(obj, world, Settings(), {}).spec
@@ -74,7 +74,7 @@ def test_urls_are_replaced_where_they_are() -> None:
 def configured(compat: str, names: list[str]) -> str | None:
     """PROPAGATE_HEADERS of the router of a graph where the configuration has these names."""
     obj = builders.graph()
-    world = World.of([builders.config({"headers": {"propagate": names}}), obj])
+    world = Snapshot.of([builders.config({"headers": {"propagate": names}}), obj])
     return graph_resolver.resolve(obj, world, Settings(compat=Compat.parse(compat)), {}).propagate
 
 

@@ -7,15 +7,15 @@ from datetime import UTC, datetime
 import pytest
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
-from ingressctl.plan import registry
 from ingressctl.plan.explain import no_route_hints, tracer
 from ingressctl.plan.explain.model import Explanation, iter_leaves
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
+from ingressctl.reconcile import registry
 from tests.unit.findings.objects import (
     config,
     gateway,
@@ -33,7 +33,7 @@ PUBLIC = "knative-serving/knative-ingress-gateway"
 def hints(host: str, *objects: Raw) -> tuple[str, ...]:
     given = (config(enableGatewayApi=True), gateway(), runtime(), *objects)
     documents = [Document(obj, Origin("x.yaml", 1)) for obj in given]
-    laid = overlay.build(World({}), documents, namespace="team-a", is_explicit=True)
+    laid = overlay.build(Snapshot({}), documents, namespace="team-a", is_explicit=True)
     return no_route_hints.build_hints(
         Request("GET", host, "/"), laid, Settings(), now=NOW, providers=registry.load_providers()
     )
@@ -98,7 +98,7 @@ def test_a_refused_host_has_its_refusal_as_reason_and_is_not_advised(
 
 
 def ask(host: str, via: str, *objects: Raw) -> Explanation:
-    world = World.of((config(), *objects))
+    world = Snapshot.of((config(), *objects))
     return tracer.explain(Request("GET", host, "/"), world, Settings(), via=via)
 
 

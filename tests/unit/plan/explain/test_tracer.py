@@ -11,13 +11,13 @@ import pytest
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
 from ingressctl.plan.explain import hop_timeouts, tracer
 from ingressctl.plan.explain.model import Explanation, iter_leaves
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import registry
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests import worlds
 from tests.unit.providers.objects import objects
@@ -79,18 +79,18 @@ status: {latestReadyRevisionName: iris-predictor-00002}
 PREDICT = "/v1/models/iris:predict"
 
 
-def settled(*texts: str | Raw, settings: Settings = READY) -> World:
+def settled(*texts: str | Raw, settings: Settings = READY) -> Snapshot:
     """The world after the routing steps; Knative Services stay as the text says."""
     found = [obj for text in texts for obj in (objects(text) if isinstance(text, str) else [text])]
     sources = {("serving.kserve.io", "InferenceService"): routes_only}
-    return engine.run(World.of(found), settings, now=NOW, sources=sources).world
+    return engine.run(Snapshot.of(found), settings, now=NOW, sources=sources).world
 
 
-def routes_only(obj: Raw, *, reads: Reads, now: datetime) -> Any:
+def routes_only(obj: Raw, *, reads: Reader, now: datetime) -> Any:
     return kserve.reconcile_routes(obj, reads=reads, now=now)
 
 
-def ask(world: World, host: str, path: str = PREDICT, **more: Any) -> Explanation:
+def ask(world: Snapshot, host: str, path: str = PREDICT, **more: Any) -> Explanation:
     via = more.pop("via", "")
     request = Request(more.pop("method", "POST"), host, path, **more)
     return tracer.explain(request, world, READY, via=via)
@@ -393,7 +393,7 @@ def _routes(done: engine.Simulation) -> list[Any]:
 def test_a_gateway_takes_what_its_listeners_are_for(
     kind: str, listener: str, asked: dict[str, Any], reason: str
 ) -> None:
-    found = ask(World.of(objects(SHOPS[kind] % listener)), "shop.example.com", "/", **asked)
+    found = ask(Snapshot.of(objects(SHOPS[kind] % listener)), "shop.example.com", "/", **asked)
     text = tracer.render_text(found)
     (attempt,) = found.attempts
     assert isinstance(attempt.answer, NoRoute) == bool(reason)
@@ -443,7 +443,7 @@ spec:
 
 
 def test_an_internal_host_stays_internal_where_no_rule_matches() -> None:
-    world = World.of(objects(SHOPS["istio"] % "80, protocol: HTTP"))
+    world = Snapshot.of(objects(SHOPS["istio"] % "80, protocol: HTTP"))
     narrow = """
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -454,14 +454,14 @@ spec:
   - match: [{uri: {prefix: /v1/}}]
     route: [{destination: {host: shop.edge.svc.cluster.local, port: {number: 80}}}]
 """
-    found = ask(World.of((*world, *objects(narrow))), "inner.edge.svc.cluster.local", "/v2/x")
+    found = ask(Snapshot.of((*world, *objects(narrow))), "inner.edge.svc.cluster.local", "/v2/x")
     assert found.private
     assert "404: no rule of host inner.edge.svc" in tracer.render_text(found)
 
 
 def test_a_host_that_only_the_mesh_has_is_told_with_the_refusal_of_the_gateway() -> None:
     shop = SHOPS["istio"].replace("hosts: ['*']", "hosts: ['*.other.org']")
-    found = ask(World.of(objects(shop % "80, protocol: HTTP")), "shop.example.com", "/")
+    found = ask(Snapshot.of(objects(shop % "80, protocol: HTTP")), "shop.example.com", "/")
     assert found.private
     assert [attempt.entry for attempt in found.attempts] == ["mesh", "edge/public"]
     assert "404: Gateway edge/public admits no host shop.example.com" in tracer.render_text(found)
@@ -478,7 +478,7 @@ def test_reading_by_host_is_reading_everything() -> None:
     for seed in range(12):
         generated = worlds.generate(seed)
         world = engine.run(generated.world, READY, now=NOW).world
-        reads = Reads(world, READY, providers=registry.load_providers())
+        reads = Reader(world, READY, providers=registry.load_providers())
         full = {
             name: provider.read(world, reads=reads)
             for name, provider in reads.providers.items()
@@ -487,7 +487,7 @@ def test_reading_by_host_is_reading_everything() -> None:
         for request in generated.requests(10):
             found = tracer.explain(request, world, READY)
             for attempt in found.attempts:
-                answer = full[attempt.provider].answer(attempt.request)
+                answer = full[attempt.provider].match(attempt.request)
                 if isinstance(attempt.answer, Hop) and isinstance(answer, Hop):
                     assert answer.rule == attempt.answer.rule
                     continue

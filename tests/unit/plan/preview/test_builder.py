@@ -13,14 +13,15 @@ import pytest
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import plugins
-from ingressctl.core.differences import Compat
-from ingressctl.core.outcome import Origin
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import loader, overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, diff
 from ingressctl.plan.simulate import config_overrides, directory_base, engine
+from ingressctl.reconcile import pipeline
 from tests import worlds
 from tests.unit.sources.kserve.inferencegraph import builders
 
@@ -34,9 +35,9 @@ def read(name: str) -> list[Document]:
     return list(loader.parse((INPUTS / name).read_bytes(), name).documents)
 
 
-def base(*more: str) -> World:
+def base(*more: str) -> Snapshot:
     names = ("base/config.yaml", *more)
-    world = World.of(item.obj for name in names for item in read(name))
+    world = Snapshot.of(item.obj for name in names for item in read(name))
     return directory_base.add_generated_routes(
         world, Settings(), now=NOW, providers=PROVIDERS, written=_all(more)
     )
@@ -46,7 +47,7 @@ def _all(names: Iterable[str]) -> list[Raw]:
     return [item.obj for name in names for item in read(name)]
 
 
-def show(world: World, documents: list[Document], compat: str = "better") -> builder.Preview:
+def show(world: Snapshot, documents: list[Document], compat: str = "better") -> builder.Preview:
     laid = overlay.build(world, documents, namespace="default", is_explicit=False)
     settings = Settings(compat=Compat.parse(compat), fresh=laid.fresh)
     return builder.build_preview(laid, settings, now=NOW, providers=PROVIDERS)
@@ -110,7 +111,7 @@ def test_a_configuration_moves_the_routes_of_services_that_nobody_wrote() -> Non
     """They stand below the ConfigMap that moves them."""
     (model,) = read("model.yaml")
     world = directory_base.add_generated_routes(
-        World.of([item.obj for item in read("base/config.yaml")] + [model.obj]),
+        Snapshot.of([item.obj for item in read("base/config.yaml")] + [model.obj]),
         Settings(),
         now=NOW,
         providers=PROVIDERS,
@@ -139,12 +140,12 @@ def test_order_of_input_and_base_changes_nothing() -> None:
     written = [edited(documents[0], canary=canary)]
     first = [
         list(diff.format_unified(change))
-        for change in show(World.of(objects), written).iter_changes()
+        for change in show(Snapshot.of(objects), written).iter_changes()
     ]
     random.Random(1).shuffle(objects)
     again = [
         list(diff.format_unified(change))
-        for change in show(World.of(objects), written).iter_changes()
+        for change in show(Snapshot.of(objects), written).iter_changes()
     ]
     assert first == again
 
@@ -175,14 +176,14 @@ def test_a_difference_is_named_only_for_what_it_causes() -> None:
 def test_what_is_assumed_ready_needs_no_second_look(seed: int, compat: str) -> None:
     """The cascade leaves it out; with every pass made in full the world is the same."""
     objects = [_bare(obj) for obj in worlds.generate(seed, graphs=True).objects]
-    world = World.of(objects)
+    world = Snapshot.of(objects)
     fresh = frozenset(ref_of(obj) for obj in world if not overlay.is_live(obj))
     settings = Settings(compat=Compat.parse(compat), fresh=fresh)
     short = engine.run(world, settings, now=NOW, providers=PROVIDERS).world
-    steps: dict[Ref, engine.ReconcileResult] = {}
+    steps: dict[Ref, pipeline.ReconcileResult] = {}
     for _ in range(engine.MAX_PASSES):
         world = engine.run_one_pass(
-            world, settings, now=NOW, sources=engine.SOURCES, steps=steps, providers=PROVIDERS
+            world, settings, now=NOW, sources=pipeline.SOURCES, steps=steps, providers=PROVIDERS
         )
     assert {ref_of(obj): obj for obj in short} == {ref_of(obj): obj for obj in world}
 
@@ -212,7 +213,7 @@ def test_a_set_that_cannot_be_is_told(text: str, says: str) -> None:
         "data": {"x": "not json"},
     }
     with pytest.raises(config_overrides.OverrideError, match=says):
-        config_overrides.build_documents([text], World.of([held]), Settings())
+        config_overrides.build_documents([text], Snapshot.of([held]), Settings())
 
 
 def test_keys_with_dots_and_typed_values_can_be_set() -> None:
@@ -235,11 +236,11 @@ def test_keys_with_dots_and_typed_values_can_be_set() -> None:
 def test_a_setting_without_config_map_leaves_the_other_shipped_values(setting: str) -> None:
     """One that says what is shipped moves no route."""
     (model,) = read("model.yaml")
-    plain = show(World({}), [model])
+    plain = show(Snapshot({}), [model])
     made = config_overrides.build_documents(
-        [f"inferenceservice-config.ingress.{setting}"], World({}), Settings()
+        [f"inferenceservice-config.ingress.{setting}"], Snapshot({}), Settings()
     )
-    tried = show(World({}), [model, *made])
+    tried = show(Snapshot({}), [model, *made])
     routes = [
         {change.ref: change.after for change in seen.iter_changes()} for seen in (plain, tried)
     ]
@@ -288,14 +289,14 @@ def written(*texts: str) -> list[Document]:
     return [doc for text in texts for doc in loader.parse(text.encode(), "w.yaml").documents]
 
 
-def whole(world: World, documents: list[Document]) -> builder.Preview:
+def whole(world: Snapshot, documents: list[Document]) -> builder.Preview:
     """With what is made beside routes."""
     laid = overlay.build(world, documents, namespace="default", is_explicit=False)
     settings = Settings(fresh=laid.fresh, write=frozenset({"routes", "workloads"}))
     return builder.build_preview(laid, settings, now=NOW, providers=PROVIDERS)
 
 
-def running(*objects: Raw) -> World:
+def running(*objects: Raw) -> Snapshot:
     """A cluster at rest in which routers can be made."""
     (config,) = base().list(("", "ConfigMap"))
     data = {**config["data"], "router": json.dumps(builders.ROUTER)}

@@ -9,10 +9,9 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import Route, Service
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.apply import planner
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.writes import planner
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.sources.kserve.inferenceservice import builders
 
@@ -107,13 +106,13 @@ class Cluster:
                 obj["status"] = {**builders.AVAILABLE, **counts, **self.held.get(ref.name, {})}
 
     def _reconcile(self) -> None:
-        obj, world = self.objects[IRIS], World.of(self.objects.values())
-        step = engine.reconcile_one(obj, kserve.reconcile, world, self.settings, now=self.now)
+        obj, world = self.objects[IRIS], Snapshot.of(self.objects.values())
+        step = pipeline.reconcile_one(obj, kserve.reconcile, world, self.settings, now=self.now)
         kinds = registry.list_routing_kinds(registry.load_providers())
         self.plan = planner.build_plan(
             obj, step, world, self.settings, kinds=kinds, context=self.bearings, now=self.now
         )
-        self.carried = step.outcome.keep.among(self.carried, step.emission.routes)
+        self.carried = step.outcome.keep.merge(self.carried, step.emission.routes)
         for item in (item for stage in self.plan.stages for item in stage):
             if item.ref.kind not in self.refused:
                 meta = {**item.body["metadata"], "uid": str(item.ref)}

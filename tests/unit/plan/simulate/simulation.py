@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from ingressctl.api.refs import ref_of
 from ingressctl.cli import plugins
-from ingressctl.core import conditions
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from tests.apiserver import builders
 from tests.apiserver.field_ownership import merge_patch
@@ -44,7 +44,7 @@ class Simulation:
             "metadata": {"name": "config-domain", "namespace": "knative-serving"},
             "data": {"example.com": ""},
         }
-        self.world = World.of([obj, domains])
+        self.world = Snapshot.of([obj, domains])
         self.configure(**ingress)
 
     def configure(self, **ingress):
@@ -64,7 +64,7 @@ class Simulation:
         assert result.passes < engine.MAX_PASSES
         self.world = result.world
         (step,) = (step for step in result.steps if step.ref == self.ref)
-        self.xds = step.outcome.keep.among(self.xds, step.emission.routes)
+        self.xds = step.outcome.keep.merge(self.xds, step.emission.routes)
 
     @property
     def status(self):

@@ -8,11 +8,11 @@ import pytest
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import control_annotations
-from ingressctl.core.world import World
-from ingressctl.plan import registry
-from ingressctl.plan.apply.planner import ApplyContext
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector
-from ingressctl.plan.simulate import external_weights
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.diff import external_weights
+from ingressctl.reconcile.writes.planner import ApplyContext
 from tests.unit.plan.simulate.rollouts import (
     FIXED,
     IRIS,
@@ -155,7 +155,7 @@ def test_an_abort_waits_for_a_small_stable_to_grow_but_not_for_ever() -> None:
     cluster.apply(stable, v2=90)
     cluster.held[STABLE] = unavailable_status(1)
     assert cluster.apply(stable) == {STABLE: 10, V2: 90}
-    assert cluster.plan.again
+    assert cluster.plan.requeue_after
     cluster.now += timedelta(minutes=5)
     assert cluster.run() == {STABLE: 100}
     assert not cluster.get("Deployment", V2)
@@ -181,7 +181,7 @@ def test_the_stable_shrinks_when_gateways_follow(notes: Raw, kind: str, field: s
     cluster.refused, cluster.bearings = set(), ApplyContext(unacknowledged=frozenset({IRIS}))
     assert cluster.run() == {STABLE: 10, V2: 90}
     assert cluster.get(kind, STABLE)["spec"][field] == 9
-    assert cluster.plan.again
+    assert cluster.plan.requeue_after
     cluster.bearings = ApplyContext()
     cluster.run()
     assert cluster.get(kind, STABLE)["spec"][field] == 1
@@ -340,7 +340,7 @@ def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() 
 
 def test_describe_shows_what_a_leaving_canary_gets() -> None:
     cluster = promoting()
-    world = World.of(cluster.objects.values())
+    world = Snapshot.of(cluster.objects.values())
     told = inspector.describe(
         cluster.objects[IRIS],
         world,

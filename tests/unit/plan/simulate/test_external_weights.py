@@ -8,10 +8,10 @@ import pytest
 
 from ingressctl.api.refs import Raw, owner_of
 from ingressctl.core import control_annotations
-from ingressctl.core.ports import Emission
+from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan.simulate import external_weights
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile.diff import external_weights
 from tests.apiserver import builders
 
 OWNER = builders.service("iris", annotations={control_annotations.WEIGHTS: "external"})
@@ -49,10 +49,10 @@ def virtual(*targets: tuple[str, int]) -> dict[str, Any]:
 
 
 def merged(wanted: Raw, stored: Raw | None, owner: Raw = OWNER) -> Raw:
-    world = World.of([stored] if stored else [])
-    reads = Reads(world, Settings(), providers={})
+    world = Snapshot.of([stored] if stored else [])
+    reads = Reader(world, Settings(), providers={})
     return external_weights.with_live_weights(
-        owner, Emission(owner_of(owner), objects=(wanted,)), reads
+        owner, ProviderOutput(owner_of(owner), objects=(wanted,)), reads
     ).objects[0]
 
 

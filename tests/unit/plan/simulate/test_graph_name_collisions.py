@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.differences import Compat
-from ingressctl.core.outcome import Finding
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from tests.unit.findings.objects import config_map, knative
@@ -43,7 +43,7 @@ def pipe(name: str = "iris", **parts: Any) -> Raw:
 
 def run(*objects: Raw, compat: str = "better") -> tuple[engine.Simulation, tuple[Finding, ...]]:
     domain = config_map("config-domain", {"example.com": ""})
-    world = World.of((config(**ISTIO), domain, *objects))
+    world = Snapshot.of((config(**ISTIO), domain, *objects))
     settings = Settings(
         compat=Compat.parse(compat), assume="ready", write=frozenset({"routes", "workloads"})
     )

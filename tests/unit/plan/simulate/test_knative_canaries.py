@@ -10,10 +10,10 @@ import pytest
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import iter_leaves
@@ -40,7 +40,7 @@ def service(uri: str = "gs://m/1", percent: int | None = None, **known: str) -> 
 
 
 def after(*objects: Raw, settings: Settings = READY) -> engine.Simulation:
-    world = World.of((config(), runtime(), *objects))
+    world = Snapshot.of((config(), runtime(), *objects))
     return engine.run(world, settings, now=NOW)
 
 

@@ -9,9 +9,9 @@ import pytest
 
 from ingressctl.api.refs import Raw, Ref, controller_of
 from ingressctl.core import findings as table
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from tests.unit.findings.objects import config, knative, standard
@@ -36,7 +36,7 @@ def bare(obj: Raw) -> Raw:
 
 
 def run(*services: Raw) -> tuple[engine.Simulation, list[Finding]]:
-    world = World.of((config(enableGatewayApi=True), *map(bare, services)))
+    world = Snapshot.of((config(enableGatewayApi=True), *map(bare, services)))
     done = engine.run(world, READY, now=NOW)
     found = runner.collect_findings(done, base=world, settings=READY)
     return done, [item for item in found if item.code == "IC2004"]

@@ -7,9 +7,9 @@ import pytest
 
 from ingressctl.api.refs import Ref, owner_of, ref_of
 from ingressctl.cli import plugins
-from ingressctl.core import conditions, stored_routes
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.table import NoRoute, Request
-from ingressctl.core.world import Reads
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
 from tests.unit.plan.simulate.simulation import MODEL, NOW, Simulation, canaries, service
@@ -35,8 +35,8 @@ class Cluster(Simulation):
         self.result = engine.run(self.world, self.settings, now=NOW, providers=PROVIDERS)
         self.world = self.result.world
         (self.step,) = (step for step in self.result.steps if step.ref == self.ref)
-        self.xds = self.step.outcome.keep.among(self.xds, self.step.emission.routes)
-        self.reads = Reads(self.world, self.settings, providers=PROVIDERS)
+        self.xds = self.step.outcome.keep.merge(self.xds, self.step.emission.routes)
+        self.reads = Reader(self.world, self.settings, providers=PROVIDERS)
 
     def annotate(self, annotations):
         self.patch({"metadata": {"annotations": annotations}})
@@ -54,7 +54,7 @@ class Cluster(Simulation):
             PROVIDERS[self.settings.provider].read(self.world, reads=self.reads),
         )
         request = Request("POST", f"{name}-team-a.example.com", path, headers or {})
-        hop = table.answer(replace(request, entry=next(iter(table.entries), "")))
+        hop = table.match(replace(request, entry=next(iter(table.entries), "")))
         if isinstance(hop, NoRoute):
             return hop.status
         return {split.target.name: share for split, share in hop.rule.shares() if share}

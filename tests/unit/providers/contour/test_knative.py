@@ -210,7 +210,7 @@ def test_authorization_skips_the_endpoint_probe_that_contour_would_reject():
 def test_a_simulation_of_net_contour_stays_stuck_on_the_rejected_endpoint_probe():
     cluster = start_with_authorization("kserve")
     cluster.step(passed=True)
-    assert cluster.result.settlement.is_empty
+    assert cluster.result.changes.is_empty
     assert cluster.ready["reason"] == "EndpointsNotReady"
 
 

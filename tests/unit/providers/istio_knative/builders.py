@@ -4,9 +4,9 @@ import yaml
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.providers.istio import provider
 from tests import tls
 
@@ -101,8 +101,8 @@ INSTALLATION = (
 
 
 def reads(*objects, compat="better"):
-    world = World.of((*INSTALLATION, *objects))
-    return Reads(world, Settings(compat=Compat.parse(compat)), providers={})
+    world = Snapshot.of((*INSTALLATION, *objects))
+    return Reader(world, Settings(compat=Compat.parse(compat)), providers={})
 
 
 def translate(obj, *objects, compat="better"):

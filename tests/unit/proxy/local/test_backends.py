@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.core.model import External, Service
-from ingressctl.core.world import World
-from ingressctl.providers.envoy.service_discovery import Address, EndpointSliceResolver
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.providers.envoy.upstream.service_discovery import Address, EndpointSliceResolver
 from ingressctl.proxy.local import backends
 from ingressctl.proxy.local.backends import InvalidBackendError, LocalFacts
 
@@ -43,7 +43,7 @@ def test_a_host_without_address_is_refused() -> None:
 
 def test_what_is_told_goes_before_the_files() -> None:
     told = backends.parse("m.ns=127.0.0.1:9000")
-    facts = LocalFacts(EndpointSliceResolver.of(World.of(())), (told,))
+    facts = LocalFacts(EndpointSliceResolver.of(Snapshot.of(())), (told,))
     assert facts.addresses(Service("ns", "m"), 80) == (Address("127.0.0.1", 9000),)
     assert facts.addresses(Service("other", "m"), 80) == ()
     assert facts.addresses(External("m.ns"), 80) == ()

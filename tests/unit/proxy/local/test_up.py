@@ -8,14 +8,14 @@ from typing import Any
 import pytest
 
 from ingressctl.core import findings
-from ingressctl.core.outcome import Origin
+from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.proxy.local.backend_manager import LoadedInput
 from ingressctl.proxy.local.up import UpOptions, UpRunner
+from ingressctl.reconcile import registry
 
 
 def service(**predictor: Any) -> dict[str, Any]:
@@ -46,7 +46,7 @@ def configuration(**ingress: Any) -> dict[str, Any]:
 def lost(*objects: dict[str, Any]) -> tuple[str, ...]:
     """What is said at the start."""
     documents = [Document(obj, Origin("m.yaml", 1)) for obj in objects]
-    laid = overlay.build(World({}), documents, namespace="default", is_explicit=False)
+    laid = overlay.build(Snapshot({}), documents, namespace="default", is_explicit=False)
     read = LoadedInput(laid, Settings(assume="ready"), registry.load_providers())
     up = UpRunner(
         UpOptions(load=lambda: read),

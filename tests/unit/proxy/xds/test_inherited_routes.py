@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import External, Service
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.providers.envoy import names
 from ingressctl.proxy.xds.inherited_routes import InheritedRoutes
 
 ONE, OTHER = (Ref("serving.kserve.io", "InferenceService", "ns", name) for name in ("one", "other"))
-UNKNOWN, IN_PART, HIDDEN = Keep(everything=True), Keep(names=frozenset({"one"})), Keep(hidden=True)
+UNKNOWN, IN_PART, HIDDEN = (
+    PrunePolicy(everything=True),
+    PrunePolicy(names=frozenset({"one"})),
+    PrunePolicy(remove_public=True),
+)
 
 
 def tables(inheritance: InheritedRoutes) -> set[str]:
@@ -26,7 +30,7 @@ def test_the_hosts_of_whoever_is_not_known_are_left_until_it_is() -> None:
         made.record(ONE, keep, ["a"])
         assert tables(made) == {"public/a", "local/a"}
         assert not made.has_released
-        made.record(ONE, Keep(), [])
+        made.record(ONE, PrunePolicy(), [])
         assert not tables(made)
         assert {name for _, name in made.pop_released()} == {"public/a", "local/a"}
         assert not made.has_released
@@ -54,7 +58,7 @@ def test_what_is_left_again_in_one_go_is_not_let_go_of() -> None:
 
 def test_nothing_public_is_left_for_whoever_asks_to_be_hidden() -> None:
     made = InheritedRoutes()
-    made.record(ONE, Keep(everything=True, hidden=True), ["a"])
+    made.record(ONE, PrunePolicy(everything=True, remove_public=True), ["a"])
     assert tables(made) == {"local/a"}
     made.record(OTHER, UNKNOWN, ["b"])
     assert tables(made) == {"local/a", "local/b", "public/b"}
@@ -80,7 +84,7 @@ def test_left_tables_lead_to_services_of_their_namespaces_and_outside() -> None:
     made.remove_owner(ONE)
     assert not made.has_tables(ONE)
     assert list(filter(made.may_target, targets)) == [near, outside]
-    made.record(OTHER, Keep(), [])
+    made.record(OTHER, PrunePolicy(), [])
     assert not any(map(made.may_target, targets))
 
 

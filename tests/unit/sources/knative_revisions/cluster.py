@@ -4,11 +4,11 @@ from datetime import UTC, datetime
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref
-from ingressctl.core import conditions
 from ingressctl.core.kinds import Resource
 from ingressctl.core.serving.resources import DEPLOYMENT, REVISION, SERVERLESS_SERVICE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision import reconcile as revision
 from ingressctl.sources.knative.serverless_service import reconcile as serverless_service
@@ -38,7 +38,7 @@ def build_spec(**container):
 class Cluster:
     def __init__(self, **settings):
         self.settings = Settings(write=frozenset({"serving"}), **settings)
-        self.world = World({})
+        self.world = Snapshot({})
 
     def get(self, resource, name="iris", namespace="ml"):
         return self.world.get(Ref(*resource.identity, namespace, name))

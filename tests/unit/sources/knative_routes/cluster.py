@@ -5,7 +5,6 @@ from datetime import UTC, datetime, timedelta
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref
-from ingressctl.core import conditions
 from ingressctl.core.kinds import Resource
 from ingressctl.core.serving.resources import (
     CONFIGURATION,
@@ -15,7 +14,8 @@ from ingressctl.core.serving.resources import (
     ROUTE,
 )
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.domain_mapping import reconcile as domain_mapping
 from ingressctl.sources.knative.route import reconcile as route
@@ -33,7 +33,7 @@ class Cluster:
     def __init__(self, network=None, **settings):
         self.settings = Settings(write=frozenset({"serving"}), **settings)
         self.now = datetime(2030, 1, 1, tzinfo=UTC)
-        self.world, self.steps = World({}), {}
+        self.world, self.steps = Snapshot({}), {}
         self.configure("config-domain", {"example.com": ""})
         self.configure("config-network", network or {})
         self.release("iris-1")

@@ -24,7 +24,7 @@ def test_steps_start_when_the_gateway_serves_the_first_one():
     assert cluster.get_split() == {"iris-1": 99, "iris-2": 1}
     cluster.serve()
     for percent in (26, 51, 76):
-        assert cluster.steps["iris"].outcome.again == pytest.approx(10)
+        assert cluster.steps["iris"].outcome.requeue_after == pytest.approx(10)
         cluster.wait(10)
         cluster.serve()
         assert cluster.get_split() == {"iris-1": 100 - percent, "iris-2": percent}
@@ -34,7 +34,7 @@ def test_steps_start_when_the_gateway_serves_the_first_one():
     cluster.serve()
     assert cluster.get_split() == {"iris-2": 100}
     assert cluster.get_condition() == ("True", "")
-    assert cluster.steps["iris"].outcome.again is None
+    assert cluster.steps["iris"].outcome.requeue_after is None
 
 
 def test_each_revision_is_reached_on_the_port_of_its_protocol():

@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from ingressctl.core.serving.resources import ENDPOINTS, KINGRESS, REVISION, ROUTE, SERVICE
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.knative.route import reconcile
 from tests.unit.sources.knative_routes.cluster import GATEWAY, LATEST, PRIVATE, Cluster
 
@@ -33,7 +33,7 @@ def test_a_route_reports_its_urls_and_labels_its_revision(cluster):
 def test_the_reconcile_that_changes_the_kingress_is_not_ready(cluster):
     route = cluster.get(ROUTE)
     changed = {**route, "spec": {"traffic": [LATEST]}}
-    reads = Reads(cluster.world, cluster.settings, providers={})
+    reads = Reader(cluster.world, cluster.settings, providers={})
     status = reconcile.reconcile(changed, reads=reads, now=cluster.now).status
     assert status["conditions"][-1]["reason"] == "IngressNotConfigured"
 
@@ -151,7 +151,7 @@ def test_a_reconcile_lists_nothing(cluster):
 def test_a_deleted_route_only_drops_the_finalizer_of_knative(cluster):
     route = cluster.get(ROUTE)
     deleted = {**route, "metadata": {**route["metadata"], "deletionTimestamp": "now"}}
-    reads = Reads(World({}), cluster.settings, providers={})
+    reads = Reader(Snapshot({}), cluster.settings, providers={})
     outcome = reconcile.reconcile(deleted, reads=reads, now=cluster.now)
     assert outcome.finalizers.remove == ("routes.serving.knative.dev",)
     assert (outcome.children, outcome.patches, outcome.status) == ((), (), None)

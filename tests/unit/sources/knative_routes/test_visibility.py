@@ -1,9 +1,9 @@
 import pytest
 
 from ingressctl.api.refs import ref_of
-from ingressctl.core.differences import KSERVE
+from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.knative.route import hosts
 from tests.unit.sources.knative_routes.cluster import (
     CONFIG_MAP,
@@ -95,7 +95,7 @@ def test_the_controller_publishes_nothing_without_config_domain():
     cluster = build_cluster()
     config = ref_of(cluster.get(CONFIG_MAP, "config-domain", "knative-serving"))
     world = cluster.world.overlay((), without=[config])
-    reads = Reads(world, cluster.settings, providers={})
+    reads = Reader(world, cluster.settings, providers={})
     assert not hosts.is_private(cluster.get(ROUTE), "", reads)
     world.probes = object()
     assert hosts.is_private(cluster.get(ROUTE), "", reads)

@@ -3,9 +3,9 @@
 import pytest
 
 from ingressctl.api import admission
-from ingressctl.core.differences import BETTER, KSERVE
+from ingressctl.core.compat.differences import BETTER, KSERVE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from tests.controller.test_foreign_objects import graph
@@ -36,14 +36,14 @@ def test_the_longest_name(obj, annotations, limit, excess):
     meta = {"name": "a" * (limit + excess), "namespace": "ml"}
     meta["annotations"] = {**obj["metadata"].get("annotations", {}), **annotations}
     obj = {**obj, "metadata": meta}
-    refusals = admission.validate(obj, operation="create", config={}, differs=BETTER.differs)
+    refusals = admission.validate(obj, operation="create", config={}, differs=BETTER.is_enabled)
     assert sum(refusal.path == "metadata.name" for refusal in refusals) == excess
     updates = admission.validate(
-        obj, old=obj, operation="update", config={}, differs=BETTER.differs
+        obj, old=obj, operation="update", config={}, differs=BETTER.is_enabled
     )
     assert not any(refusal.path == "metadata.name" for refusal in updates)
 
-    world, settings = World.of([obj, config()]), Settings(compat=KSERVE, assume="ready")
+    world, settings = Snapshot.of([obj, config()]), Settings(compat=KSERVE, assume="ready")
     simulation = engine.run(world, settings, now=NOW)
     found = runner.collect_findings(simulation, base=world, settings=settings)
     assert sum(finding.code == "IC2003" for finding in found) == excess

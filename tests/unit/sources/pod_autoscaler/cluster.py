@@ -8,10 +8,10 @@ from datetime import UTC, datetime, timedelta
 from ingressctl.api.refs import owner_of
 from ingressctl.core.autoscaling.decision import Decision
 from ingressctl.core.autoscaling.runtime import ScalingState, ScrapeFailure
-from ingressctl.core.probes import ProbeResult
+from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.knative.pod_autoscaler import reconcile
 
 NOW = datetime(2026, 1, 1, 12, tzinfo=UTC)
@@ -113,10 +113,10 @@ class Cluster:
             }
             for name, data in self.config.items()
         ]
-        world = World.of([*self.objects.values(), *maps])
+        world = Snapshot.of([*self.objects.values(), *maps])
         if not self.is_simulated:
             world.autoscaler = world.probes = self
-        return Reads(world, self.settings, providers={})
+        return Reader(world, self.settings, providers={})
 
     def reconcile(self):
         """Reconcile, and once more with the results of any probes."""

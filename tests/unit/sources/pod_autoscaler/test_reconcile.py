@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core import conditions
 from ingressctl.core.autoscaling.runtime import SCALE_REASON, ScrapeFailure
-from ingressctl.core.probes import ProbeResult
+from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative.metric import reconcile as metric_reconciler
 from tests.unit.sources.pod_autoscaler.cluster import (
     ACTIVATOR,
@@ -108,7 +108,7 @@ def test_the_grace_period_counts_from_when_the_activator_entered_the_path(idle):
 
     outcome = idle.reconcile()
 
-    assert (outcome.patches, outcome.again) == ((), 10)
+    assert (outcome.patches, outcome.requeue_after) == ((), 10)
 
 
 def test_a_revision_at_zero_needs_no_probe_or_timer(idle):
@@ -117,7 +117,7 @@ def test_a_revision_at_zero_needs_no_probe_or_timer(idle):
 
     outcome = idle.reconcile()
 
-    assert (outcome.probes, outcome.patches, outcome.again) == ((), (), None)
+    assert (outcome.probes, outcome.patches, outcome.requeue_after) == ((), (), None)
 
 
 @pytest.mark.parametrize("mode", ["Serve", "Proxy"])

@@ -8,10 +8,10 @@ from datetime import UTC, datetime, timedelta
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Ref, annotations_of, labels_of, ref_of
-from ingressctl.core import conditions
 from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.sources.knative import labeler
 from ingressctl.sources.knative.configuration import reconcile as configuration
 from ingressctl.sources.knative.reconciliation import Reconciliation
@@ -76,7 +76,7 @@ class Cluster:
 
     def reconcile(self, resource, name=NAME):
         obj = self.get(resource, name)
-        reads = Reads(World(copy.deepcopy(self.objects)), Settings(), providers={})
+        reads = Reader(Snapshot(copy.deepcopy(self.objects)), Settings(), providers={})
         outcome = RECONCILERS[resource](copy.deepcopy(obj), reads=reads, now=self.now)
         if resource in (KSERVICE, CONFIGURATION) and outcome.status is not None:
             obj["status"] = outcome.status
@@ -84,7 +84,7 @@ class Cluster:
             self._store(child.body)
         for patch in outcome.patches:
             self.objects[patch.ref] = apply_merge_patch(self.objects[patch.ref], patch.body)
-        for ref in outcome.gone:
+        for ref in outcome.deletes:
             del self.objects[ref]
         return outcome
 

@@ -24,7 +24,7 @@ def history(cluster):
 def collect(cluster, config):
     cluster.configure("config-gc", config)
     outcome = cluster.reconcile(CONFIGURATION)
-    return [int(name[-1]) for name in cluster.list_names(REVISION)], outcome.again
+    return [int(name[-1]) for name in cluster.list_names(REVISION)], outcome.requeue_after
 
 
 @pytest.mark.parametrize(

@@ -189,6 +189,6 @@ def test_a_rejected_revision_is_not_reported_as_created(cluster):
 def test_a_malformed_template_is_reported_with_its_field(resource):
     cluster = Cluster()
     cluster.put(resource, template=template(timeoutSeconds="long"))
-    (fault,) = cluster.reconcile(resource).faults
+    (fault,) = cluster.reconcile(resource).errors
     assert fault.path == "spec.template.spec.timeoutSeconds"
     assert cluster.get_condition(resource)[0] == "False"

@@ -13,8 +13,8 @@ from ingressctl.api.formats.budget import BudgetExceededError
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,
     KServePanicError,
@@ -92,7 +92,7 @@ def select_runtime(
     predictor: Raw,
     service: InferenceService,
     *,
-    reads: Reads,
+    reads: Reader,
     serving: Ref | None = None,
     container: bool = True,
 ) -> ResolvedPredictor:
@@ -119,15 +119,15 @@ def select_runtime(
     return ResolvedPredictor(predictor, choice, effects)
 
 
-def _build_worker_spec_error(reads: Reads) -> ComponentError:
-    if not reads.differs(Switch.REQUIRE_WORKER_RUNTIME):
+def _build_worker_spec_error(reads: Reader) -> ComponentError:
+    if not reads.is_enabled(Switch.REQUIRE_WORKER_RUNTIME):
         return KServePanicError()
     text = "workerSpec needs a runtime with workerSpec, but the selected runtime has none"
     return ModelError(text, "InvalidWorkerSpecNotSet", text)
 
 
 def build_pod(
-    selected: ResolvedPredictor, service: InferenceService, *, reads: Reads
+    selected: ResolvedPredictor, service: InferenceService, *, reads: Reader
 ) -> ComponentPod:
     """Return the pod of a resolved predictor. Raises ComponentError."""
     if selected.choice is None or selected.effects is None:
@@ -135,7 +135,7 @@ def build_pod(
     return _build_runtime_pod(selected.written, selected.choice, selected.effects, service, reads)
 
 
-def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reads: Reads) -> ComponentPod:
+def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reads: Reader) -> ComponentPod:
     """Merge the workerSpec of a service into that of its runtime."""
     base = pods.find_container(runtime_workers.get("containers") or (), WORKER) or {}
     overrides: Raw = next(iter(workers.get("containers") or ()), {})
@@ -147,24 +147,24 @@ def build_worker_pod(runtime_workers: Raw, workers: Raw, *, reads: Reads) -> Com
     )
 
 
-def _build_custom_pod(predictor: Raw, service: InferenceService, reads: Reads) -> ComponentPod:
+def _build_custom_pod(predictor: Raw, service: InferenceService, reads: Reader) -> ComponentPod:
     containers = _arrange_containers(tuple(predictor.get("containers") or ()), reads)
     named = (pods.set_env_var(item, ISVC_NAME, service.name) for item in containers)
     return ComponentPod(tuple(named), pods.extract_pod_fields(predictor))
 
 
-def _arrange_containers(containers: tuple[Raw, ...], reads: Reads) -> tuple[Raw, ...]:
+def _arrange_containers(containers: tuple[Raw, ...], reads: Reader) -> tuple[Raw, ...]:
     """Identify kserve-container. KServe overwrites the first container with it."""
     if not containers:
         raise ComponentError("the predictor has no implementation; set model or containers")
     main = pods.find_container(containers, MAIN)
     if main is None and len(containers) == 1:
         return ({**containers[0], "name": MAIN},)
-    if main is None and reads.differs(Switch.REQUIRE_KSERVE_CONTAINER):
+    if main is None and reads.is_enabled(Switch.REQUIRE_KSERVE_CONTAINER):
         raise ComponentError(f"one of the predictor's containers must be named {MAIN}")
     if main is None:
         raise KServePanicError
-    if main is containers[0] or reads.differs(Switch.KEEP_CONTAINER_ORDER):
+    if main is containers[0] or reads.is_enabled(Switch.KEEP_CONTAINER_ORDER):
         return containers
     return (main, *containers[1:])
 
@@ -174,7 +174,7 @@ def _build_runtime_pod(
     choice: runtime_selection.RuntimeChoice,
     effects: server_types.ServerDefaults,
     service: InferenceService,
-    reads: Reads,
+    reads: Reader,
 ) -> ComponentPod:
     runtime = choice.serves
     runtime_containers = tuple(runtime.spec.get("containers") or ())
@@ -203,7 +203,7 @@ def _build_runtime_pod(
     )
 
 
-def _merge_model(base: Raw, model: Raw, reads: Reads) -> Raw:
+def _merge_model(base: Raw, model: Raw, reads: Reader) -> Raw:
     """Merge the container fields of `model` into the runtime's container."""
     overrides = {key: value for key, value in model.items() if key not in NON_CONTAINER_FIELDS}
     if model.get("args"):
@@ -211,23 +211,23 @@ def _merge_model(base: Raw, model: Raw, reads: Reads) -> Raw:
     return _merge_container(base, overrides, reads)
 
 
-def _merge_container(base: Raw, overrides: Raw, reads: Reads) -> Raw:
+def _merge_container(base: Raw, overrides: Raw, reads: Reader) -> Raw:
     return strategic_merge.merge_container(
         strategic_merge.drop_replaced_probe_handlers(base, overrides)
-        if reads.differs(Switch.REPLACE_PROBE_HANDLER)
+        if reads.is_enabled(Switch.REPLACE_PROBE_HANDLER)
         else base,
         overrides,
     )
 
 
 def _resolve_image(
-    container: Raw, model: Raw, choice: runtime_selection.RuntimeChoice, reads: Reads
+    container: Raw, model: Raw, choice: runtime_selection.RuntimeChoice, reads: Reader
 ) -> Raw:
     return images.resolve_image(
         container,
         version=str(model.get("runtimeVersion") or ""),
         server_type=server_types.get_server_type(choice.named),
-        user_image=bool(model.get("image")) and reads.differs(Switch.KEEP_CUSTOM_IMAGE),
+        user_image=bool(model.get("image")) and reads.is_enabled(Switch.KEEP_CUSTOM_IMAGE),
     )
 
 
@@ -267,7 +267,7 @@ class _PlaceholderRenderer(Value, frozen=True):
     service: InferenceService
     runtime: runtime_selection.ServingRuntime
     labels: Mapping[str, str]
-    reads: Reads
+    reads: Reader
 
     def render(self, container: Raw) -> Raw:
         service = self.service
@@ -281,7 +281,7 @@ class _PlaceholderRenderer(Value, frozen=True):
             return placeholders.render(
                 container,
                 values,
-                per_string=self.reads.differs(Switch.EXPAND_PLACEHOLDER_STRINGS),
+                per_string=self.reads.is_enabled(Switch.EXPAND_PLACEHOLDER_STRINGS),
                 budget=self.reads.budget,
             )
         except ValueError as error:

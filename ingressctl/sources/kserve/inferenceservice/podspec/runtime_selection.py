@@ -15,8 +15,8 @@ from typing import Any, NamedTuple
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Kind, Reads
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import default_runtimes
 
@@ -97,7 +97,7 @@ def choose(
     name: str | None,
     service: Ref,
     serving: Ref | None,
-    reads: Reads,
+    reads: Reader,
 ) -> RuntimeChoice:
     """Return the named runtime or the best candidate. Raises ModelError.
 
@@ -112,19 +112,19 @@ def choose(
     if not found:
         raise _build_no_runtime_error(requirements, reads)
     best = found[0]
-    if serving is not None and reads.differs(Switch.KEEP_SELECTED_RUNTIME):
+    if serving is not None and reads.is_enabled(Switch.KEEP_SELECTED_RUNTIME):
         kept = next((runtime for runtime in found if runtime.ref == serving), None)
         if kept is not None and kept is not best:
             return RuntimeChoice(kept, kept, best)
     return RuntimeChoice(
         best,
         best
-        if reads.differs(Switch.CONSISTENT_RUNTIME_METADATA)
+        if reads.is_enabled(Switch.CONSISTENT_RUNTIME_METADATA)
         else _look_up_again(best, service, reads),
     )
 
 
-def get_runtime(name: str, service: Ref, reads: Reads) -> ServingRuntime:
+def get_runtime(name: str, service: Ref, reads: Reader) -> ServingRuntime:
     """Look up a runtime in the namespace, then in the cluster. Raises ModelError."""
     for ref in (Ref(*NAMESPACED, service.namespace, name), Ref(*CLUSTER, "", name)):
         if reads.get(ref) is not None:
@@ -159,13 +159,13 @@ def check(runtime: ServingRuntime, requirements: RuntimeRequirements) -> None:
 
 
 def list_candidates(
-    requirements: RuntimeRequirements, service: Ref, reads: Reads
+    requirements: RuntimeRequirements, service: Ref, reads: Reader
 ) -> tuple[ServingRuntime, ...]:
     """Return the runtimes eligible for automatic selection, best first."""
     namespace, assumed = service.namespace, reads.assumes_ready(service)
-    exact = reads.differs(Switch.MATCHING_FORMAT_PRIORITY)
+    exact = reads.is_enabled(Switch.MATCHING_FORMAT_PRIORITY)
 
-    def in_order(reads: Reads) -> tuple[ServingRuntime, ...]:
+    def in_order(reads: Reader) -> tuple[ServingRuntime, ...]:
         scopes = _list_by_scope(namespace, reads, assumed=assumed)
         return tuple(
             runtime
@@ -219,7 +219,7 @@ def _is_format_match(entry: ModelFormat, requirements: RuntimeRequirements) -> b
 
 
 def _list_by_scope(
-    namespace: str, reads: Reads, *, assumed: bool
+    namespace: str, reads: Reader, *, assumed: bool
 ) -> tuple[tuple[ServingRuntime, ...], tuple[ServingRuntime, ...]]:
     """Return the namespaced runtimes and the cluster runtimes."""
     namespaced, cluster_scoped = (
@@ -229,23 +229,23 @@ def _list_by_scope(
     return namespaced, cluster_scoped or (_load_default_runtimes() if assumed else ())
 
 
-def _load_runtimes(kind: Kind, namespace: str, reads: Reads) -> tuple[ServingRuntime, ...]:
+def _load_runtimes(kind: Kind, namespace: str, reads: Reader) -> tuple[ServingRuntime, ...]:
     return reads.derived(
         ("runtimes", kind, namespace), lambda inner: tuple(map(parse, inner.list(kind, namespace)))
     )
 
 
-def _load_runtime(ref: Ref, reads: Reads) -> ServingRuntime:
+def _load_runtime(ref: Ref, reads: Reader) -> ServingRuntime:
     """Parse a runtime, reading it inside `derived` so a change invalidates the cache."""
     return reads.derived(("runtime", ref), lambda inner: parse(inner.get(ref) or {}))
 
 
-def has_any_runtime(namespace: str, reads: Reads) -> bool:
+def has_any_runtime(namespace: str, reads: Reader) -> bool:
     """Return whether any runtime is visible from the namespace."""
     return bool(reads.list(CLUSTER, "") or reads.list(NAMESPACED, namespace))
 
 
-def _list_assumed_runtimes(service: Ref, reads: Reads) -> tuple[ServingRuntime, ...]:
+def _list_assumed_runtimes(service: Ref, reads: Reader) -> tuple[ServingRuntime, ...]:
     """Return KServe's default runtimes if offline input has no cluster runtimes."""
     use_defaults = reads.assumes_ready(service) and not reads.list(CLUSTER, "")
     return _load_default_runtimes() if use_defaults else ()
@@ -307,7 +307,7 @@ def _get_priority(
     return max((number for number in matching if number is not None), default=None)
 
 
-def _look_up_again(runtime: ServingRuntime, service: Ref, reads: Reads) -> ServingRuntime:
+def _look_up_again(runtime: ServingRuntime, service: Ref, reads: Reader) -> ServingRuntime:
     """Repeat KServe's lookup by name, which may find a namespaced runtime instead."""
     if runtime.ref.kind == NAMESPACED[1]:
         return runtime
@@ -322,9 +322,9 @@ def _build_unsupported_error(name: str, description: str) -> ModelError:
     )
 
 
-def _build_no_runtime_error(requirements: RuntimeRequirements, reads: Reads) -> ModelError:
+def _build_no_runtime_error(requirements: RuntimeRequirements, reads: Reader) -> ModelError:
     """Return the no-match error. KServe prints a pointer in place of the version."""
-    if reads.differs(Switch.READABLE_RUNTIME_ERROR):
+    if reads.is_enabled(Switch.READABLE_RUNTIME_ERROR):
         description = requirements.format + (
             f" version {requirements.version}" if requirements.version else ""
         )

@@ -10,7 +10,7 @@ import re
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations
@@ -53,11 +53,11 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
     if uri.startswith(storage.PVC):
         _check_claim(scope, component, uri)
     name = raw.get("storageContainerName")
-    if name and scope.reads.differs(Switch.VALIDATE_STORAGE_CONTAINER):
+    if name and scope.reads.is_enabled(Switch.VALIDATE_STORAGE_CONTAINER):
         _check_named_container(scope, component, uri, str(name))
     if uri.startswith(SCHEMES) or not _HAS_SCHEME.search(uri):
         return
-    if scope.assumes_ready and not scope.reads.holds(STORAGE_CONTAINER):
+    if scope.assumes_ready and not scope.reads.has_any(STORAGE_CONTAINER):
         result.findings.append(Finding.of("IC1204", scope.service.ref, uri=uri))
     elif storage_containers.select(uri, None, scope.reads) is None:
         raise ComponentError(_format_unsupported(uri), component)
@@ -75,7 +75,7 @@ def _check_claim(scope: ServiceScope, component: str, uri: str) -> None:
 
 def _check_named_container(scope: ServiceScope, component: str, uri: str, name: str) -> None:
     may_be_unread = scope.assumes_ready or "workloads" not in scope.reads.settings.write
-    if may_be_unread and not scope.reads.holds(STORAGE_CONTAINER):
+    if may_be_unread and not scope.reads.has_any(STORAGE_CONTAINER):
         return
     try:
         storage_containers.select(uri, name, scope.reads)

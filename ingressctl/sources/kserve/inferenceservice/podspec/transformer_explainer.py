@@ -27,7 +27,7 @@ def build_pod(component: str, raw: Raw, typed: Component, scope: ServiceScope) -
     if raw.get("art"):
         first = art_explainer.build_container(raw["art"], default_args, reads=reads)
     else:
-        always = component == "explainer" and not reads.differs(Switch.KEEP_EXPLAINER_PORT)
+        always = component == "explainer" and not reads.is_enabled(Switch.KEEP_EXPLAINER_PORT)
         first = _add_missing_args(containers[0], default_args, port_always=always)
     first["name"] = MAIN
     if component == "transformer":

@@ -1,1 +1,1 @@
-"""Apply a progressive rollout to a service. `plan.apply.rollout_steps` advances it."""
+"""Apply a progressive rollout to a service. `reconcile.writes.rollout_steps` advances it."""

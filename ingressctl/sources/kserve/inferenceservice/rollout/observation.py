@@ -7,10 +7,10 @@ from collections.abc import Iterable
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import conditions
 from ingressctl.core.drift import workloads
 from ingressctl.core.model import Service
-from ingressctl.core.outcome import Child, Outcome
+from ingressctl.core.results.outcome import Child, Outcome
+from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import workload_status
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
-from ingressctl.core.outcome import Finding, Outcome
+from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.rollout import observation, target
@@ -39,7 +39,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     progress = _resolve_progress(scope, plan, canary, stored, build)
     scope = replace(scope, service=target.with_weight(service, scope.mode, canary, progress.weight))
     outcome = build(scope)
-    if outcome.faults and (stored is None or stored.revision != progress.revision):
+    if outcome.errors and (stored is None or stored.revision != progress.revision):
         return outcome  # a spec that cannot be built starts no rollout
     state = observation.observe(scope, plan, progress, outcome)
     return replace(_record(outcome, progress), rollout=state)

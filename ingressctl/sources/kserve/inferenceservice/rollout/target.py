@@ -6,7 +6,7 @@ import hashlib
 
 import msgspec
 
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import Plan, PlanError
@@ -24,14 +24,14 @@ _MODEL_FIELDS = (
 """The fields that identify a model. Changing this list restarts every stored rollout."""
 
 
-def find_errors(service: InferenceService, mode: str) -> tuple[Refusal, ...]:
+def find_errors(service: InferenceService, mode: str) -> tuple[FieldError, ...]:
     """Return the error in the service's plan, if it has one."""
     if PLAN_ANNOTATION not in service.annotations:
         return ()
     try:
         select_canary(service, mode, rollout_plans.parse(service.annotations[PLAN_ANNOTATION]))
     except PlanError as error:
-        return (Refusal(f"invalid rollout plan: {error}", PLAN_PATH, error.remedy),)
+        return (FieldError(f"invalid rollout plan: {error}", PLAN_PATH, error.remedy),)
     return ()
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.switches import Switch
-from ingressctl.core.model import Rule, Service, Split
+from ingressctl.core.model import Rule, Service, WeightedBackend
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
@@ -43,12 +43,12 @@ def apply_weights(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rul
     return tuple(expanded)
 
 
-def list_variants(rule: Rule, context: RoutingContext) -> dict[str, Split]:
+def list_variants(rule: Rule, context: RoutingContext) -> dict[str, WeightedBackend]:
     """Return the ready backends for an unweighted rule of the predictor, by variant name."""
     return _name_splits(_split_rule(rule, context), context)
 
 
-def _name_splits(rule: Rule, context: RoutingContext) -> dict[str, Split]:
+def _name_splits(rule: Rule, context: RoutingContext) -> dict[str, WeightedBackend]:
     if not rule.splits or rule.splits[0].role != "stable":
         return {}
     variants = {variant_options.STABLE: rule.splits[0]}
@@ -61,7 +61,7 @@ def _name_splits(rule: Rule, context: RoutingContext) -> dict[str, Split]:
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
     if not (context.service.canaries or context.draft.leaving):
         return rules
-    only_predictor = context.reads.differs(Switch.SPLIT_PREDICTOR_ONLY)
+    only_predictor = context.reads.is_enabled(Switch.SPLIT_PREDICTOR_ONLY)
     return tuple(
         _split_rule(rule, context)
         if rule.splits and (rule.splits[0].role == "stable" or not only_predictor)
@@ -79,18 +79,22 @@ def _split_rule(rule: Rule, context: RoutingContext) -> Rule:
     return replace(rule, splits=tuple(splits))
 
 
-def _build_canary_split(canary: Canary, stable: Split, context: RoutingContext) -> Split:
+def _build_canary_split(
+    canary: Canary, stable: WeightedBackend, context: RoutingContext
+) -> WeightedBackend:
     service = context.service
     name = service.canary_name(canary)
     port = stable.port
-    if context.reads.differs(Switch.CANARY_SERVICE_PORTS):
+    if context.reads.is_enabled(Switch.CANARY_SERVICE_PORTS):
         canary_ports = service_ports.get_ports(service.namespace, name, context.reads)
         port = _find_matching_port(canary_ports, stable, context)
-    return Split(Service(service.namespace, name), port, canary.trafficPercent, role="canary")
+    return WeightedBackend(
+        Service(service.namespace, name), port, canary.trafficPercent, role="canary"
+    )
 
 
 def _find_matching_port(
-    canary_ports: service_ports.ServicePorts, stable: Split, context: RoutingContext
+    canary_ports: service_ports.ServicePorts, stable: WeightedBackend, context: RoutingContext
 ) -> int:
     """Return the canary's port with the same protocol as the stable port."""
     if not isinstance(stable.target, Service):

@@ -13,7 +13,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 
 
 def build_routes(context: RoutingContext) -> tuple[Route, ...]:
-    """Return the routes in KServe's rule order. Raises naming.NameFault."""
+    """Return the routes in KServe's rule order. Raises InvalidNameError."""
     spec = context.service.spec
     top = _drop_explain_rule(standard_routes.build_top_level_route(context))
     predictor = standard_routes.build_component_route(context, "predictor")

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import naming, stored_routes
-from ingressctl.core.conditions import Status
-from ingressctl.core.model import ANY, MESH, Entry, Group, Host, Route, Rule
-from ingressctl.core.ports import InClusterSplit, get_traits
+from ingressctl.core import naming
+from ingressctl.core.model import ANY, MESH, GatewayRef, Host, HostGroup, Route, Rule
+from ingressctl.core.provider import InClusterSplit, get_traits
+from ingressctl.core.status import stored_routes
+from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
@@ -23,15 +24,15 @@ def add_route(routing: RoutingResult, context: RoutingContext) -> RoutingResult:
     mechanism = in_cluster.select_mechanism(context.service, context.reads)
     if not mechanism and _should_keep_alias(context):
         mechanism = "gateway"
-    if not mechanism or routing.faults:
+    if not mechanism or routing.errors:
         return routing
     if _should_wait_for_predictor(context):
         name = in_cluster.get_route_name(context.service)
         names = routing.keep.names | {name, f"{name}-{_GRPC_SUFFIX}"}
         return replace(routing, keep=replace(routing.keep, names=names))
     route = _build_route(context, mechanism)
-    again = _check_readiness(route, context) or routing.again
-    return replace(routing, routes=(*routing.routes, route), again=again)
+    again = _check_readiness(route, context) or routing.requeue_after
+    return replace(routing, routes=(*routing.routes, route), requeue_after=again)
 
 
 def _should_wait_for_predictor(context: RoutingContext) -> bool:
@@ -52,14 +53,14 @@ def _build_route(context: RoutingContext, mechanism: InClusterSplit) -> Route:
     return replace(route, alias=context.ingress.localGatewayService)
 
 
-def _build_mesh_groups(context: RoutingContext) -> Iterator[Group]:
+def _build_mesh_groups(context: RoutingContext) -> Iterator[HostGroup]:
     """Yield a group for the REST port and one for the gRPC port. Other ports are not split."""
     service, backend = context.service, context.get_backend_name("predictor")
     host = domain_templates.format_internal_host(service, backend, context.reads)
     ports = service_ports.get_ports(service.namespace, backend, context.reads)
     for rule in standard_routes.build_protocol_rules(context, "predictor"):
         port = rule.splits[0].port
-        yield Group(
+        yield HostGroup(
             (Host(host, reach="local", origin="internal"),),
             (replace(MESH, port=port),),
             _split_rules((replace(rule, matches=ANY),), context),
@@ -67,7 +68,7 @@ def _build_mesh_groups(context: RoutingContext) -> Iterator[Group]:
         )
 
 
-def _build_alias_group(context: RoutingContext, name: str) -> Group:
+def _build_alias_group(context: RoutingContext, name: str) -> HostGroup:
     full, *short = naming.with_short_forms(
         domain_templates.format_internal_host(context.service, name, context.reads),
         context.reads.settings.cluster_domain,
@@ -77,7 +78,9 @@ def _build_alias_group(context: RoutingContext, name: str) -> Group:
         *(Host(host, "short", "local", "internal") for host in short),
     )
     rules = _split_rules(standard_routes.build_protocol_rules(context, "predictor"), context)
-    return Group(hosts, (Entry("gateway", context.ingress.localGateway, reach="local"),), rules)
+    return HostGroup(
+        hosts, (GatewayRef("gateway", context.ingress.localGateway, reach="local"),), rules
+    )
 
 
 def _split_rules(rules: tuple[Rule, ...], context: RoutingContext) -> tuple[Rule, ...]:
@@ -95,7 +98,7 @@ def _check_readiness(route: Route, context: RoutingContext) -> float | None:
     status: Status = "Unknown" if verdict.ready is None else "False"
     message = f"the service mesh has not accepted route {route.ref.name}: {verdict.message}"
     conditions.set("IngressReady", status, verdict.reason, message)
-    return verdict.again or 1.0
+    return verdict.requeue_after or 1.0
 
 
 def _should_keep_alias(context: RoutingContext) -> bool:

@@ -6,7 +6,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
 from ingressctl.sources.kserve.common import domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
@@ -27,7 +27,7 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     try:
         path = knative_routes.render_path(context)
         _check_path(context, path)
-    except naming.NameFault as error:
+    except naming.InvalidNameError as error:
         return _handle_invalid_path(context, str(error))
     host = component_hosts.derive_knative_host(
         service, context.draft.get_component_url, context.reads
@@ -35,7 +35,7 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     exposure = knative_routes.Exposure(host, _is_local(context, host), path)
     if waiting or not host:
         _publish(context, exposure, waiting)
-        return RoutingResult((knative_routes.build_alias(context),), Keep(everything=True))
+        return RoutingResult((knative_routes.build_alias(context),), PrunePolicy(everything=True))
     _publish(context, exposure, waiting)
     options = variant_options.parse(service, context.reads)
     unsupported = tuple(variant_rules.report_unsupported(options, context)) if options.tags else ()
@@ -66,11 +66,11 @@ def _is_local(context: RoutingContext, host: str) -> bool:
 
 def _check_path(context: RoutingContext, path: str) -> None:
     template = context.ingress.pathTemplate
-    if not path or not context.reads.differs(Switch.VALIDATE_PATH_TEMPLATE):
+    if not path or not context.reads.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
         return
     other = naming.render_path(template, name=context.service.name, namespace="another-namespace")
     if other.rstrip("/") == path.rstrip("/"):
-        raise naming.NameFault(
+        raise naming.InvalidNameError(
             f"pathTemplate {template!r} lacks {{{{ .Namespace }}}}; add it, or services with the "
             "same name in different namespaces would share a path"
         )
@@ -78,15 +78,17 @@ def _check_path(context: RoutingContext, path: str) -> None:
 
 def _handle_invalid_path(context: RoutingContext, text: str) -> RoutingResult:
     """Keep the existing route. KServe only logs the error; a switch reports it."""
-    keep = Keep(everything=True)
+    keep = PrunePolicy(everything=True)
     alias = (knative_routes.build_alias(context),)
-    if not context.reads.differs(Switch.VALIDATE_PATH_TEMPLATE):
+    if not context.reads.is_enabled(Switch.VALIDATE_PATH_TEMPLATE):
         return RoutingResult(alias, keep)
     context.draft.conditions.set("IngressReady", "False", "PathTemplateInvalid", text)
     finding = Finding.of(
         "IC2002", context.service.ref, text=text, difference=Switch.VALIDATE_PATH_TEMPLATE
     )
-    return RoutingResult(alias, keep, (finding,), (Fault(text, "routes", "pathTemplate"),))
+    return RoutingResult(
+        alias, keep, (finding,), (ReconcileFailure(text, "routes", "pathTemplate"),)
+    )
 
 
 def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting: str) -> None:
@@ -94,14 +96,14 @@ def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting
 
     A compatibility switch delays this until all components are ready.
     """
-    if not exposure.host or (waiting and context.reads.differs(Switch.READY_REQUIRES_ROUTE)):
+    if not exposure.host or (waiting and context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE)):
         return
     internal = domain_templates.format_internal_host(
         context.service, context.service.name, context.reads
     )
     scheme = context.ingress.urlScheme
     url = f"{scheme}://{exposure.host}"
-    if exposure.local and context.reads.differs(Switch.NO_PRIVATE_PATH_ROUTES):
+    if exposure.local and context.reads.is_enabled(Switch.NO_PRIVATE_PATH_ROUTES):
         url = f"http://{internal}"
     elif exposure.path:
         rendered = naming.render_path(
@@ -121,7 +123,7 @@ def _publish_component_url(context: RoutingContext) -> RoutingResult:
     waiting = _check_components(context)
     service = context.service
     url = context.draft.get_component_url(service.entry)
-    if url and not (waiting and context.reads.differs(Switch.READY_REQUIRES_ROUTE)):
+    if url and not (waiting and context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE)):
         parts = urlsplit(url)
         address = domain_templates.format_internal_host(
             service, service.object_name(service.entry), context.reads
@@ -134,5 +136,5 @@ def _publish_component_url(context: RoutingContext) -> RoutingResult:
 
 
 def _overwrite_component_scheme(context: RoutingContext) -> None:
-    if not context.reads.differs(Switch.KEEP_COMPONENT_SCHEME):
+    if not context.reads.is_enabled(Switch.KEEP_COMPONENT_SCHEME):
         context.draft.overwrite_scheme(context.service.entry, context.ingress.urlScheme)

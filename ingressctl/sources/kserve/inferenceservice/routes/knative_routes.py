@@ -16,10 +16,10 @@ from ingressctl.core import naming
 from ingressctl.core.model import (
     ANY,
     MESH,
-    Entry,
     External,
-    Group,
+    GatewayRef,
     Host,
+    HostGroup,
     Match,
     PathMatch,
     Retries,
@@ -27,7 +27,7 @@ from ingressctl.core.model import (
     RewritePath,
     Route,
     Rule,
-    Split,
+    WeightedBackend,
 )
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import (
@@ -82,11 +82,11 @@ def build_alias(context: RoutingContext) -> Route:
     )
 
 
-def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[Group, ...]:
+def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGroup, ...]:
     rules = _build_host_rules(context)
     public = list_public_gateways(context)
     groups = [
-        Group(
+        HostGroup(
             domain_templates.list_internal_hosts(context.service, context.reads),
             _list_local_gateways(context),
             rules,
@@ -94,10 +94,12 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[Group, .
     ]
     if not exposure.local:
         service_hosts = (Host(exposure.host, "exact", "public", "url"),)
-        groups += _add_forwarded_host(Group(service_hosts, public, rules), context)
+        groups += _add_forwarded_host(HostGroup(service_hosts, public, rules), context)
     if exposure.path and (not exposure.local or _has_dead_path_rules(context)):
         path_rules = _build_path_rules(context, exposure.path)
-        shared = Group(_list_shared_hosts(context), public, path_rules, "path", dead=exposure.local)
+        shared = HostGroup(
+            _list_shared_hosts(context), public, path_rules, "path", dead=exposure.local
+        )
         groups += _add_forwarded_host(shared, context)
     if not exposure.local:
         extra = (
@@ -105,14 +107,16 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[Group, .
             *_list_inherited_hosts(context, exposure.host),
         )
         groups += (
-            _add_forwarded_host(Group(extra, public, rules, "additional"), context) if extra else []
+            _add_forwarded_host(HostGroup(extra, public, rules, "additional"), context)
+            if extra
+            else []
         )
     return tuple(groups)
 
 
-def _add_forwarded_host(group: Group, context: RoutingContext) -> Iterator[Group]:
+def _add_forwarded_host(group: HostGroup, context: RoutingContext) -> Iterator[HostGroup]:
     """Split the group by host to set X-Forwarded-Host, if that switch is on."""
-    if not context.reads.differs(Switch.FORWARD_ORIGINAL_HOST):
+    if not context.reads.is_enabled(Switch.FORWARD_ORIGINAL_HOST):
         yield group
         return
     for index, host in enumerate(group.hosts):
@@ -128,28 +132,30 @@ def _has_dead_path_rules(context: RoutingContext) -> bool:
 
     KServe writes them for a gateway that the VirtualService is not bound to.
     """
-    return context.provider == "istio" and not context.reads.differs(Switch.NO_PRIVATE_PATH_ROUTES)
+    return context.provider == "istio" and not context.reads.is_enabled(
+        Switch.NO_PRIVATE_PATH_ROUTES
+    )
 
 
-def _list_local_gateways(context: RoutingContext) -> tuple[Entry, ...]:
+def _list_local_gateways(context: RoutingContext) -> tuple[GatewayRef, ...]:
     local = context.ingress.localGateway
-    return (Entry("gateway", local, reach="local"), MESH)
+    return (GatewayRef("gateway", local, reach="local"), MESH)
 
 
-def list_public_gateways(context: RoutingContext) -> tuple[Entry, ...]:
+def list_public_gateways(context: RoutingContext) -> tuple[GatewayRef, ...]:
     """Return the gateways selected by the service's annotation, or the configured ones.
 
     KServe supports only Istio in Knative mode, so the Ingress and Gateway API providers use the
     class or gateway configured for Standard mode.
     """
     if context.provider == "ingress":
-        return (Entry("class", context.ingress.ingressClassName or ""),)
+        return (GatewayRef("class", context.ingress.ingressClassName or ""),)
     if context.provider == "gateway_api" and context.ingress.kserveIngressGateway:
-        return (Entry("gateway", context.ingress.kserveIngressGateway),)
+        return (GatewayRef("gateway", context.ingress.kserveIngressGateway),)
     chosen = context.service.annotations.get(GATEWAYS_ANNOTATION, "")
     names = [name.strip() for name in chosen.split(",") if name.strip()]
     allowed = [name for name in names if name in context.ingress.ingressGateways]
-    return tuple(Entry("gateway", name) for name in allowed or context.ingress.gateways)
+    return tuple(GatewayRef("gateway", name) for name in allowed or context.ingress.gateways)
 
 
 def _list_shared_hosts(context: RoutingContext) -> tuple[Host, ...]:
@@ -229,16 +235,16 @@ def _build_rules(
     rule = Rule(
         name=name,
         matches=matches,
-        splits=(Split(target, 80, 100, role="gateway"),),
+        splits=(WeightedBackend(target, 80, 100, role="gateway"),),
         filters=filters,
-        retries=Retries(0) if reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
+        retries=Retries(0) if reads.is_enabled(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"{component} of {service.namespace}/{service.name} by Knative's local gateway",
     )
     return knative_tags.expand(rule, component, context)
 
 
 def render_path(context: RoutingContext) -> str:
-    """Render pathTemplate without a trailing slash, or "" if unset. Raises NameFault."""
+    """Render pathTemplate without a trailing slash, or "" if unset. Raises InvalidNameError."""
     if not context.ingress.pathTemplate:
         return ""
     path = naming.render_path(

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
 from ingressctl.core.model import RewriteHost, Rule
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
@@ -41,7 +42,9 @@ def _iter_tag_hosts(component: str, context: RoutingContext) -> Iterator[tuple[s
                 tag,
                 knative_hosts.list_local_hosts(name, namespace, reads=context.reads, tag=tag)[0],
             )
-        except naming.NameFault:  # Knative cannot serve tags with a broken tag-template either
+        except (
+            naming.InvalidNameError
+        ):  # Knative cannot serve tags with a broken tag-template either
             return
 
 

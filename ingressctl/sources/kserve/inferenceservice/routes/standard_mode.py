@@ -5,9 +5,9 @@ from __future__ import annotations
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.conditions import Status
-from ingressctl.core.model import Group, Route
-from ingressctl.core.outcome import Fault, Finding, Keep
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
+from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
@@ -37,7 +37,7 @@ def _reconcile_gateway_routes(context: RoutingContext) -> RoutingResult:
         if context.provider == "ingress":
             return _add_variant_findings(_reconcile_ingress(context), context)
         return _add_variant_findings(_reconcile_per_component(context), context)
-    except naming.NameFault as error:
+    except naming.InvalidNameError as error:
         return _fail_invalid_host(context, error)
 
 
@@ -54,43 +54,45 @@ def _add_variant_findings(result: RoutingResult, context: RoutingContext) -> Rou
 def _publish_without_routes(context: RoutingContext) -> RoutingResult:
     """Set IngressReady without routes. A switch publishes the cluster-local URL."""
     return RoutingResult(
-        faults=_publish(context, private=context.reads.differs(Switch.PRIVATE_STATUS_URL))
+        errors=_publish(context, private=context.reads.is_enabled(Switch.PRIVATE_STATUS_URL))
     )
 
 
-def _fail_invalid_host(context: RoutingContext, error: naming.NameFault) -> RoutingResult:
+def _fail_invalid_host(context: RoutingContext, error: naming.InvalidNameError) -> RoutingResult:
     """Fail on an invalid host or path. A switch also reports it in IngressReady."""
     text = str(error)
-    if context.reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+    if context.reads.is_enabled(Switch.VALIDATE_PUBLISHED_HOSTS):
         context.draft.conditions.set("IngressReady", "False", "InvalidHost", text)
     code = "IC2002" if isinstance(error, naming.PathFault) else "IC2001"
     return RoutingResult(
-        keep=Keep(everything=True),
+        keep=PrunePolicy(everything=True),
         findings=(Finding.of(code, context.service.ref, text=text),),
-        faults=(Fault(text, "routes"),),
+        errors=(ReconcileFailure(text, "routes"),),
     )
 
 
 def _reconcile_ingress(context: RoutingContext) -> RoutingResult:
     """Return the routes of the single Ingress, once all its backends are ready."""
     components = dict(context.service.components)
-    if not context.reads.differs(Switch.INGRESS_COMPONENT_HOSTS) and "transformer" in components:
+    if not context.reads.is_enabled(Switch.INGRESS_COMPONENT_HOSTS) and "transformer" in components:
         components.pop("explainer", None)
     waiting = readiness.find_first_unready(components, context.draft.conditions)
     if waiting:
         reason = readiness.format_not_created_reason(waiting)
         context.draft.conditions.set("IngressReady", "False", reason)
-        return RoutingResult(keep=Keep(everything=True))  # including a previous provider's objects
-    if context.reads.differs(Switch.INGRESS_COMPONENT_HOSTS):
+        return RoutingResult(
+            keep=PrunePolicy(everything=True)
+        )  # including a previous provider's objects
+    if context.reads.is_enabled(Switch.INGRESS_COMPONENT_HOSTS):
         routes = _build_all_routes(context)
     else:
         routes = compat_ingress.build_routes(context)
     desired = ingress_extras.add(routes, context.service, context.ingress)
     verdict = context.reads.providers[context.provider].readiness(desired[0], reads=context.reads)
-    if context.reads.differs(Switch.READY_REQUIRES_ROUTE) and not verdict.ready:
+    if context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE) and not verdict.ready:
         context.draft.conditions.set("IngressReady", "False", verdict.reason, verdict.message)
-        return RoutingResult(desired, again=verdict.again)
-    return RoutingResult(desired, faults=_publish(context))
+        return RoutingResult(desired, requeue_after=verdict.requeue_after)
+    return RoutingResult(desired, errors=_publish(context))
 
 
 def _build_all_routes(context: RoutingContext) -> tuple[Route, ...]:
@@ -119,19 +121,19 @@ def _reconcile_per_component(context: RoutingContext) -> RoutingResult:
         else:
             desired[name] = standard_routes.build_component_route(context, name)
     requeue_after = _check_route_readiness(context, components, desired)
-    errors: tuple[Fault, ...] = ()
+    errors: tuple[ReconcileFailure, ...] = ()
     if requeue_after is None:
         errors = _publish(context)
     elif (
         TOP_LEVEL in desired
         and standard_routes.render_path(context)
-        and context.reads.differs(Switch.PATH_PREFIX_ROUTING)
+        and context.reads.is_enabled(Switch.PATH_PREFIX_ROUTING)
     ):
         context.draft.fields["url"] = _build_public_url(context)
-    keep = Keep(
+    keep = PrunePolicy(
         names=frozenset((*waiting, *_stored_route_names(context, components)) if waiting else ())
     )
-    return RoutingResult(tuple(desired.values()), keep, faults=errors, again=requeue_after)
+    return RoutingResult(tuple(desired.values()), keep, errors=errors, requeue_after=requeue_after)
 
 
 def _stored_route_names(context: RoutingContext, components: list[str]) -> list[str]:
@@ -154,7 +156,7 @@ def _list_awaited_components(context: RoutingContext, components: list[str]) -> 
     on, only components that have never been ready (and so have no URL) are awaited.
     """
     if not (
-        context.service.knows_canaries and context.reads.differs(Switch.UPDATE_UNREADY_WEIGHTS)
+        context.service.knows_canaries and context.reads.is_enabled(Switch.UPDATE_UNREADY_WEIGHTS)
     ):
         return components
     return [name for name in components if not context.draft.get_component_url(name)]
@@ -176,7 +178,7 @@ def _check_route_readiness(
     for name in (*components, TOP_LEVEL):
         title = readiness.TITLE.get(name, name)
         if name not in desired and (
-            context.reads.differs(Switch.READY_REQUIRES_ROUTE)
+            context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE)
             or not _is_route_stored(context, name)
         ):
             _report_missing_route(context, title)
@@ -187,12 +189,12 @@ def _check_route_readiness(
             status: Status = "Unknown" if verdict.ready is None else "False"
             message = f"{title} {verdict.message}"
             context.draft.conditions.set("IngressReady", status, verdict.reason, message)
-            return verdict.again or 1.0
+            return verdict.requeue_after or 1.0
     return None
 
 
 def _report_missing_route(context: RoutingContext, title: str) -> None:
-    if context.reads.differs(Switch.READY_REQUIRES_ROUTE):
+    if context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE):
         return
     context.draft.conditions.set(
         "IngressReady",
@@ -213,11 +215,11 @@ def _build_retained_route(context: RoutingContext, name: str) -> Route:
     """Return a placeholder for checking the existing route of an unready component."""
     own = context.service.ref
     ref = Ref(own.group, own.kind, own.namespace, _get_route_name(context, name))
-    group = Group((), gateways.select_gateways(context.ingress, context.provider), ())
+    group = HostGroup((), gateways.select_gateways(context.ingress, context.provider), ())
     return Route(ref=ref, owner=context.service.owner, groups=(group,))
 
 
-def _publish(context: RoutingContext, *, private: bool = False) -> tuple[Fault, ...]:
+def _publish(context: RoutingContext, *, private: bool = False) -> tuple[ReconcileFailure, ...]:
     """Set url, address and IngressReady, or return an error if the Service is missing."""
     service, reads = context.service, context.reads
     name = context.get_backend_name(service.entry)
@@ -225,8 +227,8 @@ def _publish(context: RoutingContext, *, private: bool = False) -> tuple[Fault, 
         name = in_cluster.resolve_service_name(service, name, reads)
     backend = reads.get(Ref("", "Service", service.namespace, name))
     is_missing = backend is None and name == context.get_backend_name(service.entry)
-    if is_missing and not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
-        return (Fault(f"failed to get entry point service: {name} not found", "routes"),)
+    if is_missing and not reads.is_enabled(Switch.VALIDATE_PUBLISHED_HOSTS):
+        return (ReconcileFailure(f"failed to get entry point service: {name} not found", "routes"),)
     internal_host = domain_templates.format_internal_host(service, name, reads)
     address = f"http://{internal_host}{_format_headless_port(backend)}"
     context.draft.publish(address if private else _select_url(context, address), address)
@@ -240,7 +242,7 @@ def _select_url(context: RoutingContext, address: str) -> str:
     If ingress creation is disabled, an invalid host is harmless, so a compatibility switch falls
     back to the cluster-local address.
     """
-    if not context.ingress.disableIngressCreation or not context.reads.differs(
+    if not context.ingress.disableIngressCreation or not context.reads.is_enabled(
         Switch.VALIDATE_PUBLISHED_HOSTS
     ):
         return _build_public_url(context)
@@ -248,7 +250,7 @@ def _select_url(context: RoutingContext, address: str) -> str:
         for component, _ in context.service.components:
             standard_routes.build_component_route(context, component)
         return _build_public_url(context)
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return address
 
 
@@ -256,7 +258,7 @@ def _build_public_url(context: RoutingContext) -> str:
     """Return the path-based URL if path routing is in effect, else the host-based URL."""
     ingress = context.ingress
     path = standard_routes.render_path(context)
-    if path and context.reads.differs(Switch.PATH_PREFIX_ROUTING):
+    if path and context.reads.is_enabled(Switch.PATH_PREFIX_ROUTING):
         return f"{ingress.urlScheme}://{ingress.ingressDomain}{path}"
     host = domain_templates.render_host(
         context.service, context.service.name, ingress, context.reads

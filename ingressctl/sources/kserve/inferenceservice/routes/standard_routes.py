@@ -15,8 +15,8 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import (
     ANY,
-    Group,
     Host,
+    HostGroup,
     Match,
     PathMatch,
     Retries,
@@ -25,9 +25,9 @@ from ingressctl.core.model import (
     Route,
     Rule,
     Service,
-    Split,
+    WeightedBackend,
 )
-from ingressctl.core.ports import get_traits
+from ingressctl.core.provider import get_traits
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, metadata, public_access
 from ingressctl.sources.kserve.inferenceservice import service_ports
@@ -48,20 +48,20 @@ DEFAULT_TIMEOUT = 60
 
 
 def build_component_route(context: RoutingContext, component: str) -> Route:
-    """Return the route for a component's host. Raises naming.NameFault."""
+    """Return the route for a component's host. Raises InvalidNameError."""
     name = component_hosts.get_template_name(
         context.service, component, context.provider, context.reads
     )
     host = domain_templates.render_host(context.service, name, context.ingress, context.reads)
     rules = build_protocol_rules(context, component)
-    tagged: tuple[Group, ...] = ()
+    tagged: tuple[HostGroup, ...] = ()
     if component == "predictor":
         tagged = tuple(tag_hosts.build_groups(rules, context))
         rules = canary_weights.apply_weights(rules, context)
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_inherited_hosts(context, component, name))
     names = (*names, *_list_former_hosts(context, stored.get("url"), [one.name for one in names]))
-    group = Group(names, gateways.select_gateways(context.ingress, context.provider), rules)
+    group = HostGroup(names, gateways.select_gateways(context.ingress, context.provider), rules)
     return build_route(context, f"{context.service.name}-{component}", (group, *tagged))
 
 
@@ -72,7 +72,7 @@ def _list_inherited_hosts(context: RoutingContext, component: str, name: str) ->
         return ()
     try:
         host = domain_templates.render_host(service, named, context.ingress, reads)
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return ()
     return domain_templates.list_inherited_hosts((host,), service.raw, reads)
 
@@ -86,7 +86,7 @@ def _list_former_hosts(
 
 
 def build_top_level_route(context: RoutingContext) -> Route:
-    """Return the route for the service host. Raises naming.NameFault."""
+    """Return the route for the service host. Raises InvalidNameError."""
     service, ingress, reads = context.service, context.ingress, context.reads
     host = domain_templates.render_host(service, service.name, ingress, reads)
     names = (Host(host), *_list_additional_hosts(context, host))
@@ -95,13 +95,13 @@ def build_top_level_route(context: RoutingContext) -> Route:
     rules = canary_weights.apply_weights(
         (*_build_explain_rules(context), *_build_entry_component_rules(context)), context
     )
-    groups = [Group(names, gateways.select_gateways(context.ingress, context.provider), rules)]
+    groups = [HostGroup(names, gateways.select_gateways(context.ingress, context.provider), rules)]
     path = render_path(context)
-    if path and (reads.differs(Switch.PATH_PREFIX_ROUTING) or not can_use_regex(context)):
+    if path and (reads.is_enabled(Switch.PATH_PREFIX_ROUTING) or not can_use_regex(context)):
         shared = ingress.pathTemplateHosts or (ingress.ingressDomain,)
         path_rules = canary_weights.apply_weights(_build_path_rules(context, path), context)
         groups.append(
-            Group(
+            HostGroup(
                 tuple(map(_build_shared_host, shared)),
                 gateways.select_gateways(context.ingress, context.provider),
                 path_rules,
@@ -113,7 +113,7 @@ def build_top_level_route(context: RoutingContext) -> Route:
     return build_route(context, service.name, tuple(groups))
 
 
-def _merge_shared_host(context: RoutingContext, group: Group, path: str) -> Group:
+def _merge_shared_host(context: RoutingContext, group: HostGroup, path: str) -> HostGroup:
     """Add the shared host as KServe does, so that all rules apply to both hosts."""
     rules = canary_weights.apply_weights(_build_regex_path_rules(context, path), context)
     shared = _build_shared_host(context.ingress.ingressDomain)
@@ -130,7 +130,7 @@ def build_protocol_rules(context: RoutingContext, component: str) -> tuple[Rule,
     available = service_ports.get_ports(
         service.namespace, context.get_backend_name(component), context.reads
     )
-    always_port_80 = context.provider == "ingress" and not context.reads.differs(
+    always_port_80 = context.provider == "ingress" and not context.reads.is_enabled(
         Switch.SELECT_HTTP_PORT
     )
     if available.dual and not always_port_80:
@@ -144,7 +144,7 @@ def build_protocol_rules(context: RoutingContext, component: str) -> tuple[Rule,
             ),
             _build_rule(context, component, component, ANY, available.rest),
         )
-    port = available.select_single(existing=context.reads.differs(Switch.SELECT_HTTP_PORT))
+    port = available.select_single(existing=context.reads.is_enabled(Switch.SELECT_HTTP_PORT))
     return (_build_rule(context, component, component, ANY, port),)
 
 
@@ -217,7 +217,7 @@ def _select_port(context: RoutingContext, component: str) -> int:
     available = service_ports.get_ports(
         service.namespace, context.get_backend_name(component), context.reads
     )
-    return available.select_single(existing=context.reads.differs(Switch.SELECT_HTTP_PORT))
+    return available.select_single(existing=context.reads.is_enabled(Switch.SELECT_HTTP_PORT))
 
 
 def _build_rule(
@@ -230,11 +230,11 @@ def _build_rule(
     return Rule(
         name=name,
         matches=matches,
-        splits=(Split(target, port, role=ROLES[component]),),
+        splits=(WeightedBackend(target, port, role=ROLES[component]),),
         filters=(patterns.build_service_headers(service.name, service.namespace),),
         timeout="" if is_start_only else timeout,
         start_timeout=timeout if is_start_only else "",
-        retries=Retries(0) if context.reads.differs(Switch.DISABLE_DEFAULT_RETRIES) else None,
+        retries=Retries(0) if context.reads.is_enabled(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"{component} of {service.namespace}/{service.name}",
     )
 
@@ -261,7 +261,7 @@ def _resolve_timeout(context: RoutingContext, component: str) -> str:
         return f"{DEFAULT_TIMEOUT}s" if is_supported and is_allowed else ""
     return (
         durations.format_seconds(max(seconds, 0))
-        if context.reads.differs(Switch.VALID_ROUTE_TIMEOUTS)
+        if context.reads.is_enabled(Switch.VALID_ROUTE_TIMEOUTS)
         else f"{seconds}s"
     )
 
@@ -278,7 +278,7 @@ def _list_additional_hosts(context: RoutingContext, host: str) -> tuple[Host, ..
 
 
 def render_path(context: RoutingContext) -> str:
-    """Render pathTemplate without a trailing slash. Raises naming.NameFault.
+    """Render pathTemplate without a trailing slash. Raises InvalidNameError.
 
     Returns "" if it is unset or the provider cannot strip a path prefix, as with Ingress.
     """
@@ -296,7 +296,7 @@ def render_path(context: RoutingContext) -> str:
     return path.removesuffix("/") or "/"
 
 
-def build_route(context: RoutingContext, name: str, groups: tuple[Group, ...]) -> Route:
+def build_route(context: RoutingContext, name: str, groups: tuple[HostGroup, ...]) -> Route:
     """Return a route with the service's owner, metadata, HTTPS and CORS settings."""
     labels, annotations = metadata.build_route_metadata(
         context.service, context.config, context.labels, context.provider, context.reads

@@ -10,9 +10,9 @@ from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceSer
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.model import Group, Host, Rule
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core.model import Host, HostGroup, Rule
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import domain_templates, gateways, visibility
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -29,7 +29,7 @@ class TagHosts(NamedTuple):
     findings: list[Finding]
 
 
-def render(service: InferenceService, ingress: IngressConfig, reads: Reads) -> TagHosts:
+def render(service: InferenceService, ingress: IngressConfig, reads: Reader) -> TagHosts:
     """Return the hosts of all variants in the spec, ready or not. A private service has none."""
     hosts = TagHosts({}, [])
     if (
@@ -42,12 +42,12 @@ def render(service: InferenceService, ingress: IngressConfig, reads: Reads) -> T
     for tag in (variant_options.STABLE, *canaries):
         try:
             hosts.by_tag[tag] = _render_host(service, tag, ingress, reads)
-        except naming.NameFault as error:
+        except naming.InvalidNameError as error:
             hosts.findings.append(_report_invalid_host(service, tag, str(error), reads))
     return hosts
 
 
-def build_groups(rules: tuple[Rule, ...], context: RoutingContext) -> Iterator[Group]:
+def build_groups(rules: tuple[Rule, ...], context: RoutingContext) -> Iterator[HostGroup]:
     """Yield a host group for each ready variant, given the predictor's unweighted rules."""
     hosts = render(context.service, context.ingress, context.reads).by_tag
     if not hosts:
@@ -61,18 +61,18 @@ def build_groups(rules: tuple[Rule, ...], context: RoutingContext) -> Iterator[G
             if tag in splits
         )
         if tagged:
-            yield Group((Host(host, origin="tag"),), entries, tagged, f"tag-{tag}")
+            yield HostGroup((Host(host, origin="tag"),), entries, tagged, f"tag-{tag}")
 
 
-def _render_host(service: InferenceService, tag: str, ingress: IngressConfig, reads: Reads) -> str:
+def _render_host(service: InferenceService, tag: str, ingress: IngressConfig, reads: Reader) -> str:
     name = f"{service.name}-predictor"
     host = domain_templates.render_host(service, f"{tag}-{name}", ingress, reads)
     if host == domain_templates.render_host(service, name, ingress, reads):
-        raise naming.NameFault("domainTemplate does not use {{ .Name }}")
+        raise naming.InvalidNameError("domainTemplate does not use {{ .Name }}")
     return host
 
 
-def _report_invalid_host(service: InferenceService, tag: str, text: str, reads: Reads) -> Finding:
+def _report_invalid_host(service: InferenceService, tag: str, text: str, reads: Reader) -> Finding:
     return Finding.of(
         "IC3222",
         service.ref,

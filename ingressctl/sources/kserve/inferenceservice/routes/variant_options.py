@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
-from ingressctl.core.world import Reads
 
 TAG_HEADER = "ingressctl.dev/tag-header"
 MIRROR = "ingressctl.dev/mirror"
@@ -57,18 +57,18 @@ class VariantOptions(Value, frozen=True):
     """Canary names with the percentage of requests to copy to each."""
     cookie: str = ""
     cookie_seconds: int = DEFAULT_STICKY_SECONDS
-    errors: tuple[Refusal, ...] = ()
+    errors: tuple[FieldError, ...] = ()
 
 
 UNSET = VariantOptions()
 
 
-def parse(service: InferenceService, reads: Reads) -> VariantOptions:
+def parse(service: InferenceService, reads: Reader) -> VariantOptions:
     """Return the service's settings, or `UNSET` if it has none of the annotations."""
     annotations = service.annotations
     if _ANNOTATIONS.isdisjoint(annotations):
         return UNSET
-    errors: list[Refusal] = []
+    errors: list[FieldError] = []
     return VariantOptions(
         tags=has_tag_routing(annotations, reads),
         header=_read(annotations, TAG_HEADER, errors) or DEFAULT_TAG_HEADER,
@@ -79,22 +79,24 @@ def parse(service: InferenceService, reads: Reads) -> VariantOptions:
     )
 
 
-def has_tag_routing(annotations: Mapping[str, str], reads: Reads) -> bool:
+def has_tag_routing(annotations: Mapping[str, str], reads: Reader) -> bool:
     """Return whether both the annotations and the compatibility settings enable tag routing."""
     requested = annotations.get(TAG_ANNOTATION, "").lower() == "true"
-    return requested and reads.differs(Switch.TAG_ROUTING)
+    return requested and reads.is_enabled(Switch.TAG_ROUTING)
 
 
-def _read(annotations: Mapping[str, str], key: str, errors: list[Refusal]) -> str:
+def _read(annotations: Mapping[str, str], key: str, errors: list[FieldError]) -> str:
     text = annotations.get(key, "")
     pattern, expected, remedy = _FORMATS[key]
     if not text or pattern.fullmatch(text):
         return text
-    errors.append(Refusal(f"{text!r} is not {expected}", format_annotation_path(key), remedy))
+    errors.append(FieldError(f"{text!r} is not {expected}", format_annotation_path(key), remedy))
     return ""
 
 
-def _read_mirrors(service: InferenceService, errors: list[Refusal]) -> tuple[tuple[str, int], ...]:
+def _read_mirrors(
+    service: InferenceService, errors: list[FieldError]
+) -> tuple[tuple[str, int], ...]:
     text = service.annotations.get(MIRROR, "")
     known = [str(canary.predictor.name) for canary in service.canaries]
     mirrors: dict[str, int] = {}
@@ -114,6 +116,6 @@ def _read_mirrors(service: InferenceService, errors: list[Refusal]) -> tuple[tup
         else:
             mirrors[match[1]] = int(match[2] or 100)
             continue
-        errors.append(Refusal(problem, format_annotation_path(MIRROR), remedy))
+        errors.append(FieldError(problem, format_annotation_path(MIRROR), remedy))
         return ()
     return tuple((name, percent) for name, percent in mirrors.items() if percent)

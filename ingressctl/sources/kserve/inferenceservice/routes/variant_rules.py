@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ingressctl.core.model import VARIANT_HEADER, HeaderMatch, Rule, Split
-from ingressctl.core.outcome import Finding
-from ingressctl.core.ports import Capability
+from ingressctl.core.model import VARIANT_HEADER, HeaderMatch, Rule, WeightedBackend
+from ingressctl.core.provider import Capability
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes.variant_options import VariantOptions
@@ -20,7 +20,10 @@ _STICKY: tuple[Capability, ...] = ("weights", "header-match", "response-headers"
 
 
 def expand(
-    rule: Rule, variants: Mapping[str, Split], options: VariantOptions, context: RoutingContext
+    rule: Rule,
+    variants: Mapping[str, WeightedBackend],
+    options: VariantOptions,
+    context: RoutingContext,
 ) -> Iterator[Rule]:
     """Yield the tag rules, the sticky rules and the split itself, in order of precedence."""
     if options.tags:
@@ -42,7 +45,7 @@ def expand(
 
 
 def build_header_rules(
-    rule: Rule, variants: Mapping[str, Split], header: str, context: RoutingContext
+    rule: Rule, variants: Mapping[str, WeightedBackend], header: str, context: RoutingContext
 ) -> Iterator[Rule]:
     """Yield a copy of the rule for each variant, matching requests with its tag in `header`."""
     if _is_supported(context, "header-match"):
@@ -51,7 +54,7 @@ def build_header_rules(
             yield _require_header(tagged, HeaderMatch(header, "exact", tag))
 
 
-def build_tag_rule(rule: Rule, tag: str, split: Split, context: RoutingContext) -> Rule:
+def build_tag_rule(rule: Rule, tag: str, split: WeightedBackend, context: RoutingContext) -> Rule:
     """Return a copy of the rule that sends all its requests to one variant."""
     return replace(
         rule,
@@ -87,7 +90,9 @@ def _is_supported(context: RoutingContext, *capabilities: Capability) -> bool:
     return all(capability in available for capability in capabilities)
 
 
-def _add_variant_header(split: Split, name: str, context: RoutingContext) -> Split:
+def _add_variant_header(
+    split: WeightedBackend, name: str, context: RoutingContext
+) -> WeightedBackend:
     if not _is_supported(context, "response-headers"):
         return split
     return replace(split, response_headers=((VARIANT_HEADER, name),))
@@ -99,8 +104,8 @@ def _require_header(rule: Rule, header: HeaderMatch) -> Rule:
 
 
 def _select_sticky(
-    variants: Mapping[str, Split], options: VariantOptions, context: RoutingContext
-) -> Mapping[str, Split]:
+    variants: Mapping[str, WeightedBackend], options: VariantOptions, context: RoutingContext
+) -> Mapping[str, WeightedBackend]:
     """Return the variants that a cookie can select.
 
     A variant at 0% must lose its clients. While one variant has all traffic, no cookie is set, or
@@ -112,7 +117,7 @@ def _select_sticky(
     return active if len(active) > 1 else {}
 
 
-def _build_sticky_rule(rule: Rule, name: str, split: Split, cookie: str) -> Rule:
+def _build_sticky_rule(rule: Rule, name: str, split: WeightedBackend, cookie: str) -> Rule:
     # Gateways join repeated HTTP/1.1 Cookie headers with a comma.
     pattern = f"^(.*[;,] *)?{cookie}={re.escape(name)}([;,].*)?$"
     return replace(

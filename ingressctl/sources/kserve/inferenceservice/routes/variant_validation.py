@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.admission import Refusal
+from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations, findings
 from ingressctl.core.passes import ownership
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice.routes import tag_hosts, variant_options
 
@@ -18,7 +18,7 @@ MAX_COOKIE_LENGTH = 60
 """Keeps the regex that matches NAME=VARIANT within Envoy's default RE2 program size of 100."""
 
 
-def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Refusal, ...]:
+def find_errors(service: InferenceService, mode: str, reads: Reader) -> tuple[FieldError, ...]:
     """Return the errors that prevent applying the spec. Raises configmaps.ConfigError."""
     options = variant_options.parse(service, reads)
     if options is variant_options.UNSET:
@@ -33,16 +33,16 @@ def find_errors(service: InferenceService, mode: str, reads: Reads) -> tuple[Ref
     return tuple(errors)
 
 
-def _check_sticky(service: InferenceService, mode: str, cookie: str) -> Iterator[Refusal]:
+def _check_sticky(service: InferenceService, mode: str, cookie: str) -> Iterator[FieldError]:
     path = format_annotation_path(variant_options.STICKY_COOKIE)
     if mode != "Standard":
-        yield Refusal(
+        yield FieldError(
             f"sticky canaries are not available in {mode} mode",
             path,
             "remove the annotation, or use spec.canary in Standard mode",
         )
     elif control_annotations.is_external(service.raw):
-        yield Refusal(
+        yield FieldError(
             "sticky canaries cannot be combined with external weights: clients would stay on a "
             "canary that another controller has set to 0%",
             path,
@@ -50,24 +50,24 @@ def _check_sticky(service: InferenceService, mode: str, cookie: str) -> Iterator
         )
     for name in (variant_options.STABLE, *(canary.predictor.name for canary in service.canaries)):
         if len(pair := f"{cookie}={name}") > MAX_COOKIE_LENGTH:
-            yield Refusal(
+            yield FieldError(
                 f"cookie {pair} has {len(pair)} characters; the limit is {MAX_COOKIE_LENGTH}",
                 path,
                 "shorten the name of the cookie or the canary",
             )
 
 
-def _check_reserved_name(service: InferenceService) -> Iterator[Refusal]:
+def _check_reserved_name(service: InferenceService) -> Iterator[FieldError]:
     for index, canary in enumerate(service.canaries):
         if canary.predictor.name == variant_options.STABLE:
-            yield Refusal(
+            yield FieldError(
                 'a canary cannot be named "stable": that tag is reserved for the stable predictor',
                 f"spec.canary[{index}].predictor.name",
                 "rename the canary",
             )
 
 
-def _check_host_conflicts(service: InferenceService, reads: Reads) -> Iterator[Refusal]:
+def _check_host_conflicts(service: InferenceService, reads: Reader) -> Iterator[FieldError]:
     hosts = tag_hosts.render(service, configuration.load_ingress(reads), reads)
     paths = {
         canary.predictor.name: f"spec.canary[{index}].predictor.name"
@@ -75,7 +75,7 @@ def _check_host_conflicts(service: InferenceService, reads: Reads) -> Iterator[R
     }
     for tag, host in hosts.by_tag.items():
         if conflict := ownership.loss(host, service.ref, reads):
-            yield Refusal(
+            yield FieldError(
                 f"tag {tag}: {findings.format_message(conflict)}",
                 paths.get(tag) or format_annotation_path(TAG_ANNOTATION),
                 f"rename the {'canary' if tag in paths else 'service'}, or disable tag routing",

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.conditions import Status, get_condition
+from ingressctl.core.status.conditions import Status, get_condition
 
 PREFIXES = ("predictor-container", "worker-container")
 

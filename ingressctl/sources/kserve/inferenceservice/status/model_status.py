@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.kinds import POD
-from ingressctl.core.outcome import Event
+from ingressctl.core.results.outcome import Event
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

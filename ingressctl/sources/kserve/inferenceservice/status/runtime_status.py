@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.outcome import Event, Finding
+from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, runtime_selection
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -25,7 +25,7 @@ def select_and_record(
     )
     if selected.choice is not None:
         _record_choice(scope, result, selected.choice)
-    elif scope.reads.differs(Switch.PRUNE_COMPONENT_STATUS):
+    elif scope.reads.is_enabled(Switch.PRUNE_COMPONENT_STATUS):
         _clear_runtime_names(scope)  # KServe leaves the last runtime's name in the status
     return selected
 

@@ -13,7 +13,8 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import knative_hosts, naming
+from ingressctl.core import naming
+from ingressctl.core.routing import knative_hosts
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import SERVICE
@@ -43,7 +44,7 @@ ASSUMED = Readiness("True", "AssumedReady", "the input has no status; assumed to
 
 
 def update_standard_status(scope: ServiceScope, component: str, workload: Workload | None) -> None:
-    """Set the component's Ready condition and URL. Raises naming.NameFault.
+    """Set the component's Ready condition and URL. Raises InvalidNameError.
 
     The URL is rendered from the merged metadata of `workload`, or from the service's if it is None.
     """
@@ -98,10 +99,10 @@ def _set_standard_url(scope: ServiceScope, component: str, workload: Workload | 
     service, reads = scope.service, scope.reads
     ingress = scope.load_ingress()
     try:
-        if reads.differs(Switch.CONSISTENT_COMPONENT_HOST) or workload is None:
+        if reads.is_enabled(Switch.CONSISTENT_COMPONENT_HOST) or workload is None:
             name = (
                 f"{service.name}-{component}"
-                if reads.differs(Switch.CONSISTENT_COMPONENT_HOST)
+                if reads.is_enabled(Switch.CONSISTENT_COMPONENT_HOST)
                 else None
             )
             host = domain_templates.render_host(
@@ -115,10 +116,10 @@ def _set_standard_url(scope: ServiceScope, component: str, workload: Workload | 
                 domain=ingress.ingressDomain,
                 annotations=workload.annotations,
                 labels=workload.labels,
-                name_missing_keys=reads.differs(Switch.REPORT_MISSING_TEMPLATE_KEY),
+                name_missing_keys=reads.is_enabled(Switch.REPORT_MISSING_TEMPLATE_KEY),
             )
-    except naming.NameFault:
-        if not reads.differs(Switch.VALIDATE_PUBLISHED_HOSTS):
+    except naming.InvalidNameError:
+        if not reads.is_enabled(Switch.VALIDATE_PUBLISHED_HOSTS):
             raise
         return
     _update(scope, component, {"url": f"http://{host}"})
@@ -151,7 +152,7 @@ def _reset_stale_readiness(scope: ServiceScope, component: str, *, exists: bool)
         known
         and was_ready
         and not scope.assumes_ready
-        and scope.reads.differs(Switch.READY_REQUIRES_COMPONENTS)
+        and scope.reads.is_enabled(Switch.READY_REQUIRES_COMPONENTS)
     ):
         scope.draft.conditions.set(readiness.READY[component], "Unknown")
 
@@ -201,7 +202,7 @@ def _predict_urls(scope: ServiceScope, desired: Raw) -> dict[str, Any]:
             annotations=meta.get("annotations") or {},
             reads=scope.reads,
         )
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return {}
     internal = domain_templates.format_internal_host(scope.service, meta["name"], scope.reads)
     return {"url": f"http://{host}", "address": {"url": f"http://{internal}"}}
@@ -247,7 +248,7 @@ def is_canary_ready(scope: ServiceScope, canary: Canary, unbuilt: Container[str]
     The Deployments in `unbuilt` cannot be created, so they are not assumed to become ready.
     """
     name = scope.service.canary_name(canary)
-    if scope.reads.differs(Switch.SELECT_CANARY_RUNTIME) and (
+    if scope.reads.is_enabled(Switch.SELECT_CANARY_RUNTIME) and (
         is_name_taken(scope, name) or is_terminating(scope, name)
     ):
         return False

@@ -10,15 +10,15 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.scaling import HPA, SCALED_OBJECT
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import autoscaling
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION, Metric
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import scaled_objects
 
 
-def build_autoscaler(workload: Workload, *, reads: Reads) -> tuple[Ref, Raw] | None:
+def build_autoscaler(workload: Workload, *, reads: Reader) -> tuple[Ref, Raw] | None:
     """Return the component's autoscaler, or None. Raises ConfigError."""
     autoscaler_class = workload.annotations.get(CLASS_ANNOTATION, "hpa")
     if autoscaler_class == "hpa":
@@ -40,7 +40,7 @@ def is_keda_without_metrics(workload: Workload) -> bool:
     return workload.annotations.get(CLASS_ANNOTATION) == "keda" and not workload.metrics
 
 
-def _build_hpa(workload: Workload, reads: Reads) -> Raw:
+def _build_hpa(workload: Workload, reads: Reader) -> Raw:
     raw = workload.raw
     if workload.metrics:
         metrics = [
@@ -52,7 +52,9 @@ def _build_hpa(workload: Workload, reads: Reads) -> Raw:
         workload.name,
         autoscaling.resolve_replica_bounds(workload.replicas, raw.get("maxReplicas")),
         metrics,
-        behavior=workload.scaling_behavior if reads.differs(Switch.COPY_SCALING_BEHAVIOR) else {},
+        behavior=workload.scaling_behavior
+        if reads.is_enabled(Switch.COPY_SCALING_BEHAVIOR)
+        else {},
     )
     return {**workload.build_autoscaler_skeleton(autoscaling.HPA_VERSION, HPA[1]), "spec": spec}
 

@@ -14,7 +14,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import POD
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import (
     predictor_pod,
@@ -34,15 +34,17 @@ AGENT_FIELDS = ("logger", "batcher")
 
 
 def select_runtime(
-    raw: Raw, stable: ResolvedPredictor, service: InferenceService, *, reads: Reads
+    raw: Raw, stable: ResolvedPredictor, service: InferenceService, *, reads: Reader
 ) -> ResolvedPredictor:
     """Return the canary's merged predictor and its runtime. Raises ComponentError."""
-    overrides = predictor_pod.normalize(raw) if reads.differs(Switch.DEFAULT_CANARY_MODEL) else raw
+    overrides = (
+        predictor_pod.normalize(raw) if reads.is_enabled(Switch.DEFAULT_CANARY_MODEL) else raw
+    )
     if stable.effects is None or stable.choice is None:
         return predictor_pod.select_runtime(
             _inherit(stable.written, overrides, reads), service, reads=reads
         )
-    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and not _can_inherit_runtime(
+    if reads.is_enabled(Switch.SELECT_CANARY_RUNTIME) and not _can_inherit_runtime(
         overrides, stable, reads
     ):
         unpinned = {**stable.written, "model": _drop_runtime(stable.written["model"])}
@@ -56,17 +58,25 @@ def select_runtime(
     )
 
 
-def _inherit(base: Raw, overrides: Raw, reads: Reads) -> Raw:
+def _inherit(base: Raw, overrides: Raw, reads: Reader) -> Raw:
     kept = {key: value for key, value in base.items() if key not in NOT_INHERITED}
     if POD in reads.settings.absent:  # without the pod webhook, no agent is injected
         kept = drop_agent(kept)
-    if reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
+    if reads.is_enabled(Switch.MOUNT_CANARY_STORAGE_URIS):
         kept = _drop_replaced_models(kept, overrides)
-    if reads.differs(Switch.REPLACE_PROBE_HANDLER) and kept.get("model") and overrides.get("model"):
+    if (
+        reads.is_enabled(Switch.REPLACE_PROBE_HANDLER)
+        and kept.get("model")
+        and overrides.get("model")
+    ):
         kept["model"] = strategic_merge.drop_replaced_probe_handlers(
             kept["model"], overrides["model"]
         )
-    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and kept.get("model") and overrides.get("model"):
+    if (
+        reads.is_enabled(Switch.SELECT_CANARY_RUNTIME)
+        and kept.get("model")
+        and overrides.get("model")
+    ):
         kept["model"] = strategic_merge.drop_replaced_storage(kept["model"], overrides["model"])
     return strategic_merge.overlay(kept, overrides)
 
@@ -91,7 +101,7 @@ def _drop_runtime(model: Raw) -> dict[str, Any]:
     return {key: value for key, value in model.items() if key != "runtime"}
 
 
-def _can_inherit_runtime(overrides: Raw, stable: ResolvedPredictor, reads: Reads) -> bool:
+def _can_inherit_runtime(overrides: Raw, stable: ResolvedPredictor, reads: Reader) -> bool:
     """Return whether the canary names a runtime or is supported by the stable's runtime."""
     assert stable.choice is not None
     if (overrides.get("model") or {}).get("runtime"):
@@ -106,7 +116,7 @@ def _can_inherit_runtime(overrides: Raw, stable: ResolvedPredictor, reads: Reads
     return True
 
 
-def _pin_stable_model(stable: ResolvedPredictor, reads: Reads) -> dict[str, Any]:
+def _pin_stable_model(stable: ResolvedPredictor, reads: Reader) -> dict[str, Any]:
     """Return the stable model with its runtime and protocol set explicitly.
 
     KServe copies the model after applying server type defaults, so they are applied twice.
@@ -115,7 +125,7 @@ def _pin_stable_model(stable: ResolvedPredictor, reads: Reads) -> dict[str, Any]
     assert stable.choice is not None
     model = (
         stable.written["model"]
-        if reads.differs(Switch.DEFAULT_CANARY_ONCE)
+        if reads.is_enabled(Switch.DEFAULT_CANARY_ONCE)
         else stable.effects.model
     )
     return {
@@ -125,7 +135,7 @@ def _pin_stable_model(stable: ResolvedPredictor, reads: Reads) -> dict[str, Any]
     }
 
 
-def compute_canary_replicas(canary: Canary, service: InferenceService, *, reads: Reads) -> int:
+def compute_canary_replicas(canary: Canary, service: InferenceService, *, reads: Reader) -> int:
     """Return minReplicas, or else the canary's share of the stable's, rounded up.
 
     A compatibility switch raises a share of zero to one.
@@ -135,11 +145,11 @@ def compute_canary_replicas(canary: Canary, service: InferenceService, *, reads:
         return explicit
     stable = service.spec.predictor.minReplicas
     share = -(-(1 if stable is None else stable) * canary.trafficPercent // 100)
-    return max(share, 1) if reads.differs(Switch.CANARY_MINIMUM_REPLICA) else share
+    return max(share, 1) if reads.is_enabled(Switch.CANARY_MINIMUM_REPLICA) else share
 
 
 def compute_stable_replicas(
-    service: InferenceService, ready: Iterable[Canary], *, reads: Reads
+    service: InferenceService, ready: Iterable[Canary], *, reads: Reader
 ) -> int | None:
     """Return minReplicas minus the ready canaries' replicas (at least 1), or None.
 
@@ -153,7 +163,7 @@ def compute_stable_replicas(
     remaining = max(min_replicas - canary_replicas, 1) if canary_replicas else min_replicas
     if (
         remaining < min_replicas
-        and reads.differs(Switch.GRADUAL_STABLE_SCALE_DOWN)
+        and reads.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN)
         and split_bypass.is_bypassed(service, reads)
     ):
         return min_replicas
@@ -167,19 +177,19 @@ def _can_roll_back(service: InferenceService) -> bool:
     return progress is None or progress.phase != "Succeeded"
 
 
-def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Reads) -> int:
+def _count_canary_replicas(canary: Canary, service: InferenceService, reads: Reader) -> int:
     """Return the number of replicas that a canary takes from the stable predictor.
 
     With the compatibility switch on, only available replicas count, and none do if another
     controller manages the weights.
     """
-    if control_annotations.is_external(service.raw) and reads.differs(
+    if control_annotations.is_external(service.raw) and reads.is_enabled(
         Switch.GRADUAL_STABLE_SCALE_DOWN
     ):
         return 0
     desired = compute_canary_replicas(canary, service, reads=reads)
     stored = reads.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
     status = (stored or {}).get("status")
-    if not status or not reads.differs(Switch.GRADUAL_STABLE_SCALE_DOWN):
+    if not status or not reads.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
         return desired
     return min(desired, int(status.get("availableReplicas") or 0))

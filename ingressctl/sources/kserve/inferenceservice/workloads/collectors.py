@@ -7,7 +7,7 @@ from typing import Any
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import COLLECTOR
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.pods import metrics
 
@@ -17,7 +17,7 @@ _DEFAULT_RESOURCES = configmaps.ResourceConfig(
 )
 
 
-def build_collector(workload: Workload, *, reads: Reads) -> Raw | None:
+def build_collector(workload: Workload, *, reads: Reader) -> Raw | None:
     """Return the collector, or None if no PodMetric names a metric. Raises ConfigError."""
     metric_names = [
         name

@@ -10,7 +10,7 @@ from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import COLLECTOR
-from ingressctl.core.outcome import Finding
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import configuration, visibility
@@ -52,7 +52,7 @@ def add_component(
     replicas: int | None,
     runtime: Raw | None = None,
 ) -> None:
-    """Add a component's objects and status. Raises ComponentError or NameFault.
+    """Add a component's objects and status. Raises ComponentError or InvalidNameError.
 
     `runtime` is the spec of a predictor's serving runtime.
     """
@@ -72,7 +72,7 @@ def add_component(
     if scope.is_standard:
         if runtime is not None and raw.get("workerSpec") is not None:
             work = _add_workers(scope, result, work, runtime)
-        fixed = scope.reads.differs(Switch.REQUIRE_KEDA_METRICS)
+        fixed = scope.reads.is_enabled(Switch.REQUIRE_KEDA_METRICS)
         _add_standard_objects(scope, result, work, fixed=fixed)
         workload_status.update_standard_status(scope, name, work)
     else:
@@ -122,7 +122,9 @@ def add_canary(
     """Add a canary's Service, Deployment and autoscaler. Raises ComponentError."""
     service, reads = scope.service, scope.reads
     name = service.canary_name(canary_spec)
-    if reads.differs(Switch.SELECT_CANARY_RUNTIME) and workload_status.is_name_taken(scope, name):
+    if reads.is_enabled(Switch.SELECT_CANARY_RUNTIME) and workload_status.is_name_taken(
+        scope, name
+    ):
         raise ComponentError(f"Service or Deployment {name} has another owner; rename the canary")
     selected = canaries.select_runtime(raw, stable, service, reads=reads)
     storage_uris.check(scope, result, "predictor", selected.written)
@@ -137,12 +139,12 @@ def add_canary(
         config=scope.config,
         replicas=canaries.compute_canary_replicas(canary_spec, service, reads=reads),
     )
-    if reads.differs(Switch.MOUNT_CANARY_STORAGE_URIS):
+    if reads.is_enabled(Switch.MOUNT_CANARY_STORAGE_URIS):
         work = model_mounts.add_storage_uris(scope, work)
     else:  # KServe injects a canary's agent, but its Service bypasses it
         work = replace(work, raw=canaries.drop_agent(work.raw))
     _add_standard_objects(
-        scope, result, work, fixed=reads.differs(Switch.FIXED_KEDA_CANARY_REPLICAS)
+        scope, result, work, fixed=reads.is_enabled(Switch.FIXED_KEDA_CANARY_REPLICAS)
     )
     return work
 
@@ -208,7 +210,9 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
     table = _build_traffic_targets(scope, work, typed.canaryTrafficPercent)
     private = visibility.has_local_label(scope.service, "Knative", scope.reads)
     body = knative_services.build_service(work, typed, table, config=scope.config, private=private)
-    if scope.reads.differs(Switch.SKIP_OVERLONG_TAGS) and any("tag" in target for target in table):
+    if scope.reads.is_enabled(Switch.SKIP_OVERLONG_TAGS) and any(
+        "tag" in target for target in table
+    ):
         table, findings = knative_traffic.drop_long_tags(
             table, body, scope.service, reads=scope.reads
         )
@@ -223,7 +227,9 @@ def _build_traffic_targets(
     scope: ServiceScope, work: Workload, percent: int | None
 ) -> list[knative_traffic.Target]:
     status = scope.get_component_status(work.component)
-    pin_newest = scope.reads.differs(Switch.SKIP_ROLLED_BACK_REVISION) and not scope.assumes_ready
+    pin_newest = (
+        scope.reads.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and not scope.assumes_ready
+    )
     return knative_traffic.build_targets(
         percent,
         str(status.get("latestRolledoutRevision") or ""),

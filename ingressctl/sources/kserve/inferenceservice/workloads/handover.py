@@ -15,9 +15,9 @@ from datetime import datetime, timedelta
 from ingressctl.api.kserve.inferenceservices import Canary, Component
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import conditions, stored_routes
 from ingressctl.core.drift import workloads
 from ingressctl.core.source import scaling
+from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
@@ -47,13 +47,13 @@ def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: da
 
 def reconcile(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     """Record which stale workloads still serve. Call after building all components."""
-    if not (result.gone or scope.service.knows_canaries) or not _is_enabled(scope):
+    if not (result.deletes or scope.service.knows_canaries) or not _is_enabled(scope):
         return
     _update_removed_canaries(scope, result, now)
     leaving = map(scope.service.canary_name, scope.draft.leaving)
     called = (
         _list_former_predictors(scope, result)
-        if result.gone and _has_rolling_callers(scope, result, now)
+        if result.deletes and _has_rolling_callers(scope, result, now)
         else ()
     )
     result.serving = tuple(filter(None, (scope.draft.former, *leaving, *called)))
@@ -80,14 +80,16 @@ def iter_predictor_names(objects: Iterable[Raw]) -> Iterator[str]:
 def _is_enabled(scope: ServiceScope) -> bool:
     manages_workloads = "workloads" in scope.reads.settings.write
     return (
-        manages_workloads and scope.is_standard and scope.reads.differs(Switch.GRACEFUL_PROMOTION)
+        manages_workloads
+        and scope.is_standard
+        and scope.reads.is_enabled(Switch.GRACEFUL_PROMOTION)
     )
 
 
 def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     """Decide which removed canaries keep their traffic."""
     removed = [_cap_to_routed_weight(scope, canary) for canary in _list_removed_canaries(scope)]
-    if result.faults:  # routes are unchanged, so keep their canary statuses too
+    if result.errors:  # routes are unchanged, so keep their canary statuses too
         _add_canary_statuses(scope, [(canary, _was_ready(scope, canary)) for canary in removed])
         return
     service, draft = scope.service, scope.draft
@@ -102,7 +104,7 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
     stale = [
         canary
         for canary in removed
-        if _build_deployment_ref(scope, service.canary_name(canary)) in result.gone
+        if _build_deployment_ref(scope, service.canary_name(canary)) in result.deletes
     ]
     must_wait = bool(stale) and not _has_enough_pods(scope, result, now)
     for canary in stale:

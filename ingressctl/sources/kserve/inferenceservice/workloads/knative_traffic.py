@@ -13,9 +13,10 @@ from ingressctl.api import dns
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import knative_hosts, naming
-from ingressctl.core.outcome import Finding
-from ingressctl.core.world import Reads
+from ingressctl.core import naming
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 
 FULL = 100
 LATEST = "latest"
@@ -62,7 +63,7 @@ def find_pending_revision(component: Mapping[str, Any]) -> str:
 
 
 def drop_long_tags(
-    table: list[Target], knative_service: Raw, service: InferenceService, *, reads: Reads
+    table: list[Target], knative_service: Raw, service: InferenceService, *, reads: Reader
 ) -> tuple[list[Target], tuple[Finding, ...]]:
     """Remove tags whose hosts would be too long, and return a finding for each."""
     findings: list[Finding] = []
@@ -78,7 +79,7 @@ def drop_long_tags(
 
 
 def _check_tag(
-    tag: str, knative_service: Raw, service: InferenceService, reads: Reads
+    tag: str, knative_service: Raw, service: InferenceService, reads: Reader
 ) -> Finding | None:
     if not tag:
         return None
@@ -96,7 +97,7 @@ def _check_tag(
     )
 
 
-def _find_overlong_label(tag: str, knative_service: Raw, reads: Reads) -> str:
+def _find_overlong_label(tag: str, knative_service: Raw, reads: Reader) -> str:
     """Return the DNS label of the tag's host that exceeds the limit, or "".
 
     Rendering errors are ignored here, because they also affect the untagged host.
@@ -111,7 +112,7 @@ def _find_overlong_label(tag: str, knative_service: Raw, reads: Reads) -> str:
             reads=reads,
             tag=tag,
         )
-    except naming.NameFault:
+    except naming.InvalidNameError:
         return ""
     label = max(host.split("."), key=len)
     return label if len(label) > dns.LABEL_LIMIT else ""

@@ -30,7 +30,7 @@ def add_storage_uris(scope: ServiceScope, work: Workload) -> Workload:
     try:
         storage.add_storage_uris(spec, entries, context)
     except PodError as error:
-        is_fatal = scope.is_standard or scope.reads.differs(Switch.REPORT_STORAGE_URIS_ERROR)
+        is_fatal = scope.is_standard or scope.reads.is_enabled(Switch.REPORT_STORAGE_URIS_ERROR)
         if not is_fatal or "workloads" not in scope.reads.settings.write:
             return work
         text = f"fails to create NewRawKubeReconciler for {work.component}: {error}"

@@ -6,8 +6,8 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import scaling
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import autoscaling, configuration
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
 
@@ -16,7 +16,7 @@ WINDOW = "stabilizationWindowSeconds"
 Trigger = dict[str, Any]
 
 
-def build_scaled_object(workload: Workload, *, reads: Reads) -> Raw:
+def build_scaled_object(workload: Workload, *, reads: Reader) -> Raw:
     """Return the ScaledObject for a component that has metrics. Raises ConfigError."""
     max_replicas = workload.raw.get("maxReplicas")
     min_replicas, max_replicas = autoscaling.resolve_replica_bounds(
@@ -39,7 +39,7 @@ def build_scaled_object(workload: Workload, *, reads: Reads) -> Raw:
     }
 
 
-def _build_behavior(spec: Raw, reads: Reads) -> dict[str, Any]:
+def _build_behavior(spec: Raw, reads: Reader) -> dict[str, Any]:
     """Merge the component's behavior over the configured stabilization windows.
 
     KServe copies only the windows. A compatibility switch copies the other fields too.
@@ -54,14 +54,14 @@ def _build_behavior(spec: Raw, reads: Reads) -> dict[str, Any]:
         own = spec.get(direction) or {}
         overrides = (
             own
-            if reads.differs(Switch.COPY_SCALING_BEHAVIOR)
+            if reads.is_enabled(Switch.COPY_SCALING_BEHAVIOR)
             else {key: own[key] for key in own if key == WINDOW}
         )
         behavior[direction] = {**({} if window is None else {WINDOW: window}), **overrides}
     return {direction: rules for direction, rules in behavior.items() if rules}
 
 
-def _build_trigger(metric: Raw, workload: Workload, reads: Reads) -> Trigger:
+def _build_trigger(metric: Raw, workload: Workload, reads: Reader) -> Trigger:
     if metric.get("external"):
         return _build_external_trigger(metric["external"])
     if metric.get("podmetric"):
@@ -97,7 +97,7 @@ def _build_external_trigger(external: Raw) -> Trigger:
     return trigger
 
 
-def _build_pod_metric_trigger(spec: Raw, workload: Workload, reads: Reads) -> Trigger:
+def _build_pod_metric_trigger(spec: Raw, workload: Workload, reads: Reader) -> Trigger:
     """Return a trigger for a pod metric gathered by an OpenTelemetry collector."""
     metric, target = spec.get("metric") or {}, spec.get("target") or {}
     selector = f'namespace="{workload.service.namespace}", deployment="{workload.name}"'

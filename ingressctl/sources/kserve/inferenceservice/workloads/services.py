@@ -7,7 +7,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.world import Reads
+from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
@@ -17,7 +17,7 @@ AGENT_PORT = 9081
 H2C = "kubernetes.io/h2c"
 
 
-def build_service(workload: Workload, *, headless: bool, reads: Reads) -> Raw:
+def build_service(workload: Workload, *, headless: bool, reads: Reader) -> Raw:
     """Return the Service for the component's pods."""
     app = f"isvc.{workload.name}"
     labels = {**workload.labels, "app": app}
@@ -27,11 +27,11 @@ def build_service(workload: Workload, *, headless: bool, reads: Reads) -> Raw:
     return {**workload.build_skeleton("v1", "Service", labels, workload.annotations), "spec": spec}
 
 
-def _build_ports(workload: Workload, reads: Reads) -> list[dict[str, Any]]:
+def _build_ports(workload: Workload, reads: Reader) -> list[dict[str, Any]]:
     container_ports = pods.find_exposed_container(workload.pod.containers).get("ports") or ()
     if not container_ports:
         container_ports = [{"name": workload.name, "containerPort": CONTAINER_PORT}]
-    elif len(container_ports) > 1 and reads.differs(Switch.NAME_UNNAMED_PORTS):
+    elif len(container_ports) > 1 and reads.is_enabled(Switch.NAME_UNNAMED_PORTS):
         container_ports = _name_ports(container_ports)
     exposed = [_build_port(entry, int(entry["containerPort"])) for entry in container_ports]
     first = exposed[_select_primary_port(workload, container_ports, reads)]
@@ -41,9 +41,9 @@ def _build_ports(workload: Workload, reads: Reads) -> list[dict[str, Any]]:
     return exposed
 
 
-def _select_primary_port(workload: Workload, container_ports: Sequence[Raw], reads: Reads) -> int:
+def _select_primary_port(workload: Workload, container_ports: Sequence[Raw], reads: Reader) -> int:
     """Return the index of the port to expose as 80. A switch prefers HTTP over gRPC."""
-    if len(container_ports) == 1 or not reads.differs(Switch.SELECT_HTTP_PORT):
+    if len(container_ports) == 1 or not reads.is_enabled(Switch.SELECT_HTTP_PORT):
         return 0
     http_indexes = (
         index for index, entry in enumerate(container_ports) if not service_ports.is_grpc(entry)
@@ -54,7 +54,7 @@ def _select_primary_port(workload: Workload, container_ports: Sequence[Raw], rea
     return index
 
 
-def _has_kserve_ports(workload: Workload, http_port: Raw, reads: Reads) -> bool:
+def _has_kserve_ports(workload: Workload, http_port: Raw, reads: Reader) -> bool:
     """Return whether callers already find gRPC at port 80, and HTTP at its container's number."""
     stored = reads.get(workload.build_ref("", "Service")) or {}
     ports = service_ports.detect(stored)

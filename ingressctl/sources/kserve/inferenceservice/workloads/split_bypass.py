@@ -15,10 +15,10 @@ from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferenceservices import Component, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.model import MESH, Group, Host, Route
-from ingressctl.core.ports import InClusterSplit
+from ingressctl.core.model import MESH, Host, HostGroup, Route
+from ingressctl.core.provider import InClusterSplit
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value, replace
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.common import configuration, domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import in_cluster, service_ports
 
@@ -42,7 +42,7 @@ class _Caller(Value, frozen=True):
     refuses_sidecar: bool = False
 
 
-def is_bypassed(service: InferenceService, reads: Reads) -> bool:
+def is_bypassed(service: InferenceService, reads: Reader) -> bool:
     """Return whether known traffic avoids a Standard-mode service's split. Raises ConfigError."""
     provider = in_cluster.find_provider(reads)
     if provider is not None and "weights" not in provider.capabilities:
@@ -50,7 +50,7 @@ def is_bypassed(service: InferenceService, reads: Reads) -> bool:
     return any(find_bypasses(service, reads))
 
 
-def find_bypasses(service: InferenceService, reads: Reads) -> Iterator[Bypass]:
+def find_bypasses(service: InferenceService, reads: Reader) -> Iterator[Bypass]:
     """Yield the in-cluster callers that avoid the split. Raises ConfigError."""
     mechanism = in_cluster.select_mechanism(service, reads)
     missing = _check_route(service, mechanism, reads)
@@ -62,14 +62,14 @@ def find_bypasses(service: InferenceService, reads: Reads) -> Iterator[Bypass]:
             yield Bypass(caller.name, remedy)
 
 
-def _is_cluster_local(service: InferenceService, reads: Reads) -> bool:
+def _is_cluster_local(service: InferenceService, reads: Reader) -> bool:
     ingress = configuration.load_ingress(reads)
     return ingress.disableIngressCreation or visibility.is_local_in_standard_mode(
         service, ingress, reads
     )
 
 
-def _check_route(service: InferenceService, mechanism: InClusterSplit, reads: Reads) -> str:
+def _check_route(service: InferenceService, mechanism: InClusterSplit, reads: Reader) -> str:
     """Return the fix if there is no working in-cluster route, otherwise ""."""
     if not mechanism:
         obstacle = in_cluster.find_obstacle(service, reads)
@@ -82,19 +82,19 @@ def _check_route(service: InferenceService, mechanism: InClusterSplit, reads: Re
     return ""
 
 
-def _is_mesh_route_inactive(service: InferenceService, reads: Reads) -> bool:
+def _is_mesh_route_inactive(service: InferenceService, reads: Reader) -> bool:
     """An outdated status does not count, or every weight change would resize the predictor."""
     name = service.object_name("predictor")
     host = Host(domain_templates.format_internal_host(service, name, reads), reach="local")
     entry = replace(MESH, port=service_ports.COMMON_PORT)
     ref = service.ref._replace(name=in_cluster.get_route_name(service))
-    route = Route(ref, service.owner, (Group((host,), (entry,), ()),))
+    route = Route(ref, service.owner, (HostGroup((host,), (entry,), ()),))
     provider = in_cluster.find_provider(reads)
     return provider is None or provider.readiness(route, reads=reads).ready is False
 
 
 def _check_caller(
-    caller: _Caller, service: InferenceService, mechanism: InClusterSplit, reads: Reads
+    caller: _Caller, service: InferenceService, mechanism: InClusterSplit, reads: Reader
 ) -> str:
     """Return the fix if the caller does not use the in-cluster route, otherwise ""."""
     if mechanism == "mesh":
@@ -105,7 +105,7 @@ def _check_caller(
     return f"set {field} to {in_cluster.get_route_name(service)}.{service.namespace}"
 
 
-def _list_callers(service: InferenceService, reads: Reads) -> Iterator[_Caller]:
+def _list_callers(service: InferenceService, reads: Reader) -> Iterator[_Caller]:
     """Yield the transformer and the graphs in the namespace that call the predictor."""
     name = service.object_name("predictor")
     full = domain_templates.format_internal_host(service, name, reads)
@@ -129,7 +129,7 @@ def _read_transformer(service: InferenceService, transformer: Component) -> _Cal
     return _Caller(TRANSFORMER, hosts[-1] if hosts else "", _refuses_sidecar(labels, annotations))
 
 
-def _index_graph_callers(namespace: str, reads: Reads) -> Mapping[Ref | str, list[_Caller]]:
+def _index_graph_callers(namespace: str, reads: Reader) -> Mapping[Ref | str, list[_Caller]]:
     """Index a namespace's graphs by the InferenceServices and hosts that they call."""
     index: dict[Ref | str, list[_Caller]] = {}
     is_installed = inferencegraphs.KIND not in reads.settings.absent

@@ -56,9 +56,9 @@ def _is_workload(obj: Raw) -> bool:
 
 def _can_prune(obj: Raw, scope: ServiceScope) -> bool:
     reads = scope.reads
-    if reads.differs(Switch.KEEP_MULTINODE_WORKERS) and _is_used_by_old_nodes(obj, scope):
+    if reads.is_enabled(Switch.KEEP_MULTINODE_WORKERS) and _is_used_by_old_nodes(obj, scope):
         return False
-    if reads.differs(Switch.PRUNE_STALE_WORKLOADS):
+    if reads.is_enabled(Switch.PRUNE_STALE_WORKLOADS):
         return True
     labels = labels_of(obj)
     return (
@@ -80,9 +80,9 @@ def _can_prune_autoscaler(obj: Raw, desired: Collection[Ref], scope: ServiceScop
         return True
     if all(other.name != ref.name for other in desired):
         is_predictor = labels_of(obj).get(COMPONENT_LABEL, "predictor") == "predictor"
-        return not is_predictor or scope.reads.differs(Switch.PRUNE_CANARY_AUTOSCALERS)
+        return not is_predictor or scope.reads.is_enabled(Switch.PRUNE_CANARY_AUTOSCALERS)
     replaced = ref._replace(group=SCALED_OBJECT[0], kind=SCALED_OBJECT[1]) in desired
-    return scope.reads.differs(Switch.PRUNE_REPLACED_AUTOSCALERS) or (
+    return scope.reads.is_enabled(Switch.PRUNE_REPLACED_AUTOSCALERS) or (
         ref[:2] == HPA and not replaced
     )
 

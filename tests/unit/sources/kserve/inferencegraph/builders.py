@@ -9,11 +9,11 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.world import World
-from ingressctl.plan import registry
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -100,14 +100,14 @@ def service(name: str = "iris", address: str = "http://iris.team-a.svc", **model
 class Cluster:
     """A simulated cluster in which the test plays the other controllers."""
 
-    world: World
+    world: Snapshot
     settings: Settings
 
     @classmethod
     def of(
         cls, *objects: Raw, compat: str = "better", write: frozenset[Part] = BOTH, **more: Any
     ) -> Cluster:
-        return cls(World.of(objects), Settings(compat=Compat.parse(compat), write=write, **more))
+        return cls(Snapshot.of(objects), Settings(compat=Compat.parse(compat), write=write, **more))
 
     def put(self, *objects: Raw) -> None:
         self.world = self.world.overlay(objects)
@@ -115,11 +115,11 @@ class Cluster:
     def get(self, ref: Ref) -> Any:
         return self.world.get(ref)
 
-    def look(self, ref: Ref = GRAPH) -> engine.ReconcileResult:
+    def look(self, ref: Ref = GRAPH) -> pipeline.ReconcileResult:
         """Reconcile a graph once and apply the result."""
         obj = self.world.get(ref)
         assert obj is not None
-        step = engine.reconcile_one(
+        step = pipeline.reconcile_one(
             obj,
             graphs.reconcile,
             self.world,
@@ -127,10 +127,10 @@ class Cluster:
             now=NOW,
             providers=registry.load_providers(),
         )
-        applied = (*step.settlement.created, *step.settlement.changed)
+        applied = (*step.changes.created, *step.changes.changed)
         new = engine.with_status(obj, step.status)
         written = (*applied, *([new] if new is not None else []))
-        self.world = self.world.overlay(written, without=step.settlement.deleted)
+        self.world = self.world.overlay(written, without=step.changes.deleted)
         return step
 
     def available(self, status: str = "True", reason: str = "") -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from ingressctl.api.kserve import config_checks
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
-from ingressctl.core.world import World
 from ingressctl.plan.routing import host_tables
 from tests.unit.sources.kserve.inferencegraph.builders import (
     GRAPH,
@@ -19,7 +19,7 @@ from tests.unit.sources.kserve.inferencegraph.builders import (
 
 
 def relevant(host: str, *objects: object) -> set[str]:
-    world = World.of([config(), *objects])  # type: ignore[list-item]
+    world = Snapshot.of([config(), *objects])  # type: ignore[list-item]
     found = host_tables.relevant(map(ref_of, world), Request("POST", host, "/"), world, Settings())
     return {ref.name for ref in found if ref.kind != "ConfigMap"}
 

@@ -34,7 +34,7 @@ def test_kserve_makes_nothing_without_a_host(ingress: str, why: str) -> None:
     broken = config()
     broken = {**broken, "data": {**broken["data"], "ingress": ingress}}
     step = Cluster.of(broken, graph(), compat="kserve").look()
-    assert step.settlement.created == ()
+    assert step.changes.created == ()
     (fault,) = step.errors
     assert why in fault.message
 
@@ -103,7 +103,7 @@ def test_in_knative_mode_the_label_follows_while_the_graph_waits() -> None:
     after = cluster.get(KSERVICE)
     assert after["metadata"]["labels"] == private
     assert after["spec"]["template"] == before["spec"]["template"]
-    assert cluster.look().settlement.is_empty
+    assert cluster.look().changes.is_empty
 
 
 @pytest.mark.parametrize(("compat", "label"), [("better", "cluster-local"), ("better,-Q46", None)])
@@ -157,7 +157,7 @@ def test_an_alias_of_the_graphs_name_is_not_taken_for_a_router() -> None:
     alias["spec"] = {"type": "ExternalName", "externalName": "elsewhere"}
     cluster.put(alias, graph(annotations={"serving.kserve.io/deploymentMode": "Knative"}))
     step = cluster.look()
-    assert SERVICE not in step.outcome.gone
+    assert SERVICE not in step.outcome.deletes
 
 
 def test_the_url_of_a_host_that_is_lost_goes() -> None:

@@ -49,7 +49,7 @@ def test_it_becomes_ready_step_by_step() -> None:
     assert (status["observedGeneration"], status["deploymentMode"]) == (3, "Standard")
     assert [event.reason for event in step.outcome.events] == ["InferenceGraphReady"]
     again = cluster.look()
-    assert again.settlement.is_empty
+    assert again.changes.is_empty
     assert again.outcome.events == ()
 
 
@@ -100,7 +100,7 @@ def test_a_graph_that_becomes_private_loses_its_route() -> None:
     cluster.put(graph(labels=private, status=cluster.get(GRAPH)["status"]))
     step = cluster.look()
     assert cluster.get(ROUTE) is None
-    assert step.outcome.keep.hidden, "it goes even while lists are not whole"
+    assert step.outcome.keep.remove_public, "it goes even while lists are not whole"
     assert cluster.url() == "http://pipe.team-a.svc.cluster.local"
 
 
@@ -204,7 +204,7 @@ def test_kserve_never_comes_to_an_end_with_keda() -> None:
     scaled = STANDARD | {"serving.kserve.io/autoscalerClass": "keda"}
     cluster = Cluster.of(config(), graph(annotations=scaled), compat="kserve")
     step = cluster.look()
-    assert {ref_of(obj) for obj in step.settlement.created} == {SERVICE, DEPLOYMENT}
+    assert {ref_of(obj) for obj in step.changes.created} == {SERVICE, DEPLOYMENT}
     (fault,) = step.errors
     assert fault.message == (
         'ScaledObject.keda.sh "pipe" is invalid: spec.triggers: Required value'
@@ -219,7 +219,7 @@ def test_an_autoscaler_that_was_filled_in_is_left_alone() -> None:
     stored = copy.deepcopy(dict(cluster.get(HPA)))
     stored["spec"]["behavior"] = {"scaleUp": {"stabilizationWindowSeconds": 0}}
     cluster.put(stored)
-    assert cluster.look().settlement.is_empty
+    assert cluster.look().changes.is_empty
     stored["spec"]["maxReplicas"] = 9
     cluster.put(stored)
     cluster.look()
@@ -246,8 +246,8 @@ def test_beside_kserve_only_the_route_is_ours() -> None:
     objects = (there.get(SERVICE), there.get(DEPLOYMENT), graph(status=told))
     cluster = Cluster.of(config(), *objects, write=ROUTES)
     step = cluster.look()
-    assert [ref_of(obj) for obj in step.settlement.created] == [ROUTE]
-    assert step.settlement.changed == ()
+    assert [ref_of(obj) for obj in step.changes.created] == [ROUTE]
+    assert step.changes.changed == ()
     assert step.status is None
 
 
@@ -261,7 +261,7 @@ def test_a_stored_argument_that_says_the_same_stays_as_it_is() -> None:
     assert there in router["args"][1]
     router["args"][1] = router["args"][1].replace(there, '"podAffinity":{},"nodeAffinity":{}')
     cluster.put(stored)
-    assert cluster.look().settlement.is_empty
+    assert cluster.look().changes.is_empty
 
 
 RESOURCES = {
@@ -286,10 +286,10 @@ def test_a_stored_router_with_quantities_in_another_form_does_not_roll() -> None
     router["args"][1] = router["args"][1].replace('"500m"', '"0.500"')
     router["resources"] = RESOURCES
     cluster.put(stored)
-    assert cluster.look().settlement.is_empty
+    assert cluster.look().changes.is_empty
     router["resources"] = {**RESOURCES, "limits": {"cpu": "1001m", "memory": "2Gi"}}
     cluster.put(copy.deepcopy(stored))
-    assert not cluster.look().settlement.is_empty
+    assert not cluster.look().changes.is_empty
 
 
 @pytest.mark.parametrize(

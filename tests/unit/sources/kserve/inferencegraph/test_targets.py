@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.world import Lookup
+from ingressctl.core.snapshot import Lookup
 from tests.unit.sources.kserve.inferencegraph.builders import (
     DEPLOYMENT,
     GRAPH,
@@ -231,7 +231,7 @@ def test_a_graph_that_is_deleted_is_left_alone() -> None:
     leaving = graph()
     leaving["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
     step = Cluster.of(config(), leaving).look()
-    assert step.settlement.is_empty
+    assert step.changes.is_empty
     assert step.status is None
 
 
@@ -271,4 +271,4 @@ def test_a_knative_graph_follows_its_service() -> None:
     traffic = [{"latestRevision": True, "percent": 100}]
     defaulted["spec"] = {**defaulted["spec"], "traffic": traffic}
     cluster.put(defaulted)
-    assert cluster.look().settlement.is_empty, "Knative fills the traffic in"
+    assert cluster.look().changes.is_empty, "Knative fills the traffic in"

@@ -38,7 +38,7 @@ def report(cluster, ref=DEPLOYMENT, conditions=(AVAILABLE,), **status):
 
 
 def list_changed(step):
-    return [ref_of(obj) for obj in step.settlement.changed]
+    return [ref_of(obj) for obj in step.changes.changed]
 
 
 @pytest.mark.parametrize("source", ["ConfigMap", "Argument"])

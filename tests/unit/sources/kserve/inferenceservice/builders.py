@@ -9,12 +9,11 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.differences import Compat
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.compat.differences import Compat
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Part, Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import registry
-from ingressctl.plan.simulate import engine
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -110,8 +109,8 @@ def settings(compat: str = "better", **changes: Any) -> Settings:
     return replace(Settings(compat=Compat.parse(compat), write=EVERYTHING), **changes)
 
 
-def reads(objects: Iterable[Raw], chosen: Settings | None = None) -> Reads:
-    return Reads(World.of(objects), chosen or settings(), providers=registry.load_providers())
+def reads(objects: Iterable[Raw], chosen: Settings | None = None) -> Reader:
+    return Reader(Snapshot.of(objects), chosen or settings(), providers=registry.load_providers())
 
 
 def reconcile(
@@ -123,10 +122,10 @@ def reconcile(
 
 def step(
     obj: Raw, *others: Raw, mode: str = "Standard", chosen: Settings | None = None
-) -> engine.ReconcileResult:
+) -> pipeline.ReconcileResult:
     """Reconcile `obj` and also compute the changes to the snapshot."""
-    world = World.of((config(mode), obj, *others))
-    return engine.reconcile_one(obj, kserve.reconcile, world, chosen or settings(), now=NOW)
+    world = Snapshot.of((config(mode), obj, *others))
+    return pipeline.reconcile_one(obj, kserve.reconcile, world, chosen or settings(), now=NOW)
 
 
 def child(outcome: Outcome, kind: str, name: str) -> Raw:

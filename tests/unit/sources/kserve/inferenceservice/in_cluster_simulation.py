@@ -8,7 +8,8 @@ from ingressctl.core.table import Request
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.simulate import engine
-from ingressctl.providers.envoy import snapshot, table_reader
+from ingressctl.providers.envoy import snapshot
+from ingressctl.providers.envoy.routing import table_reader
 from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
 from tests.envoy.test_explain_accuracy import ends
 from tests.unit.plan.simulate.simulation import MODEL, Simulation, canaries, service

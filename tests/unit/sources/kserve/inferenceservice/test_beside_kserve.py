@@ -8,7 +8,7 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests import builders
 
@@ -24,7 +24,7 @@ def kinds(mode: str, *, beside: bool, **switches: bool) -> set[str]:
         builders.runtime(),
     ]
     settings = Settings(assume="ready", beside_kserve=beside)
-    done = engine.run(World.of([*objects, service]), settings, now=NOW)
+    done = engine.run(Snapshot.of([*objects, service]), settings, now=NOW)
     return {str(obj["kind"]) for step in done.steps for obj in step.emission.objects}
 
 

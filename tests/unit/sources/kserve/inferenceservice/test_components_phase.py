@@ -38,7 +38,7 @@ def test_deployments_are_made_only_where_they_are_ours_to_write() -> None:
 def test_no_runtime_leaves_everything_and_says_why() -> None:
     """R16: the condition tells; nothing of the service is touched."""
     step = builders.step(builders.service(PREDICTOR), builders.owned("Service", "iris-predictor"))
-    assert step.settlement.is_empty
+    assert step.changes.is_empty
     assert step.outcome.keep.everything
     condition = builders.condition(step.outcome, "PredictorReady")
     assert (condition["status"], condition["reason"]) == ("False", "NoSupportingRuntime")
@@ -57,12 +57,12 @@ def test_a_canary_without_runtime_leaves_the_stable_alone() -> None:
     stored = builders.owned("Deployment", "iris-b-predictor", status={"availableReplicas": 0})
     step = builders.step(builders.service(spec), RUNTIME, stored)
     assert wanted(step.outcome) == STANDARD_NAMES
-    assert not step.outcome.faults
-    assert step.settlement.deleted == ()
+    assert not step.outcome.errors
+    assert step.changes.deleted == ()
     assert [finding.path for finding in step.outcome.findings] == ["spec.canary[0].predictor"]
     assert builders.condition(step.outcome, "CanaryPredictorReady")["status"] == "False"
     failed = builders.reconcile(builders.service(spec), RUNTIME, chosen=builders.settings("kserve"))
-    assert "fails to build resources for canary b" in failed.faults[0].message
+    assert "fails to build resources for canary b" in failed.errors[0].message
 
 
 def test_a_canary_of_another_format_chooses_for_itself() -> None:
@@ -82,10 +82,10 @@ def test_removed_components_go_with_all_that_was_theirs() -> None:
     stored = builders.owned("Deployment", "iris-transformer", status=AVAILABLE)
     stored["metadata"]["labels"]["component"] = "transformer"
     step = builders.step(obj, RUNTIME, stored)
-    assert step.settlement.deleted == (Ref("apps", "Deployment", "team-a", "iris-transformer"),)
+    assert step.changes.deleted == (Ref("apps", "Deployment", "team-a", "iris-transformer"),)
     assert not builders.condition(step.outcome, "TransformerReady")
     kept = builders.step(obj, RUNTIME, stored, chosen=builders.settings("kserve"))
-    assert kept.settlement.deleted == ()
+    assert kept.changes.deleted == ()
     assert builders.condition(kept.outcome, "TransformerReady")["status"] == "True"
 
 
@@ -93,8 +93,8 @@ def test_a_foreign_object_of_a_component_name_is_left_alone() -> None:
     foreign = builders.owned("Service", "iris-predictor", spec={"ports": [{"port": 1}]})
     foreign["metadata"]["ownerReferences"] = []
     step = builders.step(builders.service(PREDICTOR), RUNTIME, foreign)
-    assert "IC5101" in [finding.code for finding in step.settlement.findings]
-    assert foreign not in step.settlement.changed
+    assert "IC5101" in [finding.code for finding in step.changes.findings]
+    assert foreign not in step.changes.changed
 
 
 def test_workers_of_a_multi_node_predictor_are_not_cleaned_up() -> None:
@@ -107,7 +107,7 @@ def test_workers_of_a_multi_node_predictor_are_not_cleaned_up() -> None:
     worker = builders.owned("Deployment", "iris-predictor-worker")
     orphan = builders.owned("Deployment", "iris-old-predictor")
     step = builders.step(service, runtime, worker, orphan)
-    assert [ref.name for ref in step.settlement.deleted] == ["iris-old-predictor"]
+    assert [ref.name for ref in step.changes.deleted] == ["iris-old-predictor"]
 
 
 def test_stop_deletes_the_workloads_and_wipes_the_status_once() -> None:
@@ -115,7 +115,7 @@ def test_stop_deletes_the_workloads_and_wipes_the_status_once() -> None:
     status = {"url": "http://u", "deploymentMode": "Standard", "servingRuntimeName": "rt"}
     obj: Raw = {**builders.service(PREDICTOR, annotations=stopped), "status": status}
     step = builders.step(obj, RUNTIME, builders.owned("Deployment", "iris-predictor", AVAILABLE))
-    assert [str(ref) for ref in step.settlement.deleted] == STANDARD_NAMES[1:2]
+    assert [str(ref) for ref in step.changes.deleted] == STANDARD_NAMES[1:2]
     assert step.outcome.status is not None
     assert step.outcome.status.keys() == {"deploymentMode", "conditions"}
     assert builders.condition(step.outcome, "PredictorReady")["reason"] == "Stopped"
@@ -148,7 +148,7 @@ def test_placeholders_with_quotes() -> None:
     pod = builders.child(outcome, "apps/Deployment", "iris-predictor")["spec"]["template"]["spec"]
     assert pod["containers"][0]["args"] == ["--x=blue"]
     refused = builders.reconcile(obj, runtime, chosen=builders.settings("kserve"))
-    assert "failed to replace placeholders" in refused.faults[0].message
+    assert "failed to replace placeholders" in refused.errors[0].message
 
 
 def test_a_component_may_be_stopped_alone() -> None:
@@ -163,7 +163,7 @@ def test_a_component_may_be_stopped_alone() -> None:
     stored = builders.owned("Deployment", "iris-transformer", AVAILABLE)
     step = builders.step(builders.service(spec), RUNTIME, stored)
     assert wanted(step.outcome) == STANDARD_NAMES
-    assert [ref.name for ref in step.settlement.deleted] == ["iris-transformer"]
+    assert [ref.name for ref in step.changes.deleted] == ["iris-transformer"]
 
 
 def test_model_mesh_waits_for_the_url_of_the_predictor() -> None:
@@ -172,7 +172,7 @@ def test_model_mesh_waits_for_the_url_of_the_predictor() -> None:
     transformer = {"containers": [{"name": "t", "image": "example/t:1"}]}
     obj = builders.service({**PREDICTOR, "transformer": transformer}, annotations=mesh)
     waiting = builders.reconcile(obj, mode="Knative")
-    assert (waiting.again, waiting.status, waiting.children) == (3.0, None, ())
+    assert (waiting.requeue_after, waiting.status, waiting.children) == (3.0, None, ())
     assert waiting.keep.everything
     url = {"components": {"predictor": {"url": "http://mesh"}}}
     served = builders.reconcile({**obj, "status": url}, mode="Knative")
@@ -199,6 +199,6 @@ def test_what_is_asked_of_knative_mode_is_not_asked_of_others() -> None:
         | {"status": {"components": {"predictor": {"url": "grpc://mesh:8033"}}}},
         chosen=builders.settings("kserve"),
     )
-    assert not mesh.faults
+    assert not mesh.errors
     assert builders.condition(mesh, "RoutesReady") == {}
     assert [ref.name for ref in (child.ref for child in mesh.children)] == ["iris-transformer"]

@@ -2,9 +2,9 @@
 
 import json
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.sources.kserve.pods import editing, names
 from tests.cases.render_stage import mutate_pod
 
@@ -60,7 +60,7 @@ def pod(uri=None, *, internal=None, annotations=None, server=None, sidecars=(), 
 
 def mutate(original, *objects, compat="better"):
     """Mutate a pod, and check that the inputs are untouched and a second run changes nothing."""
-    world, settings = World.of(objects), Settings(compat=Compat.parse(compat))
+    world, settings = Snapshot.of(objects), Settings(compat=Compat.parse(compat))
     before = json.dumps([original, objects])
     result = mutate_pod(original, world, settings)
     assert json.dumps([original, objects]) == before

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.sources.kserve.pods import mutator
 from tests.unit.sources.kserve.pods.builders import (
     account,
@@ -35,7 +35,7 @@ def test_other_pods_are_untouched():
 
 
 def test_a_claim_needs_no_lookups():
-    result = mutator.mutate(pod("pvc://c"), world=World.of([]), settings=Settings(), fetched={})
+    result = mutator.mutate(pod("pvc://c"), world=Snapshot.of([]), settings=Settings(), fetched={})
     assert not result.needs
     assert mounts(container(result, "kserve-container")) == {"/mnt/models": "kserve-pvc-source"}
 

@@ -8,14 +8,15 @@ import pytest
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
 from ingressctl.cli.output import describe_format
-from ingressctl.core import conditions, findings
+from ingressctl.core import findings
 from ingressctl.core.kinds import POD
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
-from ingressctl.plan import cache_filter
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.checks import runner
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile.resources import cache_filter
 from ingressctl.sources.kserve.inferenceservice import reconcile
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.workloads import multi_node
@@ -259,7 +260,7 @@ def test_a_failure_is_kept_if_pods_are_not_watched():
 def test_the_finalizer_is_removed_only_in_place_of_kserve(deleted, settings, removed):
     cluster, obj = Simulation(service()), service()
     obj["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z" if deleted else None
-    reads = Reads(cluster.world, replace(cluster.settings, **settings), providers={})
+    reads = Reader(cluster.world, replace(cluster.settings, **settings), providers={})
     assert reconcile.reconcile(obj, reads=reads, now=NOW).finalizers.remove == removed
 
 
@@ -271,7 +272,7 @@ def list_warnings(cluster, *objects, **settings):
 
 
 def test_check_reports_a_uri_without_a_claim_even_if_only_routes_are_written():
-    world = World.of([service(predictor={"model": {**SKLEARN, "storageUri": "pvc://"}})])
+    world = Snapshot.of([service(predictor={"model": {**SKLEARN, "storageUri": "pvc://"}})])
     settings = Settings(assume="ready")
     after = engine.run(world, settings, now=NOW, providers=plugins.load_providers())
     found = runner.collect_findings(after, base=world, settings=settings)

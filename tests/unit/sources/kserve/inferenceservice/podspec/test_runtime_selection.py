@@ -9,8 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.store.object_store import ObjectStore
-from ingressctl.core.world import Reads
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
 from ingressctl.sources.kserve.inferenceservice.podspec import default_runtimes, runtime_selection
 from ingressctl.sources.kserve.inferenceservice.podspec.runtime_selection import RuntimeRequirements
@@ -174,7 +174,7 @@ def test_shipped_runtimes_are_taken_only_where_files_are_assumed_ready(
 def test_every_list_that_was_read_is_recorded_for_everybody() -> None:
     """A runtime made later must wake services that shared a derived choice."""
     first = builders.reads([builders.runtime("a", builders.SKLEARN)])
-    second = Reads(first.world, first.settings, providers={})
+    second = Reader(first.world, first.settings, providers={})
     for reads in (first, second):
         runtime_selection.list_candidates(PLAIN, SERVICE, reads)
     assert first.lookups == second.lookups
@@ -187,7 +187,7 @@ def test_namespaces_share_the_parsed_runtimes_of_the_cluster_and_hear_of_edits()
     services = (SERVICE, SERVICE._replace(namespace="team-b"))
 
     def candidates(service: Ref) -> tuple[runtime_selection.ServingRuntime, ...]:
-        reads = Reads(picture, settings, providers={})
+        reads = Reader(picture, settings, providers={})
         found = runtime_selection.list_candidates(PLAIN, service, reads)
         picture.record_lookups(service, reads.lookups)
         return found

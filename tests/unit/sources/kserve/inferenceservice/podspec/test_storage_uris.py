@@ -44,7 +44,7 @@ def test_a_location_that_nobody_can_fetch_ends_the_pass(
     chosen = builders.settings(compat)
     outcome = builders.reconcile(predictor(**model), RUNTIME, AUTOSCALER, mode=mode, chosen=chosen)
     assert (outcome.children, outcome.routes) == ((), ())
-    (fault,) = outcome.faults
+    (fault,) = outcome.errors
     assert text in fault.message
 
 
@@ -54,7 +54,7 @@ def test_a_location_that_nobody_can_fetch_ends_the_pass(
 )
 def test_what_kserve_fetches_needs_no_container(uri: str) -> None:
     outcome = builders.reconcile(predictor(storageUri=uri), RUNTIME)
-    assert not outcome.faults
+    assert not outcome.errors
     assert outcome.children
 
 
@@ -74,7 +74,7 @@ def test_what_kserve_fetches_needs_no_container(uri: str) -> None:
 )
 def test_a_storage_container_fetches_what_it_supports(container: Raw, fetches: bool) -> None:
     outcome = builders.reconcile(predictor(storageUri="my://model"), RUNTIME, container)
-    assert bool(outcome.faults) is not fetches
+    assert bool(outcome.errors) is not fetches
 
 
 def test_files_may_lack_the_storage_containers_of_their_cluster() -> None:
@@ -85,7 +85,7 @@ def test_files_may_lack_the_storage_containers_of_their_cluster() -> None:
     assert outcome.children
     assert [finding.code for finding in outcome.findings] == ["IC1204"]
     other = storage_container({"prefix": "other://"})
-    assert builders.reconcile(obj, RUNTIME, other, chosen=ready).faults
+    assert builders.reconcile(obj, RUNTIME, other, chosen=ready).errors
 
 
 def test_the_component_that_cannot_fetch_is_the_one_that_is_not_ready() -> None:

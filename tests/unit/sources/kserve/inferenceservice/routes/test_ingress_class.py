@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.objects import Obj, config, obj, service, standard
@@ -18,7 +18,7 @@ SOURCES = {("serving.kserve.io", "InferenceService"): kserve.reconcile_routes}
 def ingress_ready(compat: str, *classes: str) -> dict[str, Any]:
     """The condition of a service whose configured class is nginx."""
     known: list[Obj] = [obj("networking.k8s.io/v1", "IngressClass", name, "") for name in classes]
-    world = World.of([config(), service(), standard(), *known])
+    world = Snapshot.of([config(), service(), standard(), *known])
     settings = Settings(compat=Compat.parse(compat))
     done = engine.run(world, settings, now=builders.NOW, sources=SOURCES)
     status = done.steps[-1].outcome.status

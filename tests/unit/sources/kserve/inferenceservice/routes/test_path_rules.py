@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests.unit.sources.kserve.inferenceservice import builders
 
@@ -25,7 +25,7 @@ def spec_under(compat: str) -> dict[str, Any]:
     config["data"] = {**config["data"], "ingress": json.dumps(ingress)}
     service = builders.service({"predictor": {"model": builders.model()}}, labels=LOCAL)
     autoscaler = builders.configmap("config-autoscaler", "knative-serving", {})
-    done = engine.run(World.of((config, autoscaler, service)), settings, now=builders.NOW)
+    done = engine.run(Snapshot.of((config, autoscaler, service)), settings, now=builders.NOW)
     found = done.world.get(Ref("networking.istio.io", "VirtualService", "team-a", "iris"))
     assert found is not None
     return dict(found["spec"])

@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import Reads, World
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.kserve.inferenceservice.routes import patterns
 
 PLAIN = "/v1/models/iris:explain"
@@ -22,8 +22,8 @@ UNUSUAL = (
 OTHERS = ("/v1/models/iris:predict", "/v2/models/explain/infer", "/v1/models/a:explain/more")
 
 
-def reads(compat: str) -> Reads:
-    return Reads(World.of(()), Settings(compat=Compat.parse(compat)), providers={})
+def reads(compat: str) -> Reader:
+    return Reader(Snapshot.of(()), Settings(compat=Compat.parse(compat)), providers={})
 
 
 def asks(path: str, compat: str) -> bool:

@@ -7,11 +7,12 @@ import re
 import pytest
 
 from ingressctl.api.formats import durations
-from ingressctl.core.differences import Compat
+from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.world import World
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
-from ingressctl.providers.envoy import snapshot, table_reader
+from ingressctl.providers.envoy import snapshot
+from ingressctl.providers.envoy.routing import table_reader
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
 from tests.unit.findings.objects import config, service, standard
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -25,7 +26,7 @@ def limit(seconds: int, compat: str) -> str:
     """The limit of the one rule to the predictor."""
     objects = (config(enableGatewayApi=True), service(), standard(predictor={"timeout": seconds}))
     settings = Settings(compat=Compat.parse(compat))
-    done = engine.run(World.of(objects), settings, now=builders.NOW, sources=SOURCES)
+    done = engine.run(Snapshot.of(objects), settings, now=builders.NOW, sources=SOURCES)
     (route, *_) = done.world.list(("gateway.networking.k8s.io", "HTTPRoute"))
     return str(route["spec"]["rules"][0]["timeouts"]["request"])
 
@@ -73,7 +74,7 @@ def test_a_negative_limit_that_is_stored_is_none() -> None:
 def test_the_default_on_envoy_limits_only_the_start_of_the_response(predictor, ingress, expected):
     objects = (config(enableGatewayApi=True, **ingress), service(), standard(predictor=predictor))
     done = engine.run(
-        World.of(objects), Settings(provider="envoy"), now=builders.NOW, sources=SOURCES
+        Snapshot.of(objects), Settings(provider="envoy"), now=builders.NOW, sources=SOURCES
     )
     routes = [route for step in done.steps for route in step.outcome.routes]
     table = table_reader.read_resources(snapshot.build_resources(routes))

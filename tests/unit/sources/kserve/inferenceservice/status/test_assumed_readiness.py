@@ -18,7 +18,7 @@ def with_condition(status: str, **fields: Any) -> Raw:
 
 def test_one_file_alone_is_rendered_with_the_runtimes_that_kserve_installs() -> None:
     outcome = builders.reconcile(builders.service(PREDICTOR), chosen=READY)
-    assert not outcome.faults
+    assert not outcome.errors
     assert [route.ref.name for route in outcome.routes] == ["iris-predictor", "iris"]
     assert outcome.status is not None
     assert outcome.status["clusterServingRuntimeName"] == "kserve-sklearnserver"

@@ -24,7 +24,7 @@ def scaled(chosen: str = "hpa", **predictor: Any) -> Raw:
 
 def stored(obj: Raw) -> dict[Ref, Any]:
     """What a first pass over the service makes."""
-    return {ref_of(made): made for made in builders.step(obj).settlement.created}
+    return {ref_of(made): made for made in builders.step(obj).changes.created}
 
 
 def test_an_autoscaler_that_an_api_server_filled_in_is_left_alone() -> None:
@@ -34,9 +34,9 @@ def test_an_autoscaler_that_an_api_server_filled_in_is_left_alone() -> None:
     scaler = made.pop(OF_PREDICTOR["HorizontalPodAutoscaler"])
     window = {"scaleUp": {"stabilizationWindowSeconds": 0}}
     filled = {**scaler, "spec": {**scaler["spec"], "behavior": window}}
-    assert builders.step(obj, filled, *made.values()).settlement.changed == ()
+    assert builders.step(obj, filled, *made.values()).changes.changed == ()
     other = {**scaler, "spec": {**scaler["spec"], "maxReplicas": 9}}
-    (changed,) = builders.step(obj, other, *made.values()).settlement.changed
+    (changed,) = builders.step(obj, other, *made.values()).changes.changed
     assert changed["spec"]["maxReplicas"] == 5
 
 
@@ -55,9 +55,9 @@ def test_the_autoscaler_of_another_class_goes(
 ) -> None:
     """W28: KServe leaves some of them."""
     made = stored(scaled(before)).values()
-    assert builders.step(scaled(after), *made).settlement.deleted == (OF_PREDICTOR[gone],)
+    assert builders.step(scaled(after), *made).changes.deleted == (OF_PREDICTOR[gone],)
     kserve = builders.step(scaled(after), *made, chosen=builders.settings("kserve"))
-    assert kserve.settlement.deleted == ((OF_PREDICTOR[gone],) if of_kserve else ())
+    assert kserve.changes.deleted == ((OF_PREDICTOR[gone],) if of_kserve else ())
 
 
 def test_the_autoscaler_of_a_removed_canary_goes() -> None:
@@ -66,21 +66,21 @@ def test_the_autoscaler_of_a_removed_canary_goes() -> None:
     predictor = {"model": builders.model()}
     canary = {"trafficPercent": 10, "predictor": {"name": "b", **predictor}}
     with_canary = builders.service({"predictor": predictor, "canary": [canary]})
-    made = builders.step(with_canary, runtime).settlement.created
+    made = builders.step(with_canary, runtime).changes.created
     without = builders.service({"predictor": predictor})
     for compat, kinds in (
         ("better", ["Deployment", "HorizontalPodAutoscaler", "Service"]),
         ("kserve", ["Deployment", "Service"]),
     ):
         step = builders.step(without, runtime, *made, chosen=builders.settings(compat))
-        assert sorted(ref.kind for ref in step.settlement.deleted) == kinds
+        assert sorted(ref.kind for ref in step.changes.deleted) == kinds
 
 
 def test_a_stopped_service_has_no_autoscaler() -> None:
     obj = scaled()
     stopped = {**obj["metadata"]["annotations"], "serving.kserve.io/stop": "true"}
     again = {**obj, "metadata": {**obj["metadata"], "annotations": stopped}}
-    gone = builders.step(again, *stored(obj).values()).settlement.deleted
+    gone = builders.step(again, *stored(obj).values()).changes.deleted
     assert OF_PREDICTOR["HorizontalPodAutoscaler"] in gone
 
 
@@ -90,7 +90,7 @@ def test_how_fast_it_scales_is_forgotten_with_the_service(chosen: str) -> None:
     slowly = {"scaleDown": {"stabilizationWindowSeconds": 3600}}
     made = stored(scaled(chosen, autoScaling={**BY_CPU, "behavior": slowly})).values()
     before = [managed_fields.compact(applied(obj)) for obj in made]
-    (changed,) = builders.step(scaled(chosen), *before).settlement.changed
+    (changed,) = builders.step(scaled(chosen), *before).changes.changed
     assert changed["kind"] == OF_CLASS[chosen]
 
 

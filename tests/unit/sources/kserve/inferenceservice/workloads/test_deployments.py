@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from tests.unit.sources.kserve.inferenceservice import builders
 
 CUSTOM = {"containers": [{"name": "kserve-container", "image": "example/server:1"}]}
@@ -45,7 +45,7 @@ def test_counts_of_the_configuration_are_numbers() -> None:
     counts = {"maxSurge": "1", "maxUnavailable": "0"}
     assert rolling_update(rolled(**counts)) == {"maxSurge": 1, "maxUnavailable": 0}
     refused = rolled("kserve", **counts)
-    assert 'maxUnavailable: Invalid value: "0"' in refused.faults[0].message
+    assert 'maxUnavailable: Invalid value: "0"' in refused.errors[0].message
     assert refused.routes == ()
 
 
@@ -68,7 +68,7 @@ def test_a_probe_of_the_service_asks_in_its_own_way() -> None:
         assert pod["containers"][0]["readinessProbe"] == probe
     alone = builders.service({"predictor": spec["predictor"]})
     refused = builders.reconcile(alone, runtime, chosen=builders.settings("kserve"))
-    assert refused.faults[0].message.endswith(
+    assert refused.errors[0].message.endswith(
         "spec.template.spec.containers[0].readinessProbe.tcpSocket: "
         "Forbidden: may not specify more than 1 handler type"
     )
@@ -88,7 +88,7 @@ def test_what_keda_cannot_scale_has_the_replicas_it_asks_for() -> None:
     obj = builders.service({"predictor": {**CUSTOM, "minReplicas": 3}}, annotations=KEDA)
     assert replicas(builders.reconcile(obj), "iris-predictor") == 3
     failed = builders.reconcile(obj, chosen=builders.settings("kserve"))
-    assert failed.faults[0].message.endswith(f'"iris-predictor" {REQUIRED}')
+    assert failed.errors[0].message.endswith(f'"iris-predictor" {REQUIRED}')
     assert replicas(failed, "iris-predictor") is None
     assert failed.routes == ()
 
@@ -104,7 +104,7 @@ def test_a_canary_beside_keda_has_fixed_replicas() -> None:
     assert replicas(outcome, "iris-b-predictor") == 2
     assert replicas(outcome, "iris-predictor") is None
     failed = builders.reconcile(obj, runtime, chosen=builders.settings("kserve"))
-    assert "fails to reconcile canary b: ScaledObject.keda.sh" in failed.faults[0].message
+    assert "fails to reconcile canary b: ScaledObject.keda.sh" in failed.errors[0].message
 
 
 @pytest.mark.parametrize("strategy", [{"type": "Recreate"}, {"rollingUpdate": {"maxSurge": 1}}])

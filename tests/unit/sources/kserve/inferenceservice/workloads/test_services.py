@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.outcome import Outcome
+from ingressctl.core.results.outcome import Outcome
 from tests.unit.sources.kserve.inferenceservice import builders
 
 
@@ -26,7 +26,7 @@ def shown(obj: Raw, compat: str = "better") -> list[tuple[Any, ...]]:
 
 
 def ports_of(outcome: Outcome) -> list[tuple[Any, ...]]:
-    assert not outcome.faults
+    assert not outcome.errors
     ports = builders.child(outcome, "/Service", "iris-predictor")["spec"]["ports"]
     return [
         (port.get("name"), port["port"], port["targetPort"], port.get("appProtocol"))
@@ -82,7 +82,7 @@ def test_names_are_made_up_where_the_api_server_wants_them() -> None:
     obj = custom(container({"containerPort": 8085}, {"containerPort": 9000, "name": "grpc"}))
     assert [port[0] for port in shown(obj)] == ["port-8085", "grpc"]
     refused = builders.reconcile(obj, chosen=builders.settings("kserve"))
-    assert "spec.ports[0].name: Required value" in refused.faults[0].message
+    assert "spec.ports[0].name: Required value" in refused.errors[0].message
     assert builders.condition(refused, "PredictorReady")["reason"] == "ReconcileFailed"
 
 

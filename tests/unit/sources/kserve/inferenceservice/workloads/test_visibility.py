@@ -11,7 +11,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.core.outcome import Keep
+from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.source import cluster_local
 from tests.unit.sources.kserve.inferenceservice import builders
 
@@ -48,7 +48,7 @@ def test_what_cannot_be_read_is_hidden_all_the_same(
     """Q7: an edit that asks to be private and has a fault leaves nothing public."""
     service = builders.service(broken, labels={label: CLUSTER_LOCAL})
     outcome = builders.reconcile(service, chosen=builders.settings(compat))
-    assert outcome.keep == Keep(everything=True, hidden=hidden)
+    assert outcome.keep == PrunePolicy(everything=True, remove_public=hidden)
 
 
 @pytest.mark.parametrize("metadata", [None, {"labels": ["x"]}, {"labels": {}}])

@@ -1,0 +1,1 @@
+"""The compatibility switches and their descriptions."""

@@ -1,0 +1,164 @@
+"""The provider interface and its result types.
+
+A provider is an object with pure methods, registered in the entry-point group
+``ingressctl.providers``. `explain` evaluates only the table that `read` builds from the emitted
+objects.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Literal, Protocol, get_args
+
+from ingressctl.api.refs import Owner, Raw, Ref
+from ingressctl.core.model import Route
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Kind, Reader
+from ingressctl.core.table import Table
+from ingressctl.core.values import Value
+
+Capability = Literal[
+    "header-match",
+    "method-match",
+    "exact-path",
+    "regex-path",
+    "weights",
+    "set-headers",
+    "host-rewrite",
+    "path-rewrite",
+    "regex-rewrite",
+    "timeout",
+    "retries-off",
+    "wildcard-host",
+    "mesh",
+    "local-entry",
+    "external-target",
+    "split-headers",
+    "grpc",
+    "response-headers",
+    "mirror",
+    "cors",
+    "https-redirect",
+]
+
+EXTENDED: frozenset[Capability] = frozenset(
+    {"response-headers", "mirror", "cors", "https-redirect"}
+)
+"""Capabilities that a provider must declare explicitly. Sources use them only if it does."""
+
+EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED
+"""All basic capabilities. A provider subtracts those it lacks."""
+
+
+class ProviderOutput(Value, frozen=True):
+    """A provider's output for one owner.
+
+    `objects` are complete Kubernetes objects with owner references. A provider that writes no
+    objects (envoy) returns `routes` instead. `findings` report unsupported features. If `failure`
+    is set, nothing was emitted and the stored objects are kept.
+    """
+
+    owner: Owner
+    objects: tuple[Raw, ...] = ()
+    routes: tuple[Route, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    failure: str = ""
+    failure_reason: str = "ProviderFailed"
+
+
+class Readiness(Value, frozen=True, rename={"requeue_after": "again"}):
+    """The readiness of emitted objects. `ready` is None if it is unknown."""
+
+    ready: bool | None
+    reason: str = ""
+    message: str = ""
+    requeue_after: float | None = None
+
+
+def empty_output() -> ProviderOutput:
+    """Return an empty emission."""
+    return ProviderOutput(Owner(Ref("", "", "", ""), "", ""))
+
+
+def reject_routes(owner: Owner, message: str) -> ProviderOutput:
+    """Return a failed emission for routes that the API server or gateway would reject."""
+    finding = Finding.of("IC4160", owner.ref, text=message)
+    return ProviderOutput(
+        owner, findings=(finding,), failure=message, failure_reason="RouteLimitExceeded"
+    )
+
+
+def concat_outputs(emissions: Iterable[ProviderOutput]) -> ProviderOutput:
+    """Concatenate independent emissions, preserving their order."""
+    parts = tuple(emissions)
+    return ProviderOutput(
+        parts[0].owner if parts else empty_output().owner,
+        tuple(obj for part in parts for obj in part.objects),
+        tuple(route for part in parts for route in part.routes),
+        tuple(finding for part in parts for finding in part.findings),
+    )
+
+
+InClusterSplit = Literal["", "mesh", "gateway"]
+
+
+class Traits(Value, frozen=True):
+    """Facts about a gateway, which a provider may declare in an optional `traits` attribute."""
+
+    extra_reads: tuple[Kind, ...] = ()
+    """Kinds that the provider reads in addition to those it writes."""
+    unset_timeout: str = "not set"
+    """The text that `explain` shows for a rule without a timeout."""
+    check_routes: bool = False
+    """Whether `check` reads all objects of the provider's kinds and reports rejected routes."""
+    gateway_kinds: tuple[Kind, ...] = ()
+    """The kinds that routes attach to."""
+    check_requires: Kind | None = None
+    """A kind without which no route can be rejected, so that the check is skipped."""
+    in_cluster_split: InClusterSplit = ""
+    """The in-cluster split mechanism: a "mesh" (groups with a `mesh_port`), or the "gateway"
+    (a cluster-local listener behind the route's alias)."""
+    extra_route_kinds: tuple[Kind, ...] = ()
+    """Route kinds that `read` understands, but that the controller neither writes nor watches."""
+    route_certificates: bool = False
+    """Whether each route brings its own certificate (`Route.tls`), instead of the Gateway."""
+    has_start_timeout: bool = False
+    """Whether the gateway can limit the wait for a response without limiting its duration."""
+
+
+_DEFAULT_TRAITS = Traits()
+
+
+def get_traits(provider: object) -> Traits:
+    """Return a provider's traits, or the defaults if it declares none."""
+    traits = getattr(provider, "traits", None)
+    return traits if isinstance(traits, Traits) else _DEFAULT_TRAITS
+
+
+def list_route_kinds(provider: Provider) -> tuple[Kind, ...]:
+    """Return the kinds whose objects make up a provider's route table."""
+    return (*provider.kinds, *get_traits(provider).extra_route_kinds)
+
+
+class Provider(Protocol):
+    """A translator between the route model and one type of gateway configuration."""
+
+    name: str
+    kinds: tuple[Kind, ...]
+    capabilities: frozenset[Capability]
+
+    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
+        """Translate one owner's routes and report unsupported features."""
+        ...
+
+    def merge(self, emissions: Iterable[ProviderOutput]) -> ProviderOutput:
+        """Combine the emissions of all owners, merging any shared resources."""
+        ...
+
+    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
+        """Build a route table from objects, whichever controller created them."""
+        ...
+
+    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
+        """Return whether the gateway reports the route's object as ready."""
+        ...

@@ -1,0 +1,223 @@
+"""The result of a reconcile. Reconcilers return an Outcome and have no side effects."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.kserve.rollouts import RolloutState
+from ingressctl.api.refs import Kind, Raw, Ref
+from ingressctl.core.autoscaling.runtime import ScalingRequest
+from ingressctl.core.model import Route
+from ingressctl.core.results.probes import ProbeRequest
+from ingressctl.core.results.shared_objects import Finalizers, SharedChanges
+from ingressctl.core.serving.digests import DigestRequest
+from ingressctl.core.settings import Part
+from ingressctl.core.values import Value
+
+Level = Literal["info", "warning", "error"]
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """The file and 1-based line where an object is defined."""
+
+    file: str
+    line: int = 0
+
+    def __str__(self) -> str:
+        return f"{self.file}:{self.line}" if self.line else self.file
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """A diagnostic for the user. `code` is a key of `core.findings.TABLE`.
+
+    `refs` are the affected objects, the main one first, and `path` is the field. `args` fill the
+    message template. `difference` is the compatibility switch that causes or would resolve the
+    finding.
+    """
+
+    code: str
+    refs: tuple[Ref, ...]
+    path: str = ""
+    args: tuple[tuple[str, Any], ...] = ()
+    origin: Origin | None = None
+    difference: str = ""
+
+    @staticmethod
+    def of(code: str, *refs: Ref, path: str = "", difference: str = "", **args: object) -> Finding:
+        """Create a finding, using keyword arguments to fill its message template."""
+        return Finding(code, refs, path, tuple(sorted(args.items())), None, difference)
+
+
+class Child(Value, frozen=True):
+    """An owned object to apply once the objects in `after` exist.
+
+    `assumed` is the status it receives when readiness is assumed. The object then counts as
+    applied, regardless of which controller manages it. A child that `is_pinned` copies fields
+    from the stored object, so it is updated only if that has not changed since it was read.
+    """
+
+    ref: Ref
+    body: Raw
+    part: Part
+    after: tuple[Ref, ...] = ()
+    assumed: Mapping[str, Any] | None = None
+    is_pinned: bool = False
+
+
+class Patch(Value, frozen=True):
+    """A JSON merge patch of an existing object, or of its `subresource`.
+
+    With a `version`, the patch applies only to that resourceVersion.
+    """
+
+    ref: Ref
+    body: Raw
+    subresource: Literal["", "scale"] = ""
+    version: str = ""
+
+
+class Event(Value, frozen=True):
+    """A Kubernetes Event. It supersedes earlier Events with the same `topic`."""
+
+    type: Literal["Normal", "Warning"]
+    reason: str
+    message: str
+    topic: str = ""
+    announces_write: bool = False
+    """The Event reports a write of the same reconcile, so it is dropped if one is rejected."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReconcileFailure:
+    """The error that stopped a reconcile, and the phase in which it occurred."""
+
+    message: str
+    where: Literal["config", "admission", "components", "routes"]
+    path: str = ""
+
+
+class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
+    """The objects to exempt from pruning even though they are not desired.
+
+    `everything` is set after an error. `names` protects the objects of components that are not
+    ready yet. `remove_public` removes public routes regardless, because the owner is cluster-local.
+    `frozen` makes proxies keep their current routes and use the desired ones only if they have
+    none.
+
+    `excluded` objects are pruned in any case. If `additional_hosts` is set, kept routes lose all
+    other hosts that came from additional domains.
+    """
+
+    everything: bool = False
+    names: frozenset[str] = frozenset()
+    remove_public: bool = False
+    frozen: bool = False
+    excluded: frozenset[Ref] = frozenset()
+    additional_hosts: frozenset[str] | None = None
+
+    @property
+    def retains_any(self) -> bool:
+        """Whether anything is exempt, which means that the desired state is incomplete."""
+        return self.everything or bool(self.names)
+
+    def retains(self, ref: Ref) -> bool:
+        """Return whether the owned object is exempt from pruning."""
+        return (self.everything or ref.name in self.names) and ref not in self.excluded
+
+    def merge(self, served: tuple[Route, ...], wanted: tuple[Route, ...]) -> tuple[Route, ...]:
+        """Combine desired and retained routes for a provider that writes no objects."""
+        new = () if self.frozen and served else wanted
+        taken = {route.ref for route in new if route.groups}  # an alias replaces nothing
+        kept = [route for route in served if route.ref not in taken and self.retains(route.ref)]
+        if self.remove_public:
+            kept = [inside for inside in map(_drop_public_groups, kept) if inside.groups]
+        if self.additional_hosts is not None:
+            kept = [_limit_additional_hosts(route, self.additional_hosts) for route in kept]
+        held = {route.ref for route in kept}
+        return (*(route for route in new if route.ref not in held), *kept)
+
+
+def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
+    return route.filter_hosts(lambda host: host.origin != "additional" or host.name in allowed)
+
+
+def _drop_public_groups(route: Route) -> Route:
+    return route.with_groups(
+        tuple(
+            group
+            for group in route.groups
+            if all(entry.reach == "local" for entry in group.entries)
+        )
+    )
+
+
+ReportRejection = Callable[[Ref, str], Mapping[str, Any]]
+"""Return the owner's status, given a rejected object and the API server's message."""
+
+
+_RELEASED_NAMES = {
+    "deletes": "gone",
+    "errors": "faults",
+    "requeue_after": "again",
+    "ready_condition": "answers_for",
+}
+
+
+class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
+    """The result of one reconcile.
+
+    `children` are the desired objects other than routes. `deletes` lists objects to delete, and
+    `serving` names those that still receive traffic and are deleted later. `status` replaces the
+    whole status unless it is None. `requeue_after` is the requeue delay in seconds.
+    `ready_condition` is the condition to set to False if a desired object already exists with
+    another owner.
+    """
+
+    children: tuple[Child, ...] = ()
+    deletes: tuple[Ref, ...] = ()
+    routes: tuple[Route, ...] = ()
+    provider: str = ""
+    status: Mapping[str, Any] | None = None
+    events: tuple[Event, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    errors: tuple[ReconcileFailure, ...] = ()
+    requeue_after: float | None = None
+    keep: PrunePolicy = PrunePolicy()
+    ready_condition: str = ""
+    serving: tuple[str, ...] = ()
+    rollout: RolloutState | None = None
+    """The progressive rollout for the controller to advance."""
+    objects: tuple[Raw, ...] | None = None
+    """The provider's objects, if the source has already had them translated.
+
+    Such a source verifies its routes with `probes`, so nothing waits for the settle time.
+    """
+    route_kinds: tuple[Kind, ...] = ()
+    """The kinds of owned objects that are pruned if they are missing from `objects`."""
+    probes: tuple[ProbeRequest, ...] = ()
+    scaling: ScalingRequest | None = None
+    """The revision for the running autoscaler to measure."""
+    digests: DigestRequest | None = None
+    """The image tags for the controller to resolve."""
+    patches: tuple[Patch, ...] = ()
+    shared: SharedChanges = SharedChanges()
+    finalizers: Finalizers = Finalizers()
+    report_rejection: ReportRejection | None = None
+    """Replaces the default report, in `ready_condition`, of a write that the API server rejects."""
+    withdrawals: tuple[Patch, ...] = ()
+    """Patches that end public access. They are sent if a missing input blocks all other writes."""
+
+
+def unreadable(fault: FieldTypeError, keep: PrunePolicy) -> Outcome:
+    """Return the outcome for an object that has a field of the wrong type."""
+    finding = Finding.of("IC1301", fault.ref, path=fault.path, text=fault.text)
+    return Outcome(
+        findings=(finding,),
+        errors=(ReconcileFailure(str(fault), "admission", fault.path),),
+        keep=keep,
+    )

@@ -1,0 +1,1 @@
+"""Routing helpers that sources and providers share."""

@@ -1,0 +1,30 @@
+"""The ExternalName Service that resolves NAME.NAMESPACE.svc to the cluster-local gateway."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ingressctl.core.model import Route
+from ingressctl.core.snapshot import Kind
+
+
+def build(route: Route) -> dict[str, Any]:
+    """Build the Service for a route that has an alias."""
+    return {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {
+            "name": route.ref.name,
+            "namespace": route.ref.namespace,
+            "ownerReferences": [route.owner.reference()],
+        },
+        "spec": {"type": "ExternalName", "externalName": route.alias, "sessionAffinity": "None"},
+    }
+
+
+def list_written_kinds(declared: tuple[Kind, ...]) -> tuple[Kind, ...]:
+    """Return the kinds that a provider writes, given those it declares.
+
+    A provider that declares none delivers its routes over xDS but still writes alias Services.
+    """
+    return declared or (("", "Service"),)

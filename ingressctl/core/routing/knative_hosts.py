@@ -1,0 +1,170 @@
+"""Render Knative's domain and tag templates into the hosts of a Route.
+
+This predicts a component's URL before Knative reports it. Labels and annotations are those of the
+Knative Service, whose visibility label selects a public or cluster-local host.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ingressctl.api import dns
+from ingressctl.api.formats import gotemplate
+from ingressctl.api.knative import network_config
+from ingressctl.api.knative.network_config import (
+    HOST_MAPS,
+    HOST_STRINGS,
+    TAG_STRINGS,
+    Domain,
+    NetworkConfig,
+)
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core import naming
+from ingressctl.core.snapshot import Reader
+
+VISIBILITY = "networking.knative.dev/visibility"
+CLUSTER_LOCAL = "cluster-local"
+ASSUMED_DOMAIN = "example.com"
+
+
+def select_domain(labels: Mapping[str, str], *, reads: Reader) -> str:
+    """Return the domain for these labels, or the cluster domain if cluster-local.
+
+    The most specific selector wins, and ties are broken by domain name. Without config-domain,
+    KServe's default domain is assumed, except for a cluster where ingressctl replaces Serving.
+    Raises ConfigError.
+    """
+    if labels.get(VISIBILITY) == CLUSTER_LOCAL:
+        return f"svc.{reads.settings.cluster_domain}"
+    if _get_configmap("config-domain", reads) is None and not _is_serving_cluster(reads):
+        return ASSUMED_DOMAIN
+    matching = [entry for entry in list_domains(reads) if set(entry.selector) <= labels.items()]
+    return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
+
+
+def list_domains(reads: Reader) -> tuple[Domain, ...]:
+    """Return config-domain's entries. The default is the cluster domain. Raises ConfigError."""
+    known = tuple(
+        # `svc.cluster.local` asks for private hosts, whatever the cluster domain is.
+        Domain(
+            dns.move_to_cluster_domain(entry.name, reads.settings.cluster_domain), entry.selector
+        )
+        for entry in network_config.parse_domains(_read_data("config-domain", reads))
+    )
+    if all(entry.selector for entry in known):
+        return (*known, Domain(f"svc.{reads.settings.cluster_domain}"))
+    return known
+
+
+def is_local(labels: Mapping[str, str], *, reads: Reader) -> bool:
+    """Return whether a Route with these labels is cluster-local. Raises ConfigError."""
+    return select_domain(labels, reads=reads) == f"svc.{reads.settings.cluster_domain}"
+
+
+def render_tagged_name(name: str, tag: str, *, reads: Reader) -> str:
+    """Render tag-template, or return `name` if there is no tag. Raises InvalidNameError."""
+    if not tag:
+        return name
+    template = load_network_config(reads).tag_template
+    try:
+        return gotemplate.parse(template, TAG_STRINGS).render({"Name": name, "Tag": tag})
+    except gotemplate.TemplateError as error:
+        raise naming.InvalidNameError(f"error rendering tag-template: {error}") from None
+
+
+def render_host(
+    name: str,
+    namespace: str,
+    *,
+    labels: Mapping[str, str],
+    annotations: Mapping[str, str],
+    reads: Reader,
+    tag: str = "",
+) -> str:
+    """Return the validated host of a Route or of one of its tags.
+
+    Raises InvalidNameError for an invalid host and ConfigError for an invalid config-domain.
+    """
+    host = render_unvalidated_host(
+        name, namespace, labels=labels, annotations=annotations, reads=reads, tag=tag
+    )
+    problem = dns.fqdn_fault(host)
+    if problem:
+        raise naming.InvalidNameError(
+            f'invalid domain name "{host}" from domain-template: {problem}'
+        )
+    return host
+
+
+def render_unvalidated_host(
+    name: str,
+    namespace: str,
+    *,
+    labels: Mapping[str, str],
+    annotations: Mapping[str, str],
+    reads: Reader,
+    tag: str = "",
+) -> str:
+    """Render the host without DNS validation. Raises InvalidNameError or ConfigError."""
+    base = select_domain(labels, reads=reads)
+    local = labels.get(VISIBILITY) == CLUSTER_LOCAL
+    template = (
+        network_config.DOMAIN_TEMPLATE if local else load_network_config(reads).domain_template
+    )
+    return _render(
+        template,
+        {
+            "Name": render_tagged_name(name, tag, reads=reads),
+            "Namespace": namespace,
+            "Domain": base,
+            "Annotations": annotations,
+            "Labels": labels,
+        },
+    )
+
+
+def list_local_hosts(
+    name: str, namespace: str, *, reads: Reader, tag: str = ""
+) -> tuple[str, str, str]:
+    """Return the cluster-local hosts: the FQDN, ``name.ns.svc`` and ``name.ns``."""
+    short = f"{render_tagged_name(name, tag, reads=reads)}.{namespace}"
+    return (f"{short}.svc.{reads.settings.cluster_domain}", f"{short}.svc", short)
+
+
+def get_scheme(labels: Mapping[str, str], *, reads: Reader) -> str:
+    """Return http if cluster-local, https if TLS is on, or else the configured scheme."""
+    if is_local(labels, reads=reads):
+        return "http"
+    settings = load_network_config(reads)
+    return "https" if settings.tls else settings.scheme
+
+
+def load_network_config(reads: Reader) -> NetworkConfig:
+    """Return the parsed config-network, or the defaults if it does not exist."""
+    return network_config.parse_network(_read_data("config-network", reads))
+
+
+def load_valid_network_config(reads: Reader) -> NetworkConfig:
+    """Return the parsed config-network. Raises ConfigError if it is invalid."""
+    return network_config.parse_valid_network(_read_data("config-network", reads))
+
+
+def _is_serving_cluster(reads: Reader) -> bool:
+    """Deleting config-domain must not publish every Route, and previews must predict that."""
+    is_controller = "serving" in reads.settings.write and reads.world.probes is not None
+    return is_controller or reads.settings.has_serving_config
+
+
+def _render(template: str, values: Mapping[str, gotemplate.Value]) -> str:
+    try:
+        return gotemplate.parse(template, HOST_STRINGS, HOST_MAPS).render(values)
+    except gotemplate.TemplateError as error:
+        raise naming.InvalidNameError(f"error rendering domain-template: {error}") from None
+
+
+def _read_data(name: str, reads: Reader) -> network_config.Pairs:
+    return network_config.to_pairs((_get_configmap(name, reads) or {}).get("data"))
+
+
+def _get_configmap(name: str, reads: Reader) -> Raw | None:
+    return reads.get(Ref("", "ConfigMap", reads.settings.knative_namespace, name))

@@ -1,0 +1,469 @@
+"""An immutable snapshot of objects (`Snapshot`) and its recording reader (`Reader`).
+
+Reconcilers access objects only through `Reader`, which records every lookup, including misses. The
+controller uses those records to decide what to re-queue.
+"""
+
+from __future__ import annotations
+
+import bisect
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+
+from ingressctl.api.formats.budget import Budget
+from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
+from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.core.results.probes import ProbeLog
+from ingressctl.core.settings import Settings
+from ingressctl.core.values import Value
+
+if TYPE_CHECKING:
+    from ingressctl.core.autoscaling.runtime import AutoscalerView
+    from ingressctl.core.provider import Provider
+    from ingressctl.core.serving.digests import DigestLog
+
+
+class Claim(Value, frozen=True, rename={"is_serving_host": "holds"}):
+    """An object's claim on a host.
+
+    `is_serving_host` means that the object already serves this host. `serves` means that it serves
+    some public host, as is the case during a domain change.
+    """
+
+    holder: Ref
+    host: str
+    is_serving_host: bool
+    created: str
+    serves: bool = False
+
+
+Claims = Mapping[str, tuple[Claim, ...]]
+"""Claims by host, with the winning claim first."""
+
+
+class Claimant(NamedTuple):
+    """A source's function for computing host claims.
+
+    `of` returns the claims of one object of `kind` and must not raise.
+    """
+
+    kind: Kind
+    of: Callable[[Raw, Reader], tuple[Claim, ...]]
+
+
+T = TypeVar("T")
+
+
+class Snapshot:
+    """An immutable snapshot of objects, indexed by kind, namespace and owner.
+
+    `memo` caches values computed from the snapshot. `derivations` caches them together with the
+    lookups they depend on (see `Reader.derived`).
+    """
+
+    __slots__ = (
+        "_claims",
+        "_index",
+        "_objects",
+        "autoscaler",
+        "derivations",
+        "digests",
+        "get",
+        "memo",
+        "probes",
+    )
+
+    def __init__(self, objects: Mapping[Ref, Raw], index: ObjectIndex | None = None) -> None:
+        self._objects = objects
+        self._index = index
+        self.get: Callable[[Ref], Raw | None] = objects.get
+        """Return the object, or None."""
+        self.memo: dict[Any, Any] = {}
+        self.derivations: Derivations = {}
+        self.probes: ProbeLog | None = None
+        """The controller's probe results, or None in a snapshot that is only simulated."""
+        self.autoscaler: AutoscalerView | None = None
+        """The controller's running autoscaler, if it has one."""
+        self.digests: DigestLog | None = None
+        """The controller's resolved image tags, or None if tags are left as they are."""
+        self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
+
+    @classmethod
+    def of(cls, objects: Iterable[Raw]) -> Snapshot:
+        """Build a snapshot. If two objects have the same Ref, the later one wins."""
+        return cls({ref_of(obj): obj for obj in objects})
+
+    def __iter__(self) -> Iterator[Raw]:
+        return iter(self._objects.values())
+
+    def __len__(self) -> int:
+        return len(self._objects)
+
+    def list(
+        self,
+        kind: Kind,
+        namespace: str | None = None,
+        labels: Mapping[str, str] | None = None,
+    ) -> tuple[Raw, ...]:
+        """Return the objects of a kind, sorted. A namespace of None means all namespaces."""
+        if not labels:
+            return tuple(self._objects[ref] for ref in self.index.list_refs(kind, namespace))
+        label, value = next(iter(labels.items()))
+        found = self._group_by_label(kind, namespace, label).get(value, ())
+        return tuple(obj for obj in found if labels.items() <= labels_of(obj).items())
+
+    def _group_by_label(
+        self, kind: Kind, namespace: str | None, label: str
+    ) -> Mapping[str, Sequence[Raw]]:
+        key = ("by label", kind, namespace, label)
+        if key not in self.memo:
+            self.memo[key] = {}
+            for obj in self.list(kind, namespace):
+                if label in labels_of(obj):
+                    self.memo[key].setdefault(str(labels_of(obj)[label]), []).append(obj)
+        groups: Mapping[str, Sequence[Raw]] = self.memo[key]
+        return groups
+
+    def has_any(self, kind: Kind, namespace: str | None = None) -> bool:
+        """Return whether any object of a kind exists. None means in any namespace."""
+        return self.index.has_any(kind, namespace)
+
+    def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
+        """Return the objects that `owner` controls in its namespace, except those in `but`."""
+        found = [self._objects[ref] for ref in self.index.list_owned(owner) if ref not in but]
+        return tuple(filter(owner.controls, found))
+
+    @property
+    def index(self) -> ObjectIndex:
+        """The index by kind and controller, built on first use."""
+        if self._index is None:
+            self._index = ObjectIndex.of(self._objects)
+        return self._index
+
+    def overlay(self, objects: Iterable[Raw], *, without: Iterable[Ref] = ()) -> Snapshot:
+        """Return a new snapshot with `objects` added or replaced and `without` removed."""
+        merged = dict(self._objects)
+        written, deleted = tuple(objects), tuple(without)
+        for ref in deleted:
+            merged.pop(ref, None)
+        merged.update((ref_of(obj), obj) for obj in written)
+        index = self._index and self._index.with_changes(
+            self._objects, written=written, deleted=deleted
+        )
+        return Snapshot(merged, index)
+
+    def claims(
+        self, host: str, *, settings: Settings, claimants: tuple[Claimant, ...]
+    ) -> tuple[Claim, ...]:
+        """Return the claims on `host`, with the winner first.
+
+        The current holder wins, then the older object, then the first by namespace and name.
+        """
+        cached = self._claims
+        if cached is None or cached[0] is not settings or cached[1] is not claimants:
+            cached = (settings, claimants, _build_claim_index(self, settings, claimants))
+            self._claims = cached
+        return cached[2].get(host, ())
+
+
+def _build_claim_index(
+    world: Snapshot, settings: Settings, claimants: tuple[Claimant, ...]
+) -> Claims:
+    found: dict[str, tuple[Claim, ...]] = {}
+    contested: set[str] = set()
+    reads = Reader(world, settings, providers={})
+    for claimant in claimants:
+        for obj in world.list(claimant.kind):
+            for claim in claimant.of(obj, reads):
+                others = found.get(claim.host)
+                if others:
+                    contested.add(claim.host)
+                found[claim.host] = (*others, claim) if others else (claim,)
+    for host in contested:
+        found[host] = tuple(sorted(found[host], key=precedence))
+    return found
+
+
+def precedence(claim: Claim) -> tuple[bool, bool, bool, str, str, str]:
+    """Return the sort key: holds the host, serves any host, age, namespace, name."""
+    return (
+        not claim.is_serving_host,
+        not claim.serves,
+        not claim.created,
+        claim.created,
+        claim.holder.namespace,
+        claim.holder.name,
+    )
+
+
+class Lookup(Value, frozen=True, cache_hash=True):
+    """A recorded lookup, and whether it found anything.
+
+    The form of `key` depends on `what`:
+
+    - get, exists, owned: a Ref
+    - list: (group, kind, namespace or None, labels)
+    - holds: (group, kind, namespace or None)
+    - config: (namespace, name, key)
+    - claims: (host,)
+    """
+
+    what: str
+    key: tuple[Any, ...]
+    found: bool
+
+
+Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]
+"""Derived values by key, each with the lookups that it depends on."""
+
+
+class Reader:
+    """A snapshot reader that records the lookups of one reconcile.
+
+    Objects generated by an earlier phase can be overlaid on the snapshot with `over`.
+    """
+
+    __slots__ = (
+        "_derivations",
+        "_front",
+        "budget",
+        "claimants",
+        "is_enabled",
+        "lookups",
+        "providers",
+        "settings",
+        "world",
+    )
+
+    def __init__(
+        self,
+        world: Snapshot,
+        settings: Settings,
+        *,
+        providers: Mapping[str, Provider],
+        claimants: tuple[Claimant, ...] = (),
+    ) -> None:
+        self.world = world
+        self.settings = settings
+        self.providers = providers
+        self.claimants = claimants
+        self.is_enabled = settings.compat.is_enabled
+        """Return whether a compatibility switch is on."""
+        self.budget = Budget()
+        """Bounds the templates of the object that is reconciled."""
+        self.lookups: dict[Lookup, None] = {}
+        self._front: Mapping[Ref, Raw] = {}
+        self._derivations = world.derivations
+
+    def get(self, ref: Ref) -> Raw | None:
+        """Return the object or None, recording the lookup in both cases."""
+        obj = self._front.get(ref) or self.world.get(ref)
+        self.lookups[Lookup("get", ref, obj is not None)] = None
+        return obj
+
+    def exists(self, ref: Ref) -> bool:
+        """Return whether the object exists, without depending on its content."""
+        found = ref in self._front or self.world.get(ref) is not None
+        self.lookups[Lookup("exists", ref, found)] = None
+        return found
+
+    def list(
+        self,
+        kind: Kind,
+        namespace: str | None = None,
+        labels: Mapping[str, str] | None = None,
+    ) -> tuple[Raw, ...]:
+        """Call `Snapshot.list` and record the lookup."""
+        found = self.world.list(kind, namespace, labels)
+        if self._front:
+            found = _merge_objects(found, Snapshot(self._front).list(kind, namespace, labels))
+        selector = tuple(sorted((labels or {}).items()))
+        self.lookups[Lookup("list", (*kind, namespace, selector), bool(found))] = None
+        return found
+
+    def has_any(self, kind: Kind, namespace: str | None = None) -> bool:
+        """Return whether any object of a kind exists, without depending on which."""
+        found = self.world.has_any(kind, namespace) or any(
+            ref[:2] == kind and namespace in (None, ref.namespace) for ref in self._front
+        )
+        self.lookups[Lookup("holds", (*kind, namespace), found)] = None
+        return found
+
+    def owned(self, owner: Owner, *, but: Container[Ref] = ()) -> tuple[Raw, ...]:
+        """Call `Snapshot.owned` and record the lookup."""
+        found = self.world.owned(owner, but=but)
+        self.lookups[Lookup("owned", owner.ref, bool(found))] = None
+        return found
+
+    def derived(self, key: Any, make: Callable[[Reader], T]) -> T:
+        """Return the result of `make`, cached per snapshot under the unique `key`.
+
+        Every caller inherits the lookups that `make` performed.
+        """
+        if key not in self._derivations:
+            inner = self._fork()
+            try:
+                self._derivations[key] = (make(inner), inner.lookups)
+            finally:
+                self.lookups.update(inner.lookups)
+        value: T
+        value, lookups = self._derivations[key]
+        self.lookups.update(lookups)
+        return value
+
+    def config(self, namespace: str, name: str, key: str) -> str | None:
+        """Return a ConfigMap value, or None if the ConfigMap or key is missing."""
+        ref = Ref("", "ConfigMap", namespace, name)
+        obj = self._front.get(ref) or self.world.get(ref)
+        value = ((obj or {}).get("data") or {}).get(key)
+        self.lookups[Lookup("config", (namespace, name, key), value is not None)] = None
+        return value if value is None or isinstance(value, str) else str(value)
+
+    def claims(self, host: str) -> tuple[Claim, ...]:
+        """Return the claims on `host`, with the winner first, and record the lookup."""
+        self.lookups[Lookup("claims", (host,), True)] = None
+        return self.world.claims(host, settings=self.settings, claimants=self.claimants)
+
+    def assumes_ready(self, ref: Ref) -> bool:
+        """Return whether the object's children are assumed ready regardless of status."""
+        return self.settings.assume == "ready" or ref in self.settings.fresh
+
+    def over(self, objects: Iterable[Raw]) -> Reader:
+        """Return a reader with `objects` overlaid that shares this reader's lookups."""
+        reader = self._fork()
+        reader.lookups = self.lookups
+        reader._front = {**self._front, **{ref_of(obj): obj for obj in objects}}
+        reader._derivations = {}
+        return reader
+
+    def _fork(self) -> Reader:
+        """Return a reader of the same objects with no recorded lookups."""
+        reader = Reader(
+            self.world, self.settings, providers=self.providers, claimants=self.claimants
+        )
+        reader._front, reader._derivations = self._front, self._derivations
+        reader.budget = self.budget
+        return reader
+
+
+def _merge_objects(found: tuple[Raw, ...], front: tuple[Raw, ...]) -> tuple[Raw, ...]:
+    merged = {ref_of(obj): obj for obj in (*found, *front)}
+    return tuple(merged[ref] for ref in sorted(merged))
+
+
+RefsByNamespace = dict[str, list[Ref]]
+ControllerKey = tuple[str, str, str]
+"""(kind, namespace, name) of an object's controlling owner."""
+
+
+class ObjectIndex:
+    """An immutable index of objects by kind and by controlling owner.
+
+    A simulation creates a new snapshot on every pass. To keep that cheap, each index is derived
+    from the previous one by copy-on-write.
+    """
+
+    __slots__ = ("_by_kind", "_owned")
+
+    def __init__(
+        self, by_kind: dict[Kind, RefsByNamespace], owned: dict[ControllerKey, tuple[Ref, ...]]
+    ) -> None:
+        self._by_kind = by_kind
+        self._owned = owned
+
+    @classmethod
+    def of(cls, objects: Mapping[Ref, Raw]) -> ObjectIndex:
+        """Build an index of `objects`."""
+        by_kind: dict[Kind, RefsByNamespace] = {}
+        owned: dict[ControllerKey, list[Ref]] = {}
+        for ref, obj in objects.items():
+            by_kind.setdefault(ref[:2], {}).setdefault(ref.namespace, []).append(ref)
+            controller = _get_controller_key(ref, obj)
+            if controller:
+                owned.setdefault(controller, []).append(ref)
+        for by_namespace in by_kind.values():
+            for refs in by_namespace.values():
+                refs.sort()
+        return cls(by_kind, {key: tuple(refs) for key, refs in owned.items()})
+
+    def list_refs(self, kind: Kind, namespace: str | None) -> Iterable[Ref]:
+        """Return the sorted refs of a kind. A namespace of None means all namespaces."""
+        by_namespace = self._by_kind.get(kind, {})
+        if namespace is not None:
+            return by_namespace.get(namespace, ())
+        return [ref for space in sorted(by_namespace) for ref in by_namespace[space]]
+
+    def has_any(self, kind: Kind, namespace: str | None) -> bool:
+        """Return whether any object of a kind exists. None means in any namespace."""
+        by_namespace = self._by_kind.get(kind)
+        if not by_namespace:
+            return False
+        return (
+            any(by_namespace.values()) if namespace is None else bool(by_namespace.get(namespace))
+        )
+
+    def list_owned(self, owner: Owner) -> tuple[Ref, ...]:
+        """Return the refs whose controller matches the owner's kind, namespace and name."""
+        return self._owned.get(owner.ref[1:], ())
+
+    def with_changes(
+        self,
+        before: Mapping[Ref, Raw],
+        *,
+        written: Iterable[Raw],
+        deleted: Iterable[Ref],
+    ) -> ObjectIndex:
+        """Return the index that results from applying writes and deletions to `before`."""
+        change = _IndexBuilder(dict(self._by_kind), dict(self._owned))
+        for ref in deleted:
+            if ref in before:
+                change.remove(ref, _get_controller_key(ref, before[ref]))
+        for obj in written:
+            ref = ref_of(obj)
+            stored, controller = before.get(ref), _get_controller_key(ref, obj)
+            if stored is not None:
+                if _get_controller_key(ref, stored) == controller:
+                    continue
+                change.remove(ref, _get_controller_key(ref, stored))
+            change.add(ref, controller)
+        return ObjectIndex(change.by_kind, change.owned)
+
+
+def _get_controller_key(ref: Ref, obj: Raw) -> ControllerKey | None:
+    owner = controller_of(obj)
+    if owner is None:
+        return None
+    return owner.get("kind") or "", ref.namespace, owner.get("name") or ""
+
+
+class _IndexBuilder:
+    """A working copy of an index. Each list is copied on its first modification."""
+
+    __slots__ = ("by_kind", "copied", "owned")
+
+    def __init__(
+        self, by_kind: dict[Kind, RefsByNamespace], owned: dict[ControllerKey, tuple[Ref, ...]]
+    ) -> None:
+        self.by_kind = by_kind
+        self.owned = owned
+        self.copied: set[tuple[Kind, str]] = set()
+
+    def _get_writable_refs(self, ref: Ref) -> list[Ref]:
+        kind = ref[:2]
+        if (kind, ref.namespace) not in self.copied:
+            by_namespace = dict(self.by_kind.get(kind, {}))
+            by_namespace[ref.namespace] = list(by_namespace.get(ref.namespace, ()))
+            self.by_kind[kind] = by_namespace
+            self.copied.add((kind, ref.namespace))
+        return self.by_kind[kind][ref.namespace]
+
+    def add(self, ref: Ref, controller: ControllerKey | None) -> None:
+        bisect.insort(self._get_writable_refs(ref), ref)
+        if controller:
+            self.owned[controller] = (*self.owned.get(controller, ()), ref)
+
+    def remove(self, ref: Ref, controller: ControllerKey | None) -> None:
+        self._get_writable_refs(ref).remove(ref)
+        if controller:
+            rest = tuple(other for other in self.owned.get(controller, ()) if other != ref)
+            self.owned[controller] = rest

@@ -1,0 +1,1 @@
+"""Conditions, and the routes and route status that are stored in a cluster."""

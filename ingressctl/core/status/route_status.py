@@ -1,0 +1,170 @@
+"""Store route status in ``status.annotations`` when KServe owns the rest of the status.
+
+KServe preserves that map and never copies it to pods. Conditions are not an option: they are an
+atomic list, and KServe replaces those of an InferenceGraph on every reconcile.
+
+Reconcilers work on an ordinary status. `decode` overlays the annotations on KServe's status, and
+`encode` turns a desired status back into annotations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+import msgspec
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.api.schemas import statuses
+from ingressctl.core.status import conditions, route_record
+
+READY_ANNOTATION = "ingressctl.dev/route-ready"
+URL_ANNOTATION = "ingressctl.dev/url"
+STATUS_ANNOTATION = "ingressctl.dev/route-status"
+_ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION)
+_URL_FIELDS = ("url", "address")
+
+Status = Mapping[str, Any]
+
+
+class _ConditionTypes(NamedTuple):
+    """Condition types of one kind. `fallback` is used until KServe reports `workload`."""
+
+    route: str
+    workload: str
+    fallback: str
+    others: tuple[str, ...] = ()
+
+    @property
+    def owned(self) -> tuple[str, ...]:
+        return (*self.others, self.route, conditions.TRAFFIC_SETTLED)
+
+
+_TYPES = {
+    "InferenceService": _ConditionTypes("IngressReady", "PredictorReady", "PredictorReady"),
+    "InferenceGraph": _ConditionTypes(
+        "RouteReady", "Ready", "RouterReady", ("GraphValid", "ServicesResolved")
+    ),
+}
+
+
+def is_kserve_kind(obj: Raw) -> bool:
+    """Whether KServe also writes the status of this kind of object."""
+    return obj.get("kind") in _TYPES
+
+
+def is_published(obj: Raw) -> bool:
+    """Whether the object carries route status annotations."""
+    return STATUS_ANNOTATION in _annotations(obj.get("status")) and is_kserve_kind(obj)
+
+
+def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
+    """Return the object with the published route status in the ordinary status fields.
+
+    With `beside_kserve`, KServe's route condition is dropped even if nothing is published yet,
+    because KServe sets it to True without looking at any route.
+    """
+    if not (beside_kserve or is_published(obj)) or not is_kserve_kind(obj):
+        return obj
+    types, published = _TYPES[obj["kind"]], _parse(obj)
+    status = _with_annotations(statuses.sanitize(obj).get("status") or {}, {})
+    if published:
+        merged = _merge_conditions(status, published, types)
+        return {**obj, "status": {**_merge_urls(status, published), "conditions": merged}}
+    if beside_kserve and status:
+        status = conditions.omit_conditions(status, types.owned)
+    return {**obj, "status": status}
+
+
+def encode(obj: Raw, desired: Status) -> Status:
+    """Return the stored status, annotated with the route part, record and rollout of `desired`."""
+    stored, types = obj.get("status") or {}, _TYPES[obj["kind"]]
+    stored = rollouts.with_progress(stored, rollouts.read_progress({"status": desired}))
+    stored = route_record.with_text(stored, route_record.get_text({"status": desired}))
+    ready = conditions.get_status(desired, types.route)
+    if not ready:
+        return _with_annotations(stored, {})
+    text = msgspec.json.encode(_route_part(desired, stored, types), order="sorted").decode()
+    annotations = {READY_ANNOTATION: ready, STATUS_ANNOTATION: text}
+    if desired.get("url") and (ready == "True" or URL_ANNOTATION in _annotations(stored)):
+        annotations[URL_ANNOTATION] = desired["url"]
+    return _with_annotations(stored, annotations)
+
+
+def mark_pending(obj: Raw, desired: Status) -> Raw:
+    """Report routes as Unknown if the controller should publish their status and has not."""
+    types = _TYPES.get(obj["kind"])
+    if types is None or is_published(obj) or not conditions.get_status(desired, types.route):
+        return obj
+    pending = conditions.set_dependent(
+        obj.get("status") or {},
+        types.route,
+        "Unknown",
+        reason="RouteStatusMissing",
+        message="the ingressctl controller has not reported on the routes yet",
+    )
+    return {**obj, "status": encode(obj, pending)}
+
+
+def _route_part(desired: Status, stored: Status, types: _ConditionTypes) -> Status:
+    recorded = types.owned
+    if not conditions.get_status(stored, types.workload):
+        recorded += (types.fallback,)
+    part = {key: desired[key] for key in _URL_FIELDS if key in desired}
+    part["conditions"] = [item for item in desired["conditions"] if item["type"] in recorded]
+    if desired.get("deploymentMode") == "Standard":  # otherwise Knative routes the components
+        components = (desired.get("components") or {}).items()
+        part["components"] = {
+            name: {"url": item["url"]} for name, item in components if "url" in item
+        }
+    return part
+
+
+def _parse(obj: Raw) -> Status:
+    """Return the published route status; empty if it is missing or malformed."""
+    try:
+        status = msgspec.json.decode(_annotations(obj.get("status"))[STATUS_ANNOTATION])
+    except (KeyError, TypeError, ValueError, RecursionError):
+        return {}
+    return statuses.sanitize({**obj, "status": status}).get("status") or {}
+
+
+def _merge_urls(status: Status, published: Status) -> Status:
+    merged = {key: value for key, value in status.items() if key not in _URL_FIELDS}
+    merged.update((key, published[key]) for key in _URL_FIELDS if key in published)
+    components = dict(status.get("components") or {})
+    for name, component in (published.get("components") or {}).items():
+        if "url" in component:
+            components[name] = {**components.get(name, {}), "url": component["url"]}
+    return {**merged, "components": components} if components else merged
+
+
+def _merge_conditions(status: Status, published: Status, types: _ConditionTypes) -> list[Status]:
+    """Combine both controllers' conditions. Ready requires the workload and the routes."""
+    from_kserve = conditions.omit_conditions(status, types.owned)["conditions"]
+    merged = {item["type"]: item for item in (*published.get("conditions", ()), *from_kserve)}
+    unknown = {"status": "Unknown"}
+    required = [
+        *(merged[kind] for kind in types.others if kind in merged),
+        merged.get(types.route, unknown),
+        merged.get(types.workload) or merged.get(types.fallback, unknown),
+    ]
+    worst = min(required, key=lambda item: (item["status"] != "False", item["status"] == "True"))
+    merged["Ready"] = {**worst, "type": "Ready"}
+    return [merged[kind] for kind in sorted(merged)]
+
+
+def _annotations(status: object) -> Mapping[str, Any]:
+    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
+    return annotations if isinstance(annotations, MAPPINGS) else {}
+
+
+def _with_annotations(status: Status, published: Mapping[str, str]) -> Status:
+    current = _annotations(status)
+    desired = {key: text for key, text in current.items() if key not in _ANNOTATIONS}
+    desired.update(published)
+    if desired == current:
+        return status
+    rest = {key: value for key, value in status.items() if key != "annotations"}
+    return {**rest, "annotations": desired} if desired else rest

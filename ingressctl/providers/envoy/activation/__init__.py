@@ -1,0 +1,1 @@
+"""The Envoy configuration that sends requests through the activator."""

@@ -1,0 +1,1 @@
+"""Envoy listeners and their HTTP filters."""

@@ -1,0 +1,90 @@
+"""Keep the listeners that accept client connections, and their certificates, up to date."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from envoy.config.listener.v3 import listener_pb2
+from google.protobuf.message import Message
+
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.host_bindings import HostKey
+from ingressctl.providers.envoy.listener import listeners
+from ingressctl.providers.envoy.options import GatewayOptions
+from ingressctl.providers.envoy.security import tls
+from ingressctl.providers.envoy.security.certificate_selection import CertificateSelector, Selection
+
+Update = tuple[tuple[str, str], Message | None]
+"""The type URL and name of a resource, with its content or None if it is removed."""
+
+
+class ListenerSet:
+    """The public and internal listeners, each for HTTP and HTTPS.
+
+    An HTTPS listener exists only while it has a server name.
+    """
+
+    def __init__(self, address: str, port: int, options: GatewayOptions) -> None:
+        self.certificates = CertificateSelector()
+        self._address = address
+        self._port = port
+        self._options = options
+        self._is_stale = True
+        self._plain: dict[str, listener_pb2.Listener] = {}
+        self._selection: Selection = {}
+        self._server_names: dict[str, list[HostKey]] = {}
+
+    def configure(self, options: GatewayOptions, world: Snapshot) -> None:
+        """Switch to new options, and read Secrets from `world`."""
+        self._is_stale |= options != self._options
+        self._options = options
+        secrets = {names.PUBLIC: options.certificates, names.LOCAL: options.local_certificates}
+        enabled = {name: refs for name, refs in secrets.items() if self._get_https_port(name)}
+        self.certificates.configure(world, enabled)
+
+    def build_updates(self) -> Iterator[Update]:
+        """Yield the resources that may have changed since the last call."""
+        if self._is_stale:
+            self._is_stale, self._server_names = False, {}
+            self._plain = dict(self._build_plain_listeners())
+            yield from (((names.LISTENER, one.name), one) for one in self._plain.values())
+            bundle = self._options.trust_bundle
+            yield (
+                (names.SECRET, names.TRUST_BUNDLE),
+                tls.build_trust_bundle(bundle) if bundle else None,
+            )
+        selection = self.certificates.select_if_changed()
+        if selection is not None:
+            yield from self._update_secrets(selection)
+            yield from self._update_https_listeners()
+
+    def _get_https_port(self, listener: str) -> int:
+        options = self._options
+        if listener == names.PUBLIC:
+            return options.https_port
+        return options.internal_https_port if options.internal_port else 0
+
+    def _build_plain_listeners(self) -> Iterator[tuple[str, listener_pb2.Listener]]:
+        """Yield each listener with the name under which its route tables are filed."""
+        address, options = self._address, self._options
+        yield names.PUBLIC, listeners.build_public_listener(self._port, address, options)
+        if options.internal_port:
+            yield names.LOCAL, listeners.internal(address, options)
+
+    def _update_secrets(self, selection: Selection) -> Iterator[Update]:
+        before, self._selection = self._selection, selection
+        for key in {**before, **selection}:
+            if (certificate := selection.get(key)) != before.get(key):
+                name = names.format_secret(*key)
+                yield (names.SECRET, name), certificate and tls.build_secret(name, certificate)
+
+    def _update_https_listeners(self) -> Iterator[Update]:
+        for name, plain in self._plain.items():
+            keys = sorted(key for key in self._selection if key.listener == name)
+            if keys == self._server_names.get(name):
+                continue
+            self._server_names[name] = keys
+            port = self._get_https_port(name)
+            listener = tls.build_https_listener(plain, port, keys, self._options) if keys else None
+            yield (names.LISTENER, names.format_https_listener(plain.name)), listener

@@ -1,0 +1,241 @@
+"""Build the public and internal listeners and their HTTP filters.
+
+Route configurations are selected by scope, using an exact match on the Host without its port. That
+is fast and leaves the Host unchanged, but it misses hosts with upper-case letters, names under
+``.localhost`` and wildcard hosts. For those, two Lua filters retry the lookup with a canonical key
+and then restore the Host. Every route configuration disables the filters, so exact matches pay
+nothing. Two filters are needed because a second lookup in one filter does not select a new scope.
+
+Paths are normalized before routing and forwarding. ``%2F`` is preserved because model names can
+contain it. All clients are treated as external, so ``x-envoy-*`` control headers are dropped.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+
+from envoy.config.common.mutation_rules.v3 import mutation_rules_pb2
+from envoy.config.core.v3 import address_pb2, base_pb2, extension_pb2, protocol_pb2
+from envoy.config.listener.v3 import listener_components_pb2, listener_pb2
+from envoy.extensions.filters.http.cors.v3 import cors_pb2
+from envoy.extensions.filters.http.lua.v3 import lua_pb2
+from envoy.extensions.filters.http.router.v3 import router_pb2
+from envoy.extensions.filters.listener.proxy_protocol.v3 import proxy_protocol_pb2
+from envoy.extensions.filters.network.http_connection_manager.v3 import (
+    http_connection_manager_pb2 as manager,
+)
+from envoy.extensions.http.early_header_mutation.header_mutation.v3 import header_mutation_pb2
+from google.protobuf import any_pb2, message
+
+from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.listener import downstream
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.security import authorization
+from ingressctl.providers.envoy.upstream import backpressure, clusters
+
+ALL_INTERFACES = "::"
+BROADCAST_ADDRESS = "255.255.255.255"
+
+_LUA_HELPERS = r"""
+local function spelling(sent)
+  local host = string.lower(string.match(sent, "^[^:]*"))
+  host = string.match(host, "^(.*)%.$") or host
+  return string.match(host, "^(.+)%.localhost$") or host
+end
+
+local function look_up(handle, headers, key)
+  local sent = headers:get(":authority")
+  headers:replace(":authority", key)
+  handle:clearRouteCache()
+  handle:metadata()
+  headers:replace(":authority", sent)
+end
+"""
+
+CANONICAL_HOST_SCRIPT = (
+    _LUA_HELPERS
+    + """
+function envoy_on_request(handle)
+  local headers = handle:headers()
+  look_up(handle, headers, spelling(headers:get(":authority") or ""))
+end
+"""
+)
+
+WILDCARD_SCRIPT = (
+    _LUA_HELPERS
+    + f"""
+function envoy_on_request(handle)
+  if handle:streamInfo():routeName() ~= "" then return end
+  local headers = handle:headers()
+  headers:replace("{names.HOST_HEADER}", spelling(headers:get(":authority") or ""))
+  look_up(handle, headers, "{names.WILDCARDS}")
+  headers:remove("{names.HOST_HEADER}")
+end
+"""
+)
+
+
+def build_public_listener(
+    port: int, address: str = "127.0.0.1", options: GatewayOptions = DEFAULTS
+) -> listener_pb2.Listener:
+    """Build the listener for external clients."""
+    trusted = _build_chain(names.PUBLIC, options, trusted_hops=options.trusted_hops)
+    for network in dict.fromkeys(map(ipaddress.ip_network, options.trusted_cidrs)):
+        trusted.filter_chain_match.source_prefix_ranges.add(
+            address_prefix=str(network.network_address), prefix_len={"value": network.prefixlen}
+        )
+    listener = _build_tcp_listener(names.PUBLIC, address, port, trusted)
+    if options.trusted_cidrs:
+        listener.default_filter_chain.CopyFrom(_build_chain(names.PUBLIC, options))
+    if options.proxy_protocol:
+        # The header is optional because probes and in-cluster clients bypass the load balancer.
+        config = proxy_protocol_pb2.ProxyProtocol(allow_requests_without_proxy_protocol=True)
+        listener.listener_filters.add(
+            name="envoy.filters.listener.proxy_protocol", typed_config=_pack_any(config)
+        )
+    return listener
+
+
+def internal(address: str, options: GatewayOptions) -> listener_pb2.Listener:
+    """Build the listener that serves cluster-local hosts to in-cluster clients."""
+    chain = _build_chain(names.INTERNAL, options)
+    return _build_tcp_listener(names.INTERNAL, address, options.internal_port, chain)
+
+
+def build_internal_listener(options: GatewayOptions = DEFAULTS) -> listener_pb2.Listener:
+    """Return the listener for gateway hops, which is reachable only inside Envoy."""
+    chain = _build_chain(names.LOCAL, options)
+    listener = _build_listener(names.LOCAL, chain)
+    listener.internal_listener.SetInParent()
+    return listener
+
+
+def _build_tcp_listener(
+    name: str, address: str, port: int, chain: listener_components_pb2.FilterChain
+) -> listener_pb2.Listener:
+    """The port is never shared with another process; `::` accepts IPv4 and IPv6."""
+    socket = address_pb2.SocketAddress(
+        address=address, port_value=port, ipv4_compat=address == ALL_INTERFACES
+    )
+    listener = _build_listener(name, chain)
+    listener.address.socket_address.CopyFrom(socket)
+    listener.enable_reuse_port.value = False
+    return listener
+
+
+def _build_listener(name: str, chain: listener_components_pb2.FilterChain) -> listener_pb2.Listener:
+    listener = listener_pb2.Listener(name=name, filter_chains=[chain])
+    listener.per_connection_buffer_limit_bytes.value = backpressure.CONNECTION_BUFFER_BYTES
+    return listener
+
+
+def _build_chain(
+    name: str, options: GatewayOptions, *, trusted_hops: int = 0
+) -> listener_components_pb2.FilterChain:
+    http = _build_connection_manager(name, options)
+    http.xff_num_trusted_hops = trusted_hops
+    backpressure.set_windows(http.http2_protocol_options)
+    backpressure.explain_overflow(http, options)
+    if name == names.LOCAL:
+        lift_limits(http)  # the first hop has already enforced them
+    else:
+        downstream.apply_limits(http, options)
+    if options.access_log:
+        http.access_log.append(downstream.build_access_log(name))
+    return listener_components_pb2.FilterChain(
+        filters=[listener_components_pb2.Filter(name="http", typed_config=_pack_any(http))]
+    )
+
+
+def _build_connection_manager(name: str, options: GatewayOptions) -> manager.HttpConnectionManager:
+    http = manager.HttpConnectionManager
+    result = http(
+        stat_prefix=name,
+        scoped_routes=_build_scoped_routes(name),
+        http_filters=_build_http_filters(name, options),
+        # Only the public listener faces external clients.
+        use_remote_address={"value": name != names.LOCAL},
+        skip_xff_append=name == names.LOCAL,
+        # An empty list would trust private networks and loopback; no client has this address.
+        internal_address_config=http.InternalAddressConfig(
+            cidr_ranges=[
+                address_pb2.CidrRange(address_prefix=BROADCAST_ADDRESS, prefix_len={"value": 32})
+            ]
+        ),
+        normalize_path={"value": True},
+        path_with_escaped_slashes_action=http.KEEP_UNCHANGED,
+        preserve_external_request_id=True,
+        server_header_transformation=http.PASS_THROUGH,
+        upgrade_configs=[http.UpgradeConfig(upgrade_type="websocket")],
+    )
+    if name != names.PUBLIC:
+        result.early_header_mutation_extensions.append(_build_listener_header(names.LOCAL))
+    return result
+
+
+def lift_limits(result: manager.HttpConnectionManager) -> None:
+    """Disable stream timeouts and raise the header limits."""
+    result.stream_idle_timeout.SetInParent()
+    result.request_timeout.SetInParent()
+    result.max_request_headers_kb.value = clusters.MAX_HEADERS_KB
+    result.common_http_protocol_options.CopyFrom(
+        protocol_pb2.HttpProtocolOptions(max_headers_count={"value": clusters.UNLIMITED})
+    )
+    result.common_http_protocol_options.idle_timeout.SetInParent()
+
+
+def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
+    builder = manager.ScopedRoutes.ScopeKeyBuilder
+    extractor = builder.FragmentBuilder.HeaderValueExtractor
+    parts = [extractor(name=":authority", element_separator=":", index=0)]
+    if name != names.PUBLIC:
+        parts.append(extractor(name=names.ENTRY_HEADER, element_separator=",", index=0))
+    return manager.ScopedRoutes(
+        name=name,
+        scope_key_builder=builder(
+            fragments=[builder.FragmentBuilder(header_value_extractor=part) for part in parts]
+        ),
+        rds_config_source=clusters.build_ads_source(),
+        scoped_rds=manager.ScopedRds(scoped_rds_config_source=clusters.build_ads_source()),
+    )
+
+
+def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.HttpFilter]:
+    scripts = map(_build_lua_filter, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT))
+    filters: dict[str, message.Message] = dict(zip(names.FALLBACKS, scripts, strict=True))
+    if listener == names.PUBLIC:
+        filters[names.CORS_FILTER] = cors_pb2.Cors()
+    if options.authorization:
+        filters[names.AUTHZ_FILTER] = authorization.build_filter(options.authorization)
+    filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
+    return [
+        manager.HttpFilter(name=name, typed_config=_pack_any(config))
+        for name, config in filters.items()
+    ]
+
+
+def _build_lua_filter(code: str) -> lua_pb2.Lua:
+    # The scripts clear the route cache themselves; clearing it again would discard their match.
+    return lua_pb2.Lua(
+        default_source_code=base_pb2.DataSource(inline_string=code),
+        clear_route_cache={"value": False},
+    )
+
+
+def _build_listener_header(name: str) -> extension_pb2.TypedExtensionConfig:
+    """Set the header that selects the local listener's scopes, since listeners share scopes."""
+    option = base_pb2.HeaderValueOption(
+        header=base_pb2.HeaderValue(key=names.ENTRY_HEADER, value=name),
+        append_action=base_pb2.HeaderValueOption.OVERWRITE_IF_EXISTS_OR_ADD,
+    )
+    mutation = header_mutation_pb2.HeaderMutation(
+        mutations=[mutation_rules_pb2.HeaderMutation(append=option)]
+    )
+    return extension_pb2.TypedExtensionConfig(name="mark", typed_config=_pack_any(mutation))
+
+
+def _pack_any(content: message.Message) -> any_pb2.Any:
+    result = any_pb2.Any()
+    result.Pack(content, deterministic=True)
+    return result

@@ -1,0 +1,1 @@
+"""Envoy route configurations, and reading them back into a route table."""

@@ -1,0 +1,313 @@
+"""Translate rules into Envoy routes, and hosts into route configurations.
+
+Each host has its own configuration, so a change is one small message and Envoy does not rebuild the
+others. Configurations are selected by exact Host; `listeners` handles the fallbacks.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from envoy.config.core.v3 import base_pb2
+from envoy.config.route.v3 import route_components_pb2 as components
+from envoy.config.route.v3 import route_pb2, scoped_route_pb2
+from google.protobuf import any_pb2, duration_pb2
+
+from ingressctl.api.formats import durations
+from ingressctl.api.knative.ingresses import HASH_HEADER
+from ingressctl.core.model import (
+    External,
+    Match,
+    Redirect,
+    RewriteHost,
+    RewritePath,
+    Rule,
+    SetHeaders,
+    WeightedBackend,
+)
+from ingressctl.providers.envoy import matches, names
+from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.routing import rewrites
+from ingressctl.providers.envoy.security import authorization, public_access
+from ingressctl.providers.envoy.upstream import backpressure, load_balancing
+from ingressctl.providers.envoy.upstream.service_discovery import BackendResolver
+
+SAFE_RETRIES = "connect-failure,refused-stream,reset-before-request"
+"""Failures that occur before the backend receives the request, so retrying is safe."""
+
+NO_BACKEND = 500
+"""HTTP status for a rule without a backend, as required by Gateway API."""
+
+METADATA = "ingressctl"
+_GRPC = re.compile(r"application/grpc")
+_DISABLED = any_pb2.Any()
+_DISABLED.Pack(components.FilterConfig(disabled=True), deterministic=True)
+
+
+def build_route_configuration(
+    host_key: HostKey,
+    hosts: Iterable[tuple[str, tuple[HostBinding, ...]]],
+    resolver: BackendResolver,
+    options: GatewayOptions = DEFAULTS,
+) -> route_pb2.RouteConfiguration:
+    """Return the configuration for one host, or for a listener's wildcard hosts."""
+    is_wildcard = host_key.wildcard
+    configuration = route_pb2.RouteConfiguration(
+        name=names.format_route_configuration(host_key.listener, host_key.host),
+        vhost_header=names.HOST_HEADER if is_wildcard else "",
+        request_headers_to_remove=[names.ENTRY_HEADER] if host_key.listener == names.LOCAL else [],
+        # The fallback filters run only for requests whose Host matched no scope.
+        typed_per_filter_config=dict.fromkeys(names.FALLBACKS, _DISABLED),
+    )
+    for name, bindings in hosts:
+        host = configuration.virtual_hosts.add(name=name, domains=[name if is_wildcard else "*"])
+        for binding in bindings:
+            routes = _build_routes(binding, resolver, options)
+            if host_key.listener == names.PUBLIC:
+                routes = _apply_public_access(routes, binding, options)
+            host.routes.extend(
+                authorization.add_exemptions(routes) if options.authorization else routes
+            )
+        if options.authorization:
+            authorization.describe_host(host, bindings[0])
+        _complete_virtual_host(host, bindings)
+    return configuration
+
+
+def build_scope(host_key: HostKey) -> scoped_route_pb2.ScopedRouteConfiguration:
+    """Return the scope that maps a Host to its route configuration."""
+    name = names.format_route_configuration(host_key.listener, host_key.host)
+    key = scoped_route_pb2.ScopedRouteConfiguration.Key
+    texts = (
+        [host_key.host] if host_key.listener == names.PUBLIC else [host_key.host, host_key.listener]
+    )
+    return scoped_route_pb2.ScopedRouteConfiguration(
+        name=name,
+        route_configuration_name=name,
+        key=key(fragments=[key.Fragment(string_key=text) for text in texts]),
+    )
+
+
+def _apply_public_access(
+    routes: Iterable[components.Route], binding: HostBinding, options: GatewayOptions
+) -> Iterator[components.Route]:
+    if binding.route.https_redirect:
+        yield from public_access.build_redirects(binding, options.redirect_port)
+    for route in routes:
+        if binding.route.cors is not None:
+            public_access.allow_cross_origin(route, binding.route.cors)
+        yield route
+
+
+def _complete_virtual_host(host: components.VirtualHost, bindings: tuple[HostBinding, ...]) -> None:
+    """Record the host's gateways, and end its routes with one that matches everything."""
+    entries = dict.fromkeys(
+        entry.name
+        for binding in bindings
+        for entry in binding.group.entries
+        if entry.kind != "mesh"
+    )
+    host.metadata.filter_metadata[METADATA]["entries"] = ",".join(entries)
+    if not (host.routes and _is_catch_all(host.routes[-1].match)):
+        host.routes.append(
+            _build_direct_response(names.NO_RULE, components.RouteMatch(prefix="/"), 404)
+        )
+
+
+def _is_catch_all(match: components.RouteMatch) -> bool:
+    return bool(match.prefix == "/" and not match.headers)
+
+
+def _build_routes(
+    binding: HostBinding, resolver: BackendResolver, options: GatewayOptions
+) -> Iterator[components.Route]:
+    for rule in binding.group.rules:
+        for match in rule.matches:
+            route = _build_route(rule, match, binding, resolver)
+            if route.HasField("route") and not (_is_hop_only(rule) or _is_probe(match)):
+                yield backpressure.build_upload_route(route, options)
+            yield route
+
+
+def _is_probe(match: Match) -> bool:
+    return any(header.name == HASH_HEADER for header in match.headers)
+
+
+def _is_hop_only(rule: Rule) -> bool:
+    """All services share the cluster of a gateway hop, so only the next hop can limit them."""
+    return all(isinstance(split.target, External) and split.target.entry for split in rule.splits)
+
+
+def _build_route(
+    rule: Rule, match: Match, binding: HostBinding, resolver: BackendResolver
+) -> components.Route:
+    name = names.format_route(binding.route.owner.ref, rule.name)
+    matcher = matches.build_route_match(match, by_character=binding.is_kingress)
+    redirect = rule.filter(Redirect)
+    if redirect is not None:
+        return components.Route(name=name, match=matcher, redirect=_build_redirect(redirect))
+    splits = [split for split in rule.splits if split.weight != 0]
+    if not splits:
+        return _build_direct_response(name, matcher, NO_BACKEND)
+    route = components.Route(
+        name=name,
+        match=matcher,
+        route=_build_action(rule, match, resolver),
+        request_headers_to_add=_build_header_options(rule),
+        request_headers_to_remove=_list_removed_headers(rule),
+    )
+    if any(split.response_headers or split.cookie for split in splits):
+        _add_response_headers(route, splits)
+    roles = [split.role for split in splits]
+    if any(role != "stable" for role in roles):
+        route.metadata.filter_metadata[METADATA]["roles"] = ",".join(roles)
+    return route
+
+
+def _add_response_headers(route: components.Route, splits: list[WeightedBackend]) -> None:
+    """Set each backend's headers on its weighted cluster, or on a route with a single cluster."""
+    for holder, split in zip(
+        route.route.weighted_clusters.clusters or [route], splits, strict=True
+    ):
+        options = holder.response_headers_to_add
+        options.extend(_build_header_option(*header) for header in split.response_headers)
+        if split.cookie:
+            options.append(_build_header_option("Set-Cookie", split.cookie, add=True))
+
+
+def _build_direct_response(
+    name: str, match: components.RouteMatch, status: int
+) -> components.Route:
+    response = components.DirectResponseAction(status=status)
+    return components.Route(name=name, match=match, direct_response=response)
+
+
+def _build_redirect(redirect: Redirect) -> components.RedirectAction:
+    codes = {302: "FOUND", 303: "SEE_OTHER", 307: "TEMPORARY_REDIRECT", 308: "PERMANENT_REDIRECT"}
+    return components.RedirectAction(
+        scheme_redirect=redirect.scheme,
+        host_redirect=redirect.host,
+        port_redirect=redirect.port,
+        path_redirect=redirect.path,
+        response_code=codes.get(redirect.status, "MOVED_PERMANENTLY"),
+    )
+
+
+def _build_action(rule: Rule, match: Match, resolver: BackendResolver) -> components.RouteAction:
+    action = components.RouteAction(
+        timeout=build_duration(rule.timeout),
+        retry_policy=_build_retry_policy(rule),
+        host_rewrite_literal=_get_host_rewrite(rule),
+    )
+    if rule.start_timeout:  # Envoy stops this timer when the response starts
+        action.retry_policy.per_try_timeout.CopyFrom(build_duration(rule.start_timeout))
+    splits = [split for split in rule.splits if split.weight != 0]
+    if len(splits) == 1 and not splits[0].headers:
+        action.cluster = resolve_upstream(splits[0], rule, resolver).name
+    else:
+        action.weighted_clusters.clusters.extend(
+            _build_cluster_weight(split, rule, resolver) for split in splits
+        )
+    for mirror in rule.mirrors:
+        policy = action.request_mirror_policies.add()
+        policy.cluster = resolve_upstream(mirror, rule, resolver).name
+        if mirror.weight is not None:
+            policy.runtime_fraction.default_value.numerator = mirror.weight
+    rewrite = rule.filter(RewritePath)
+    if rewrite is not None:
+        rewrites.set_rewrite(action, rewrite, match.path)
+    return action
+
+
+def build_duration(text: str) -> duration_pb2.Duration:
+    """Convert a Go duration. An empty string becomes 0, which disables the timeout."""
+    result = duration_pb2.Duration()
+    result.FromNanoseconds(durations.parse_nanoseconds(text) if text else 0)
+    return result
+
+
+def _build_retry_policy(rule: Rule) -> components.RetryPolicy:
+    policy = rule.retries
+    if policy is None or not policy.attempts:
+        return load_balancing.build_retry_policy(SAFE_RETRIES)
+    reasons = ",".join(policy.on) or SAFE_RETRIES
+    return load_balancing.build_retry_policy(reasons, policy.attempts)
+
+
+def _build_cluster_weight(
+    split: WeightedBackend, rule: Rule, resolver: BackendResolver
+) -> components.WeightedCluster.ClusterWeight:
+    return components.WeightedCluster.ClusterWeight(
+        name=resolve_upstream(split, rule, resolver).name,
+        weight={"value": 1 if split.weight is None else split.weight},
+        request_headers_to_add=[
+            _build_header_option(name, value) for name, value in split.headers if not _is_host(name)
+        ],
+        host_rewrite_literal=next((value for name, value in split.headers if _is_host(name)), None),
+    )
+
+
+def resolve_upstream(
+    split: WeightedBackend, rule: Rule, resolver: BackendResolver
+) -> names.Upstream:
+    """Return a backend's cluster. By default an h2c port or a gRPC-only rule uses HTTP/2."""
+    target = split.target
+    if split.protocol and not (isinstance(target, External) and target.entry):
+        h2, tls = split.protocol in ("h2c", "h2"), split.protocol in ("https", "h2")
+        return names.Upstream(target, split.port, h2, tls, dns=isinstance(target, External))
+    if isinstance(target, External):
+        return names.Upstream(target, split.port, h2=False)
+    return names.Upstream(target, split.port, _is_grpc(rule) or resolver.h2(target, split.port))
+
+
+def _is_grpc(rule: Rule) -> bool:
+    return all(
+        any(
+            header.name.lower() == "content-type" and _GRPC.search(header.value)
+            for header in match.headers
+        )
+        for match in rule.matches
+    )
+
+
+def _build_header_option(name: str, value: str, *, add: bool = False) -> base_pb2.HeaderValueOption:
+    option = base_pb2.HeaderValueOption
+    action = option.APPEND_IF_EXISTS_OR_ADD if add else option.OVERWRITE_IF_EXISTS_OR_ADD
+    # Envoy treats % as the start of a substitution, so escape it.
+    header = base_pb2.HeaderValue(key=name, value=value.replace("%", "%%"))
+    return base_pb2.HeaderValueOption(header=header, append_action=action, keep_empty_value=True)
+
+
+def _build_header_options(rule: Rule) -> list[base_pb2.HeaderValueOption]:
+    added = (item.add for item in rule.filters if isinstance(item, SetHeaders))
+    return [
+        *(
+            _build_header_option(name, value)
+            for name, value in _iter_set_headers(rule)
+            if not _is_host(name)
+        ),
+        *(_build_header_option(name, value, add=True) for pairs in added for name, value in pairs),
+    ]
+
+
+def _iter_set_headers(rule: Rule) -> Iterator[tuple[str, str]]:
+    for item in rule.filters:
+        if isinstance(item, SetHeaders):
+            yield from item.headers
+
+
+def _list_removed_headers(rule: Rule) -> list[str]:
+    return [name for item in rule.filters if isinstance(item, SetHeaders) for name in item.remove]
+
+
+def _is_host(name: str) -> bool:
+    return name.lower() in ("host", ":authority")
+
+
+def _get_host_rewrite(rule: Rule) -> str:
+    """Return the rewritten Host, or "" to keep the client's."""
+    rewrite = rule.filter(RewriteHost)
+    host_headers = [value for name, value in _iter_set_headers(rule) if _is_host(name)]
+    return host_headers[-1] if host_headers else rewrite.host if rewrite else ""

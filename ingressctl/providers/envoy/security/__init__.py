@@ -1,0 +1,1 @@
+"""TLS, external authorization, HTTPS redirects and CORS."""

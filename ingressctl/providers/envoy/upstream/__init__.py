@@ -1,0 +1,1 @@
+"""Envoy clusters, their endpoints and their limits."""

@@ -1,0 +1,181 @@
+"""Build Envoy clusters and endpoints for route backends.
+
+Envoy's default limit of 60 KiB of headers is raised, because it would reject responses of model
+servers. `backpressure` sets the limits on concurrent requests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+
+from envoy.config.cluster.v3 import circuit_breaker_pb2, cluster_pb2
+from envoy.config.core.v3 import address_pb2, base_pb2, config_source_pb2, protocol_pb2
+from envoy.config.endpoint.v3 import endpoint_components_pb2, endpoint_pb2
+from envoy.extensions.upstreams.http.v3 import http_protocol_options_pb2
+from google.protobuf import any_pb2
+
+from ingressctl.core.model import External
+from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.security import tls
+from ingressctl.providers.envoy.upstream import backpressure, load_balancing
+from ingressctl.providers.envoy.upstream.service_discovery import Address
+
+UNLIMITED = backpressure.UNLIMITED
+MAX_HEADERS_KB = 8192
+"""The largest header size limit that Envoy accepts."""
+
+CONNECT_SECONDS = 5
+_OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
+
+
+def build_cluster(
+    upstream: names.Upstream, options: GatewayOptions = DEFAULTS
+) -> cluster_pb2.Cluster:
+    """Return an upstream's cluster. A gateway hop points at the internal listener."""
+    if is_gateway_hop(upstream):
+        result = build_base_cluster(upstream.name, build_downstream_options())
+        result.type = cluster_pb2.Cluster.STATIC
+        result.load_assignment.CopyFrom(_build_internal_endpoints(upstream.name))
+        backpressure.limit_requests(result, requests=0, uploads=0)
+        return result
+    protocol = (
+        build_http2_options()
+        if upstream.h2
+        else build_http1_options(options.upstream_idle_timeout_seconds)
+    )
+    result = build_base_cluster(upstream.name, protocol)
+    load_balancing.configure_cluster(result)
+    backpressure.limit_requests(
+        result, requests=options.max_backend_requests, uploads=options.max_backend_uploads
+    )
+    backpressure.limit_unsent_data(result)
+    if upstream.tls:
+        result.transport_socket.CopyFrom(tls.build_upstream_socket(upstream))
+    if upstream.dns:
+        _resolve_by_dns(result, upstream)
+    else:
+        result.type = cluster_pb2.Cluster.EDS
+        result.eds_cluster_config.eds_config.CopyFrom(build_ads_source())
+    return result
+
+
+def _resolve_by_dns(cluster: cluster_pb2.Cluster, upstream: names.Upstream) -> None:
+    assert isinstance(upstream.target, External)
+    cluster.type = cluster_pb2.Cluster.LOGICAL_DNS
+    cluster.dns_lookup_family = cluster_pb2.Cluster.V4_PREFERRED
+    # Envoy accepts no other cluster while one is warming, so a slow lookup would stall all changes.
+    cluster.wait_for_warm_on_init.value = False
+    address = Address(upstream.target.host, upstream.port)
+    cluster.load_assignment.CopyFrom(build_endpoints(upstream, (address,)))
+
+
+def is_gateway_hop(upstream: names.Upstream) -> bool:
+    """Return whether the target is a gateway whose routes this Envoy also serves."""
+    return isinstance(upstream.target, External) and bool(upstream.target.entry)
+
+
+def build_endpoints(
+    upstream: names.Upstream, addresses: Iterable[Address]
+) -> endpoint_pb2.ClusterLoadAssignment:
+    """Return a cluster's load assignment. If it is empty, Envoy returns 503 at once."""
+    return endpoint_pb2.ClusterLoadAssignment(
+        cluster_name=upstream.name,
+        endpoints=[
+            _build_locality(
+                address_pb2.Address(socket_address=_build_socket_address(a)) for a in addresses
+            )
+        ],
+    )
+
+
+def build_ads_source() -> config_source_pb2.ConfigSource:
+    """Return a config source that uses the aggregated discovery stream."""
+    return config_source_pb2.ConfigSource(
+        resource_api_version="V3", ads=config_source_pb2.AggregatedConfigSource()
+    )
+
+
+def build_base_cluster(
+    name: str, options: http_protocol_options_pb2.HttpProtocolOptions
+) -> cluster_pb2.Cluster:
+    """Return a cluster without endpoints or request limits."""
+    packed = any_pb2.Any()
+    packed.Pack(options, deterministic=True)
+    limits = circuit_breaker_pb2.CircuitBreakers.Thresholds(
+        max_connections={"value": UNLIMITED},
+        max_pending_requests={"value": UNLIMITED},
+        max_requests={"value": UNLIMITED},
+        max_retries={"value": UNLIMITED},
+    )
+    return cluster_pb2.Cluster(
+        name=name,
+        connect_timeout={"seconds": CONNECT_SECONDS},
+        per_connection_buffer_limit_bytes={"value": backpressure.CONNECTION_BUFFER_BYTES},
+        circuit_breakers=circuit_breaker_pb2.CircuitBreakers(thresholds=[limits]),
+        typed_extension_protocol_options={_OPTIONS: packed},
+    )
+
+
+def _build_common_options() -> protocol_pb2.HttpProtocolOptions:
+    return protocol_pb2.HttpProtocolOptions(
+        max_headers_count={"value": UNLIMITED},
+        max_response_headers_kb={"value": MAX_HEADERS_KB},
+    )
+
+
+def build_http1_options(idle_seconds: float) -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Always use HTTP/1.1, and close connections that are idle for `idle_seconds`."""
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
+    options.common_http_protocol_options.idle_timeout.FromTimedelta(timedelta(seconds=idle_seconds))
+    http1 = protocol_pb2.Http1ProtocolOptions(allow_chunked_length=True)
+    options.explicit_http_config.http_protocol_options.CopyFrom(http1)
+    return options
+
+
+def build_http2_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Always use HTTP/2."""
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
+    backpressure.set_windows(options.explicit_http_config.http2_protocol_options)
+    return options
+
+
+def build_downstream_options() -> http_protocol_options_pb2.HttpProtocolOptions:
+    """Reuse the client's protocol, so that upgrades and gRPC pass through a hop."""
+    options = http_protocol_options_pb2.HttpProtocolOptions(
+        common_http_protocol_options=_build_common_options()
+    )
+    options.use_downstream_protocol_config.http_protocol_options.SetInParent()
+    backpressure.set_windows(options.use_downstream_protocol_config.http2_protocol_options)
+    return options
+
+
+def _build_internal_endpoints(name: str) -> endpoint_pb2.ClusterLoadAssignment:
+    inside = address_pb2.EnvoyInternalAddress(server_listener_name=names.LOCAL)
+    address = address_pb2.Address(envoy_internal_address=inside)
+    return endpoint_pb2.ClusterLoadAssignment(
+        cluster_name=name, endpoints=[_build_locality([address])]
+    )
+
+
+def _build_locality(
+    addresses: Iterable[address_pb2.Address],
+) -> endpoint_components_pb2.LocalityLbEndpoints:
+    return endpoint_components_pb2.LocalityLbEndpoints(
+        locality=base_pb2.Locality(),
+        lb_endpoints=[
+            endpoint_components_pb2.LbEndpoint(
+                endpoint=endpoint_components_pb2.Endpoint(address=address)
+            )
+            for address in addresses
+        ],
+    )
+
+
+def _build_socket_address(address: Address) -> address_pb2.SocketAddress:
+    return address_pb2.SocketAddress(address=address.host, port_value=address.port)

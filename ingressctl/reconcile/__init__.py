@@ -1,0 +1,1 @@
+"""Reconcile one object and plan its writes, for the controller and the simulation. No I/O."""

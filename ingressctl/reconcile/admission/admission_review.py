@@ -1,0 +1,119 @@
+"""Run admission on one object in the context of a snapshot.
+
+An object with a UID already exists, so it is validated as an update of itself and rules about
+changes do not fire. Any other object is validated as a create.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from ingressctl.api.admission import FieldError, size
+from ingressctl.api.refs import Kind, Raw, Ref, ref_of
+from ingressctl.api.schemas import shapes
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.interface import Admit
+from ingressctl.reconcile.resources import kinds
+from ingressctl.sources import registry
+
+ADMITTED_KINDS = frozenset(registry.ADMISSION)
+REJECTION_CODES = frozenset({"IC1122", "IC1301", "IC1302"})
+"""Finding codes that mean the API server would reject the object."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewResult:
+    """The defaulted object, the errors that reject it, and non-blocking warnings."""
+
+    stored: Raw
+    rejections: tuple[Finding, ...] = ()
+    warnings: tuple[Finding, ...] = ()
+
+
+def find_rejections(obj: Raw, *, world: Snapshot, settings: Settings) -> tuple[Finding, ...]:
+    """Return the admission errors for an object, or () if it is admitted."""
+    return _review_as_is(obj, world, settings).rejections
+
+
+def collect_findings(obj: Raw, *, world: Snapshot, settings: Settings) -> tuple[Finding, ...]:
+    """Return the admission errors and warnings for an object."""
+    result = _review_as_is(obj, world, settings)
+    return (*result.rejections, *result.warnings)
+
+
+def _review_as_is(obj: Raw, world: Snapshot, settings: Settings) -> ReviewResult:
+    exists = bool((obj.get("metadata") or {}).get("uid"))
+    return review(obj, old=obj if exists else None, world=world, settings=settings)
+
+
+def review(
+    obj: Raw,
+    *,
+    old: Raw | None,
+    world: Snapshot,
+    settings: Settings,
+    rules: Mapping[Kind, Admit] = registry.ADMISSION,
+) -> ReviewResult:
+    """Default and validate an object as an update of `old`, or as a create.
+
+    An invalid ConfigMap rejects nothing here because it is reported separately.
+    """
+    ref = ref_of(obj)
+    unserved = _check_api_version(obj, ref)
+    if unserved:
+        return ReviewResult(obj, unserved)
+    if ref[:2] not in rules:
+        return ReviewResult(obj)
+    if exceeded := check_limits(obj):
+        return ReviewResult(obj, exceeded)
+    if old is not None and old is not obj and size.find_errors(old):
+        old = {**old, "spec": {}}  # defaulting it for a comparison would be unbounded work
+    admitted = rules[ref[:2]](obj, old=old, world=world, settings=settings)
+    if admitted is None:
+        return ReviewResult(obj)
+    return ReviewResult(
+        admitted.stored,
+        to_findings("IC1302", ref, admitted.refusals) or _check_field_types(obj, ref),
+        to_findings(admitted.warning_code, ref, admitted.warnings),
+    )
+
+
+def check_limits(obj: Raw) -> tuple[Finding, ...]:
+    """Report an object that is too large to be read any further."""
+    return to_findings("IC1302", ref_of(obj), size.find_errors(obj))
+
+
+def to_findings(code: str, ref: Ref, refusals: Iterable[FieldError]) -> tuple[Finding, ...]:
+    """Convert refusals to findings with this code."""
+    return tuple(
+        Finding.of(
+            code,
+            ref,
+            path=refusal.path,
+            difference=refusal.difference,
+            text=refusal.message,
+            remedy=refusal.remedy,
+        )
+        for refusal in refusals
+    )
+
+
+def _check_field_types(obj: Raw, ref: Ref) -> tuple[Finding, ...]:
+    """Report malformed fields that pass admission but make the controller skip the object."""
+    error = shapes.find_type_error(obj)
+    return () if error is None else (Finding.of("IC1301", ref, path=error.path, text=error.text),)
+
+
+def _check_api_version(obj: Raw, ref: Ref) -> tuple[Finding, ...]:
+    """Report an unserved API version, which the API server rejects before admission."""
+    version = str(obj["apiVersion"]).rpartition("/")[2]
+    served = kinds.suggest_versions(ref.group, ref.kind, version)
+    if not served:
+        return ()
+    right = f"{ref.group}/{served[0]}"
+    return (
+        Finding.of("IC1122", ref, path="apiVersion", kind=ref.kind, written=version, right=right),
+    )

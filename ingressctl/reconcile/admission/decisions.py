@@ -1,0 +1,164 @@
+"""Decide on a create or an update, with the same rules as `check`.
+
+An update is denied only for the violations that it introduces or touches. The others are warnings,
+so that an object which was stored before a rule applied can still be labelled, repaired in steps
+and deleted.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+import orjson
+
+from ingressctl.api.formats import field_paths
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.reconcile.admission import admission_review, registration, visibility
+from ingressctl.reconcile.resources import cache_filter
+from ingressctl.sources import registry
+
+_INDEX = re.compile(r"\[\d+\]")
+
+_Identity = tuple[str, str, bytes]
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """The findings for a request. Only `errors` deny it."""
+
+    errors: tuple[Finding, ...] = ()
+    existing: tuple[Finding, ...] = ()
+    """Violations that the stored object already has and that the update does not touch."""
+    warnings: tuple[Finding, ...] = ()
+
+
+def apply_defaults(obj: Raw, old: Raw | None, reads: Reader, user: str = "") -> Raw:
+    """Return the object to store. Defaults could hide an error, so an invalid one is unchanged."""
+    result = _admit(obj, old, reads)
+    if result.rejections and review_object(obj, old, reads).errors:
+        return obj
+    if registration.is_serving_kind(ref_of(obj)[:2], reads.settings):
+        return registry.SERVING_WEBHOOK.record_user(result.stored, old, user, reads)
+    return result.stored
+
+
+def review_object(obj: Raw, old: Raw | None, reads: Reader) -> Decision:
+    """Validate an object of a kind that a source admits, as it would be stored."""
+    if exceeded := admission_review.check_limits(obj):
+        is_untouched = old is not None and old.get("spec") == obj.get("spec")
+        if old is not None and is_untouched and admission_review.check_limits(old) == exceeded:
+            return Decision(existing=exceeded)
+        return Decision(exceeded)
+    result = _admit(obj, old, reads)
+    violations = result.rejections
+    if old is not None:
+        # An update omits the violations of stricter-than-KServe rules that `old` has too.
+        violations = tuple(
+            dict.fromkeys((*violations, *_admit(result.stored, None, reads).rejections))
+        )
+    mistakes = visibility.find_mistakes(result.stored, reads)
+    denied = tuple(mistake for mistake in mistakes if visibility.is_denied(mistake, reads))
+    warnings = (*_exclude(mistakes, denied), *result.warnings)
+    violations = (*(violations or _find_spec_errors(result.stored, reads)), *denied)
+    if old is None or not violations:
+        return Decision(violations, warnings=warnings)
+    is_lenient = reads.is_enabled(Switch.WARN_ON_EXISTING_VIOLATIONS)
+    candidates = violations if is_lenient else _exclude(violations, result.rejections)
+    existing = tuple(_select_existing(candidates, result.stored, _count_violations(old, reads)))
+    return Decision(_exclude(violations, existing), existing, warnings)
+
+
+def _select_existing(
+    violations: Iterable[Finding], obj: Raw, known: Counter[_Identity]
+) -> Iterator[Finding]:
+    """Yield the violations of `obj` that are in `known`, using each of those up."""
+    for finding in violations:
+        identity = _identify(finding, obj)
+        if known[identity] > 0:
+            known[identity] -= 1
+            yield finding
+
+
+def _admit(obj: Raw, old: Raw | None, reads: Reader) -> admission_review.ReviewResult:
+    is_serving = registration.is_serving_kind(ref_of(obj)[:2], reads.settings)
+    rules = registry.SERVING_WEBHOOK.admission if is_serving else registry.ADMISSION
+    return admission_review.review(
+        obj, old=old, world=reads.world, settings=reads.settings, rules=rules
+    )
+
+
+def _find_spec_errors(obj: Raw, reads: Reader) -> tuple[Finding, ...]:
+    """Return the errors for which the reconciler would refuse to apply the spec."""
+    source = registry.find_source(obj)
+    if source is None or source.find_spec_errors is None:
+        return ()
+    return admission_review.to_findings("IC1302", ref_of(obj), source.find_spec_errors(obj, reads))
+
+
+def _count_violations(obj: Raw, reads: Reader) -> Counter[_Identity]:
+    """Count the violations of a stored object."""
+    result = _admit(obj, obj, reads)
+    found = {
+        *result.rejections,
+        *_admit(obj, None, reads).rejections,
+        *_find_spec_errors(result.stored, reads),
+        *visibility.find_mistakes(result.stored, reads),
+    }
+    return Counter(_identify(finding, result.stored) for finding in found)
+
+
+def _identify(finding: Finding, obj: Raw) -> _Identity:
+    """Identify a violation by its field's value, so that it may move within a list."""
+    value = orjson.dumps(field_paths.get_value(obj, finding.path), option=orjson.OPT_SORT_KEYS)
+    return _INDEX.sub("", finding.path), _INDEX.sub("", findings.format_message(finding)), value
+
+
+def review_config_map(obj: Raw, old: Raw | None, reads: Reader) -> Decision:
+    """Validate inferenceservice-config or one of Knative's ConfigMaps.
+
+    Fixing one error can reveal another, so no error in an unchanged key denies the update.
+    """
+    found = _check_config_map(obj, reads)
+    violations = _select_errors(found)
+    existing: tuple[Finding, ...] = ()
+    if old is not None and violations and (known := _select_errors(_check_config_map(old, reads))):
+        existing = tuple(
+            finding
+            for finding in violations
+            if finding in known or _is_key_unchanged(finding, obj, old)
+        )
+    return Decision(_exclude(violations, existing), existing, _exclude(found, violations))
+
+
+def _check_config_map(obj: Raw, reads: Reader) -> tuple[Finding, ...]:
+    """Return why the controller would refuse to load the ConfigMap, and the sources' findings."""
+    if ref_of(obj) != cache_filter.get_config_map_ref(reads.settings):
+        return tuple(registry.SERVING_WEBHOOK.check_config_map(obj))
+    found = [*cache_filter.filter_object(obj, None, reads.settings).refused]
+    for source in registry.SOURCES:
+        if source.check_configuration is not None:
+            found += source.check_configuration(obj, reads)
+    return tuple(dict.fromkeys(found))
+
+
+def _select_errors(found: Iterable[Finding]) -> tuple[Finding, ...]:
+    return tuple(finding for finding in found if findings.get_level(finding) == "error")
+
+
+def _is_key_unchanged(finding: Finding, new: Raw, old: Raw) -> bool:
+    key = finding.path.removeprefix("data.")
+    if key not in (new.get("data") or {}):  # the path leads into the key's JSON value
+        key = key.partition(".")[0].partition("[")[0]
+    return bool((new.get("data") or {}).get(key) == (old.get("data") or {}).get(key))
+
+
+def _exclude(found: Iterable[Finding], excluded: Iterable[Finding]) -> tuple[Finding, ...]:
+    skipped = set(excluded)
+    return tuple(finding for finding in found if finding not in skipped)

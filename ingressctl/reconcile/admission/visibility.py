@@ -1,0 +1,36 @@
+"""Report visibility settings without effect, in the webhook and for stored objects."""
+
+from __future__ import annotations
+
+from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Event, Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.sources import registry
+
+
+def find_mistakes(obj: Raw, reads: Reader) -> tuple[Finding, ...]:
+    """Return the findings of `check` about an object's visibility settings."""
+    source = registry.find_source(obj)
+    if source is None or source.check_visibility is None:
+        return ()
+    return tuple(source.check_visibility(obj, reads))
+
+
+def is_denied(mistake: Finding, reads: Reader) -> bool:
+    """Return whether the webhook denies a request for a mistake, instead of warning about it."""
+    is_strict = (
+        reads.is_enabled(Switch.REJECT_IGNORED_VISIBILITY) and not reads.settings.beside_kserve
+    )
+    return is_strict and findings.get_level(mistake) == "error"
+
+
+def build_events(obj: Raw, world: Snapshot, settings: Settings) -> tuple[Event, ...]:
+    """Return a Warning for the first mistake that leaves a stored object public."""
+    for mistake in find_mistakes(obj, Reader(world, settings, providers={})):
+        if findings.get_level(mistake) == "error":
+            message = f"{findings.format_message(mistake)}; {findings.format_help(mistake)}"
+            return (Event("Warning", "VisibilityIgnored", f"{mistake.path}: {message}"),)
+    return ()

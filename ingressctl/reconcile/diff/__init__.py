@@ -1,0 +1,1 @@
+"""Compare desired objects with stored ones."""

@@ -1,0 +1,209 @@
+"""Diff an owner's desired and stored objects, and prune its stale routes.
+
+The result lists the objects to create, update and delete. Objects with another owner are never
+modified, under any `--compat` setting. Workloads are compared in `workload_updates`, and
+`reconcile.writes.safe_pruning` decides when each deletion is safe.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Owner, Raw, Ref, controller_ref, is_alias, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.kinds import KNATIVE_INGRESS
+from ingressctl.core.results.outcome import Finding, PrunePolicy
+from ingressctl.core.snapshot import Kind, Reader
+from ingressctl.core.status.stored_routes import list_hosts as list_hosts  # noqa: PLC0414 - re-export
+from ingressctl.core.values import Value
+from ingressctl.reconcile.diff import equality, exact_updates, workload_updates
+
+
+class SyncResult(Value, frozen=True):
+    """The changes to one owner's objects. `changed` holds complete new objects.
+
+    `blocked` lists desired objects whose name is taken by an object with another owner.
+    """
+
+    created: tuple[Raw, ...] = ()
+    changed: tuple[Raw, ...] = ()
+    deleted: tuple[Ref, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    blocked: tuple[Ref, ...] = ()
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether there is nothing to write."""
+        return not (self.created or self.changed or self.deleted)
+
+
+def compute_changes(
+    owner: Owner,
+    desired: Iterable[Raw],
+    *,
+    kinds: tuple[Kind, ...],
+    keep: PrunePolicy,
+    reads: Reader,
+    obsolete: Iterable[Ref] = (),
+    exact: Container[Ref] = (),
+) -> SyncResult:
+    """Return the changes that bring the owner's stored objects to the desired state.
+
+    Owned routes of `kinds` that are no longer desired are deleted unless `keep` retains them. Owned
+    objects in `obsolete`, which the source lists explicitly, are deleted too. The objects in
+    `exact` are compared by `exact_updates`.
+    """
+    desired_by_ref = {ref_of(obj): obj for obj in desired}
+    created: list[Raw] = []
+    changed: list[Raw] = []
+    blocked: list[Ref] = []
+    for ref, obj in desired_by_ref.items():
+        stored = reads.get(ref)
+        if stored is None:
+            created.append(obj)
+        elif not owner.controls(stored):
+            blocked.append(ref)
+        elif new := (
+            exact_updates.compute_update(stored, obj)
+            if ref in exact
+            else compute_update(stored, obj, reads)
+        ):
+            changed.append(new)
+    deleted = {
+        *_find_stale_routes(owner, desired_by_ref, kinds, keep, reads),
+        *_filter_owned(owner, obsolete, reads),
+    }
+    findings = tuple(report_not_owned(ref, owner) for ref in blocked)
+    return SyncResult(
+        tuple(created), tuple(changed), tuple(sorted(deleted)), findings, tuple(blocked)
+    )
+
+
+def report_not_owned(ref: Ref, owner: Owner) -> Finding:
+    """Return the finding for a name that is taken by another owner's object."""
+    return Finding.of(
+        "IC5101",
+        ref,
+        owner.ref,
+        kind=ref.kind,
+        namespace=ref.namespace,
+        name=ref.name,
+        owner=str(owner.ref),
+    )
+
+
+def _find_stale_routes(
+    owner: Owner,
+    desired: Mapping[Ref, Raw],
+    kinds: tuple[Kind, ...],
+    keep: PrunePolicy,
+    reads: Reader,
+) -> Iterator[Ref]:
+    for obj in reads.owned(owner, but=desired) if kinds else ():
+        ref, domain = ref_of(obj), reads.settings.cluster_domain
+        if is_routing(obj, kinds) and (
+            not keep.retains(ref) or (keep.remove_public and is_exposed(obj, domain))
+        ):
+            yield ref
+
+
+def is_exposed(obj: Raw, cluster_domain: str) -> bool:
+    """Return whether a route may serve public hosts.
+
+    A route without hosts counts as exposed: it matches every host or lists them in another field.
+    """
+    parents = (obj.get("spec") or {}).get("parentRefs")
+    if parents and all(parent.get("kind") == "Service" for parent in parents):
+        return False
+    return bool(list_public_hosts(obj, cluster_domain)) if list_hosts(obj) else not is_alias(obj)
+
+
+def list_public_hosts(obj: Raw, cluster_domain: str) -> set[str]:
+    """Return a route's hosts, excluding in-cluster names and their short forms."""
+    all_hosts = list_hosts(obj)
+    internal = [host for host in all_hosts if host.endswith(f".svc.{cluster_domain}")]
+    if obj.get("kind") == "HTTPProxy":  # each short form has an object of its own
+        names = (host.partition(".")[0] for host in all_hosts)
+        internal += (
+            naming.internal_host(name, ref_of(obj).namespace, cluster_domain) for name in names
+        )
+    return set(all_hosts).difference(
+        *(naming.with_short_forms(host, cluster_domain) for host in internal)
+    )
+
+
+def _filter_owned(owner: Owner, refs: Iterable[Ref], reads: Reader) -> Iterator[Ref]:
+    for ref in refs:
+        stored = reads.get(ref)
+        if stored is not None and owner.controls(stored):
+            yield ref
+
+
+def is_routing(obj: Raw, kinds: tuple[Kind, ...]) -> bool:
+    """Return whether the object is of a routing kind. Only ExternalName Services count."""
+    ref = ref_of(obj)
+    if (ref.group, ref.kind) == ("", "Service"):
+        return ("", "Service") in kinds and is_alias(obj)
+    return (ref.group, ref.kind) in kinds
+
+
+def compute_update(stored: Raw, desired: Raw, reads: Reader) -> Raw | None:
+    """Return the object that should replace `stored`, or None if it is up to date."""
+    kind = str(desired.get("kind"))
+    if workload_updates.is_workload(desired):
+        return workload_updates.compute_update(stored, desired, reads)
+    if kind == "Service":
+        return _update_service(stored, desired)
+    if kind == "HTTPRoute" and _is_compared_loosely(stored, reads):
+        if equality.is_derivative(desired, stored):
+            return None
+    elif kind == "Ingress" and not reads.is_enabled(Switch.SYNC_INGRESS_ANNOTATIONS):
+        if desired.get("spec") == stored.get("spec"):
+            return None
+    elif equality.is_equal(
+        desired, stored, ignore_foreign=reads.is_enabled(Switch.KEEP_FOREIGN_METADATA)
+    ):
+        return None
+    return _merge_metadata(
+        stored, desired, keep_foreign=reads.is_enabled(Switch.KEEP_FOREIGN_METADATA)
+    )
+
+
+def _is_compared_loosely(route: Raw, reads: Reader) -> bool:
+    """KServe's comparison misses removed fields, so it applies only to what KServe could write."""
+    if reads.is_enabled(Switch.EXACT_ROUTE_UPDATES):
+        return False
+    spec = route.get("spec") or {}
+    filters = (item for rule in spec.get("rules") or () for item in rule.get("filters") or ())
+    return not (
+        (controller_ref(route) or ())[:2] == KNATIVE_INGRESS
+        or any(parent.get("port") for parent in spec.get("parentRefs") or ())
+        or any(item.get("type") == "CORS" for item in filters)
+    )
+
+
+def _merge_metadata(stored: Raw, desired: Raw, *, keep_foreign: bool) -> Raw:
+    """Keep server-managed metadata and, optionally, others' labels and annotations."""
+    meta = dict(stored.get("metadata") or {})
+    for key in ("labels", "annotations", "ownerReferences"):
+        meta.pop(key, None)
+    meta.update(desired.get("metadata") or {})
+    for field in managed_fields.MERGED if keep_foreign else ():
+        kept = equality.get_foreign_keys(desired, stored, field)
+        if kept:
+            meta[field] = {**kept, **(meta.get(field) or {})}
+    return {**stored, **desired, "metadata": meta}
+
+
+def _update_service(stored: Raw, desired: Raw) -> Raw | None:
+    """Replace a Service's spec if it differs, keeping its labels and annotations."""
+    if _is_subset(desired.get("spec") or {}, stored.get("spec") or {}):
+        return None
+    return {**stored, "spec": desired["spec"]}
+
+
+def _is_subset(desired: Mapping[str, Any], stored: Mapping[str, Any]) -> bool:
+    return all(stored.get(key) == value for key, value in desired.items())

@@ -1,0 +1,131 @@
+"""The inputs that determine every service's hosts, and the stored record of the accepted ones."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+from collections.abc import Mapping
+
+import msgspec
+
+from ingressctl import __version__
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.compat.differences import Compat, UnknownSwitchError
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.values import Value, replace
+from ingressctl.reconcile.resources import cache_filter
+
+_KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")
+_DISABLE_KEYS = ("disableingresscreation", "disableistiovirtualhost")
+
+
+class RoutingInputs(Value, frozen=True):
+    """Configuration, flags and version. `scope` describes what the controller manages."""
+
+    version: str
+    scope: str
+    provider: str
+    compat: str
+    ingress: str
+    knative: dict[str, dict[str, str]]
+
+    def with_routing_enabled(self) -> RoutingInputs:
+        """Return these inputs without KServe's `disable*` keys."""
+        return replace(self, ingress=_normalize(self.ingress, omit=_DISABLE_KEYS))
+
+    def list_changes(self, target: RoutingInputs) -> list[str]:
+        """Return the names of the settings that differ in `target`."""
+        old, new = self._flatten(), target._flatten()
+        return [name for name in {**old, **new} if old.get(name) != new.get(name)]
+
+    def _flatten(self) -> dict[str, object]:
+        sections = {"ingress": _parse_object(self.ingress) or {}, **self.knative}
+        return {
+            "ingressctl version": self.version,
+            "scope flags": self.scope,
+            "--provider": self.provider,
+            "--compat": self.compat,
+            **{f"{name}[{key}]": data[key] for name, data in sections.items() for key in data},
+        }
+
+    def apply_flags(self, settings: Settings) -> Settings:
+        """Return `settings` with the flags of these inputs."""
+        try:
+            compat = Compat.parse(self.compat)
+        except UnknownSwitchError:  # recorded by a newer version
+            compat = settings.compat
+        return dataclasses.replace(settings, provider=self.provider, compat=compat)
+
+    def build_config_maps(self, world: Snapshot, settings: Settings) -> dict[Ref, Raw | None]:
+        """Return the ConfigMaps as they are under these inputs; None for one that is absent."""
+        kserve, *knative = list_config_maps(settings)
+        stored = world.get(kserve) or {}
+        data = {**(stored.get("data") or {}), "ingress": self.ingress}
+        result: dict[Ref, Raw | None] = {kserve: {**stored, "data": data}}
+        for ref in knative:
+            result[ref] = {"data": self.knative[ref.name]} if ref.name in self.knative else None
+        return result
+
+
+class Baseline(Value, frozen=True):
+    """The guard state that the leader persists for restarts and for other replicas.
+
+    `revision` counts accepted changes, so that no approval can be used twice. `held` is the ID
+    of the change that awaits approval. `approved_at` is the resourceVersion of the configuration
+    that approved `inputs`; a rollout that is interrupted continues while that version is current.
+    """
+
+    inputs: RoutingInputs | None = None
+    revision: int = 0
+    held: str = ""
+    approved_at: str = ""
+
+    def compute_change_id(self, target: RoutingInputs) -> str:
+        """Identify the change from this baseline to `target`."""
+        text = msgspec.json.encode((self.revision, self.inputs, target), order="sorted")
+        return hashlib.sha256(text).hexdigest()[:16]
+
+
+def list_config_maps(settings: Settings) -> tuple[Ref, ...]:
+    """Return the ConfigMaps that determine hosts, KServe's first."""
+    namespace = settings.knative_namespace
+    knative = (Ref("", "ConfigMap", namespace, name) for name in _KNATIVE_CONFIG_MAPS)
+    return (cache_filter.get_config_map_ref(settings), *knative)
+
+
+def read_inputs(world: Snapshot, settings: Settings, scope: str) -> RoutingInputs:
+    """Return the inputs that apply now."""
+    kserve, *knative = list_config_maps(settings)
+    inputs = RoutingInputs(
+        version=__version__,
+        scope=scope,
+        provider=settings.provider,
+        compat=settings.compat.text,
+        ingress=_normalize(_read_data(world.get(kserve) or {}).get("ingress", "")),
+        knative={ref.name: _read_data(obj) for ref in knative if (obj := world.get(ref))},
+    )
+    return inputs.with_routing_enabled() if settings.beside_kserve else inputs
+
+
+def _read_data(config_map: Raw) -> dict[str, str]:
+    data = config_map.get("data") or {}
+    return {key: str(value) for key, value in data.items() if key != "_example"}
+
+
+def _normalize(text: str, omit: tuple[str, ...] = ()) -> str:
+    """Make JSON independent of its formatting. KServe ignores the case of keys."""
+    fields = _parse_object(text)
+    if fields is None:
+        return text
+    kept = [(key, value) for key, value in fields.items() if key.lower() not in omit]
+    return json.dumps(dict(sorted(kept, key=lambda field: field[0].lower())))
+
+
+def _parse_object(text: str) -> Mapping[str, object] | None:
+    try:
+        fields = json.loads(text)
+    except ValueError:
+        return None
+    return fields if isinstance(fields, dict) else None

@@ -1,0 +1,246 @@
+"""Turn a reconcile that would remove served hosts into one that keeps them.
+
+The service is reconciled under the baseline where that reproduces the hosts, so that weights and
+backends stay current. Otherwise, as after an upgrade, the affected routes are left unchanged.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import PrunePolicy
+from ingressctl.core.serving.resources import ROUTE
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.values import Value, replace
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.diff import sync_and_prune
+from ingressctl.reconcile.guard import hosts, provisional, recovery
+from ingressctl.reconcile.guard.baseline import RoutingInputs
+from ingressctl.reconcile.guard.hosts import HostReader, Served
+from ingressctl.reconcile.guard.replay import Replay
+from ingressctl.reconcile.pipeline import ReconcileResult
+
+
+class Protection(Value, frozen=True):
+    """The step to carry out instead, and the hosts that it is known to save."""
+
+    step: ReconcileResult
+    hosts: frozenset[str]
+
+
+class Protector:
+    """Protects services from the change between `accepted` (None: unknown) and `current`."""
+
+    def __init__(
+        self,
+        cache: Snapshot,
+        settings: Settings,
+        providers: Mapping[str, Provider],
+        *,
+        accepted: RoutingInputs | None,
+        current: RoutingInputs,
+    ) -> None:
+        self._settings = settings
+        self._providers = providers
+        self._reader = HostReader(cache, settings, providers)
+        self._xds_providers = {name for name, item in providers.items() if not item.kinds}
+        self._has_baseline = accepted is not None
+        self._is_upgrade = accepted is None or accepted.version != current.version
+        # Without a baseline, routes that exist were written before routing was disabled.
+        previous = accepted or current.with_routing_enabled()
+        predict = previous.knative != current.knative
+        differs = replace(previous, version=current.version, scope=current.scope) != current
+        self._before = Replay(cache, settings, previous, predict_urls=predict) if differs else None
+        self._current = Replay(cache, settings, current, predict_urls=predict)
+        self._after = self._current if predict else None
+
+    def protect(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
+        """Return what to do instead of `step`, or None if it removes no protected host."""
+        if step.ref[:2] == ROUTE.identity:
+            return self._protect_knative_route(obj, step, reconcile, now)
+        if not self._may_remove_hosts(step) or _is_shutting_down(obj):
+            return None
+        old = self._replay(obj, reconcile, now)
+        served = self._find_served(obj, step, old)
+        final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
+        removed = self._reader.find_removed(served, final)
+        if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, served, old):
+            return self._protect_private(step, old, served, removed)
+        if self._before is not None and recovery.is_pending(obj, final.outcome):
+            removed |= recovery.find_removed_hosts(obj, served, self._before, self._current)
+        removed -= _find_hosts_of_dropped_components(obj, removed)
+        removed -= _find_dropped_tag_hosts(step, served, removed)
+        unexplained = removed & self._reader.find_removed(served, old) if old else removed
+        held = step
+        if old and (unexplained != removed or self._keeps_unknown_routes(old)):
+            held = self._add_new_hosts(obj, old, step, now)
+        if unexplained:
+            held = _freeze(obj, held, served, unexplained)
+        return None if held is step else Protection(held, frozenset(removed))
+
+    def _protect_knative_route(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> Protection | None:
+        """Reconcile a Route under Knative's accepted ConfigMaps if that keeps a public host.
+
+        Nothing is frozen, so removing a tag or making it private still takes effect.
+        """
+        if self._before is None or self._after is None:
+            return None
+        removed = self._reader.find_removed_from_kingresses(step)
+        if not removed:
+            return None
+        old = self._before.reconcile(obj, reconcile, self._providers, now)
+        saved = removed - self._reader.find_removed_from_kingresses(old)
+        return Protection(old, frozenset(saved)) if saved else None
+
+    def _may_remove_hosts(self, step: ReconcileResult) -> bool:
+        """The fast path of an ordinary start: most services need no second reconcile."""
+        if self._after or (self._xds_providers and (self._before or self._is_upgrade)):
+            return True
+        if step.changes.changed or step.changes.deleted:
+            return True
+        return self._before is not None and bool(
+            step.outcome.keep.retains_any or hosts.list_hosts(step.outcome.routes, expiring=True)
+        )
+
+    def _replay(self, obj: Raw, reconcile: Reconcile, now: datetime) -> ReconcileResult | None:
+        if self._before is None:
+            return None
+        old = self._before.reconcile(obj, reconcile, self._providers, now)
+        # No object shows that these xDS routes were served, and a guess must not publish them.
+        return None if old.emission.routes and not self._has_baseline else old
+
+    def _find_served(self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None) -> Served:
+        if recorded := hosts.read_recorded(obj):
+            return Served(self._reader.read_stored(obj), recorded)
+        served = Served(self._reader.read_stored(obj), old.emission.routes if old else ())
+        upgraded = self._is_upgrade and not served.objects and self._may_use_xds(step)
+        if not (upgraded or (old and self._keeps_unknown_routes(old))):
+            return served
+        reported = hosts.read_reported_host(obj)
+        return replace(served, reported=frozenset(self._select_public(step, set(reported))))
+
+    def _may_use_xds(self, step: ReconcileResult) -> bool:
+        return (step.outcome.provider or self._settings.provider) in self._xds_providers
+
+    def _keeps_unknown_routes(self, old: ReconcileResult) -> bool:
+        """Whether Envoy may have routes that cannot be built now, as for an unready service."""
+        return old.outcome.keep.retains_any and self._may_use_xds(old)
+
+    def _select_public(self, step: ReconcileResult, names: set[str]) -> set[str]:
+        domain = self._settings.cluster_domain
+        names = sync_and_prune.list_public_hosts({"spec": {"hosts": names}}, domain)
+        return {name for name in names if not hosts.is_cluster_local(name, step.ref, domain)}
+
+    def _has_public_hosts(
+        self, step: ReconcileResult, served: Served, old: ReconcileResult | None
+    ) -> bool:
+        names = hosts.list_hosts(old.outcome.routes if old else ())
+        return bool(
+            self._select_public(step, names.union(served.reported, *served.objects.values()))
+        )
+
+    def _protect_private(
+        self, step: ReconcileResult, old: ReconcileResult | None, served: Served, removed: set[str]
+    ) -> Protection | None:
+        """Keep the in-cluster hosts of a service that is becoming private, but only if the
+        baseline removes its public hosts as well."""
+        local = removed - self._select_public(step, removed)
+        if (
+            old
+            and old.outcome.keep.remove_public
+            and local - self._reader.find_removed(served, old)
+        ):
+            return Protection(old, frozenset(local))
+        return None
+
+    def _add_new_hosts(
+        self, obj: Raw, old: ReconcileResult, new: ReconcileResult, now: datetime
+    ) -> ReconcileResult:
+        """Serve the new hosts too, provided that a revert can remove them again."""
+        before = self._before
+        prunes = all(
+            map(
+                self._settings.compat.is_enabled,
+                (Switch.EXACT_ROUTE_UPDATES, Switch.PRUNE_STALE_ROUTES),
+            )
+        )
+        if before is None or not prunes or before.settings != self._settings:
+            return old
+        names = {
+            name
+            for name in hosts.list_hosts(new.outcome.routes) - hosts.list_hosts(old.outcome.routes)
+            if not before.claims(name, settings=before.settings, claimants=pipeline.CLAIMANTS)
+        }
+        if not names or old.outcome.provider != new.outcome.provider:
+            return old
+        routes = provisional.add_hosts(old.outcome.routes, new.outcome.routes, names)
+        outcome = replace(old.outcome, routes=routes)
+        both = before.reconcile(obj, lambda *_, **__: outcome, self._providers, now)
+        served = self._reader.read(both.emission.objects)
+        written = (
+            item for item in both.emission.objects if names & served.get(ref_of(item), set())
+        )
+        is_marked = all(PROVISIONAL_HOSTS in annotations_of(route) for route in written)
+        if both.emission.failure or both.changes.blocked or not is_marked:
+            return old
+        return replace(both, lookups=(*old.lookups, *both.lookups))
+
+
+def _is_shutting_down(obj: Raw) -> bool:
+    stopped = annotations_of(obj).get(STOP_ANNOTATION, "").lower() == "true"
+    return stopped or bool(obj["metadata"].get("deletionTimestamp"))
+
+
+def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:
+    """Removing a component from the spec is the user's own edit of one service."""
+    spec, service = obj.get("spec") or {}, ref_of(obj).name
+    dropped = [f"{service}-{part}" for part in ("transformer", "explainer") if not spec.get(part)]
+    return {name for name in names if any(component in name for component in dropped)}
+
+
+def _find_dropped_tag_hosts(step: ReconcileResult, served: Served, names: set[str]) -> set[str]:
+    """Tag hosts follow their canaries, so they are protected only with the predictor's host."""
+    predictor = f"{step.ref.name}-predictor"
+    kept = hosts.list_hosts(served.xds).union(*served.objects.values()) - names
+    affixes = [host.partition(predictor) for host in kept if predictor in host]
+    return {
+        name
+        for name in names
+        for prefix, _, suffix in affixes
+        if name.startswith(prefix) and name.endswith(f"-{predictor}{suffix}")
+    }
+
+
+def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) -> ReconcileResult:
+    """Leave the routes with these hosts and the URL unchanged, and delete no backend."""
+    frozen = {ref for ref, stored in served.objects.items() if stored & names}
+    changed = tuple(new for new in step.changes.changed if ref_of(new) not in frozen)
+    kept_names = step.outcome.keep.names | {ref.name for ref in frozen}
+    hidden = step.outcome.keep.remove_public and cluster_local.is_marked_private(obj)
+    keep = PrunePolicy(
+        everything=True, names=kept_names, remove_public=hidden, frozen=step.outcome.keep.frozen
+    )
+    status = step.outcome.status
+    if status is not None and hosts.read_reported_host(obj) & names:
+        status = {**status, "url": hosts.read_reported_url(obj)}
+    held = {route.ref for route in served.xds if hosts.list_hosts((route,)) & names}
+    updated = tuple(route for route in step.emission.routes if route.ref not in held)
+    return replace(
+        step,
+        emission=replace(step.emission, routes=keep.merge(served.xds, updated)),
+        outcome=replace(step.outcome, keep=keep, status=status),
+        changes=replace(step.changes, changed=changed, deleted=()),
+    )

@@ -1,0 +1,39 @@
+"""Add the new hosts of a held change to the routes that serve the old ones."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
+from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.values import replace
+
+MAX_HOSTNAMES = 16
+"""The limit of one HTTPRoute."""
+
+
+def add_hosts(
+    routes: tuple[Route, ...], desired: tuple[Route, ...], names: Collection[str]
+) -> tuple[Route, ...]:
+    """Return `routes` with the hosts `names`, routed as in `desired` and marked as provisional."""
+    desired_groups = {route.ref: route.groups for route in desired}
+    marker = (PROVISIONAL_HOSTS, ",".join(sorted(names)))
+    merged = []
+    for route in routes:
+        groups = list(route.groups)
+        for group in desired_groups.get(route.ref, ()):
+            if hosts := tuple(host for host in group.hosts if host.name in names):
+                _merge_group(groups, replace(group, hosts=hosts))
+        merged.append(
+            replace(route, groups=tuple(groups), annotations=(*route.annotations, marker))
+        )
+    return tuple(merged)
+
+
+def _merge_group(groups: list[HostGroup], new: HostGroup) -> None:
+    for index, group in enumerate(groups):
+        hosts = (*group.hosts, *new.hosts)
+        if replace(group, hosts=new.hosts) == new and len(hosts) <= MAX_HOSTNAMES:
+            groups[index] = replace(group, hosts=hosts)
+            return
+    groups.append(replace(new, suffix=f"provisional-{len(groups)}"))

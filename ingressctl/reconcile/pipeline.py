@@ -1,0 +1,244 @@
+"""Reconcile one object: run its source, translate its routes and diff the result with the snapshot.
+
+The controller and the simulation both call `reconcile_one`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any, Protocol
+
+from ingressctl.api.refs import (
+    Owner,
+    Raw,
+    Ref,
+    is_terminating,
+    owner_of,
+    uid_of,
+)
+from ingressctl.api.schemas import shapes
+from ingressctl.api.switches import Switch
+from ingressctl.core.provider import Provider, ProviderOutput, empty_output
+from ingressctl.core.results.outcome import (
+    Finding,
+    Outcome,
+    Patch,
+    PrunePolicy,
+    ReconcileFailure,
+    unreadable,
+)
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.status import conditions, route_record, route_status
+from ingressctl.core.values import Value, replace
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.diff import exact_updates, external_weights, shared_sync
+from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes
+from ingressctl.reconcile.retention import removed_domains, retained_routes, visibility_labels
+from ingressctl.sources import registry as source_registry
+
+SOURCES: Mapping[Kind, Reconcile] = {
+    source.resource.identity: source.reconcile for source in source_registry.PRIMARY
+}
+SECOND_HOPS: Mapping[Kind, Reconcile] = {
+    source.resource.identity: source.reconcile for source in source_registry.SECOND_HOPS
+}
+"""Additional sources that are reconciled when ingressctl's own proxies serve the routes."""
+SERVING: Mapping[Kind, Reconcile] = {
+    source.resource.identity: source.reconcile for source in source_registry.SERVING
+}
+"""Additional sources that are reconciled when ingressctl replaces Knative Serving."""
+CLAIMANTS: tuple[Claimant, ...] = tuple(
+    source.claimant for source in source_registry.SOURCES if source.claimant
+)
+
+
+class Changes(Protocol):
+    """A set of changed objects."""
+
+    def can_affect(self, lookup: Lookup) -> bool:
+        """Return whether the changes may alter the result of a lookup."""
+
+
+class ReconcileResult(Value, frozen=True):
+    """The outcome, provider output and object changes from reconciling one object."""
+
+    ref: Ref
+    outcome: Outcome
+    emission: ProviderOutput
+    changes: SyncResult
+    lookups: tuple[Lookup, ...] = ()
+    shared: SyncResult = shared_sync.NO_CHANGES
+    """The changes to objects that the owner uses but does not control."""
+    written_shared: frozenset[Ref] = frozenset()
+    """The shared objects that the owner wrote or deleted in any pass of a simulation."""
+    patches: tuple[Patch, ...] = ()
+    """The outcome's patches that change something."""
+    records_routes: bool = False
+    """Whether the emission's xDS routes belong in the owner's `route_record`."""
+
+    def has_read_any(self, changes: Changes) -> bool:
+        """Return whether the reconcile looked up any changed object, even a missing one."""
+        return any(changes.can_affect(lookup) for lookup in self.lookups)
+
+    @property
+    def status(self) -> Mapping[str, Any] | None:
+        """The new status, with a False condition if another owner's object is in the way."""
+        status, blocked = self.outcome.status, (*self.changes.blocked, *self.shared.blocked)
+        if status is None or not blocked or not self.outcome.ready_condition:
+            return status
+        names = ", ".join(map(str, blocked))
+        return conditions.mark_false(
+            {key: value for key, value in status.items() if key != "url"},
+            self.outcome.ready_condition,
+            reason="ObjectNotOwned",
+            message=f"{names} exists and is not owned by {self.ref}; delete or rename it",
+        )
+
+    @property
+    def findings(self) -> tuple[Finding, ...]:
+        """The findings from the reconciler, the provider and the sync."""
+        parts = (self.outcome, self.emission, self.changes, self.shared)
+        return tuple(finding for part in parts for finding in part.findings)
+
+    @property
+    def errors(self) -> tuple[ReconcileFailure, ...]:
+        """The errors that stopped the reconcile."""
+        return self.outcome.errors
+
+
+def reconcile_one(
+    obj: Raw,
+    reconcile: Reconcile,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider] | None = None,
+) -> ReconcileResult:
+    """Reconcile, emit and sync one object. `providers` defaults to the installed ones."""
+    providers = registry.load_providers() if providers is None else providers
+    reads = Reader(world, settings, providers=providers, claimants=CLAIMANTS)
+    owner = owner_of(obj)
+    obj = route_status.decode(obj, beside_kserve=settings.beside_kserve)
+    outcome = drop_routes_to_unowned(
+        visibility_labels.enforce_private(obj, reconcile(obj, reads=reads, now=now), reads),
+        owner,
+        reads,
+    )
+    if outcome.children and is_terminating(obj):
+        kept = (child for child in outcome.children if child.part != "serving")
+        outcome = replace(outcome, children=tuple(kept))
+    emission = external_weights.with_live_weights(obj, emit(outcome, reads), reads)
+    if emission.failure:
+        outcome = _mark_provider_failed(outcome, emission)
+    kinds = registry.list_routing_kinds(providers)
+    outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
+    emission = retained_routes.add(obj, outcome, emission, reads)
+    if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
+        outcome = replace(outcome, status=route_record.with_text(outcome.status, record))
+    changes = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads)
+    shared = shared_sync.compute_changes(owner, outcome.shared, reads)
+    patches = tuple(exact_updates.select_effective(outcome.patches, reads))
+    return ReconcileResult(
+        owner.ref,
+        outcome,
+        emission,
+        changes,
+        tuple(reads.lookups),
+        shared,
+        patches=patches,
+        records_routes=retained_routes.should_record(obj, outcome, reads),
+    )
+
+
+def reconcile_after_crash(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
+    """Return the fallback outcome for a reconciler that raised an exception.
+
+    Existing objects are kept, except those that expose a private owner. The outcome carries an
+    error only if the object itself is malformed.
+    """
+    keep = cluster_local.keep_after_failure(obj, hides=reads.is_enabled(Switch.PRUNE_STALE_ROUTES))
+    error = shapes.find_type_error(obj)
+    return Outcome(keep=keep) if error is None else unreadable(error, keep)
+
+
+def _mark_provider_failed(outcome: Outcome, emission: ProviderOutput) -> Outcome:
+    """Keep the existing routes and backends, and report the failure in the status."""
+    status, kind = outcome.status, outcome.ready_condition
+    if status is not None and kind:
+        status = conditions.mark_false(
+            status, kind, reason=emission.failure_reason, message=emission.failure
+        )
+    warnings = tuple(event for event in outcome.events if event.type == "Warning")
+    keep = replace(outcome.keep, everything=True)
+    return replace(outcome, status=status, events=warnings, deletes=(), keep=keep)
+
+
+def drop_routes_to_unowned(outcome: Outcome, owner: Owner, reads: Reader) -> Outcome:
+    """Drop the routes if a backend Service's name is taken by another owner.
+
+    Routing to that Service would expose a workload that its owner never asked to expose.
+    """
+    services = (
+        child.ref
+        for child in outcome.children
+        if child.part in reads.settings.write and child.ref.kind == "Service"
+    )
+    if not outcome.routes or all(_can_route_to(ref, owner, reads) for ref in services):
+        return outcome
+    return replace(outcome, routes=(), keep=PrunePolicy(remove_public=True))
+
+
+def _can_route_to(ref: Ref, owner: Owner, reads: Reader) -> bool:
+    """Return whether the Service is absent, exists only in manifests, or is the owner's."""
+    stored = reads.get(ref)
+    return stored is None or not uid_of(stored) or owner.controls(stored)
+
+
+def sync_managed_parts(
+    owner: Owner,
+    outcome: Outcome,
+    emission: ProviderOutput,
+    *,
+    kinds: tuple[Kind, ...],
+    reads: Reader,
+) -> SyncResult:
+    """Compute the changes to the parts that ingressctl manages (`Settings.write`).
+
+    Missing workloads are added to the snapshot even if another controller manages them, so that
+    routes can be traced to them. Existing ones are left alone unless they are assumed to become
+    ready (`Child.assumed`).
+    """
+    parts = reads.settings.write
+    routes = "routes" in parts
+    kinds = kinds if outcome.objects is None else outcome.route_kinds
+    children = (
+        {**child.body, "status": child.assumed}
+        if child.assumed and not source_registry.is_serving(child.ref[:2], reads.settings)
+        else child.body
+        for child in outcome.children
+        if child.part in parts or child.assumed or reads.world.get(child.ref) is None
+    )
+    return compute_changes(
+        owner,
+        (*(emission.objects if routes else ()), *children),
+        kinds=kinds if routes else (),
+        keep=outcome.keep,
+        reads=reads,
+        obsolete=outcome.deletes if "workloads" in parts or outcome.objects is not None else (),
+        exact={child.ref for child in outcome.children if child.part == "serving"},
+    )
+
+
+def emit(outcome: Outcome, reads: Reader) -> ProviderOutput:
+    """Translate the outcome's routes into provider objects."""
+    if outcome.objects is not None:
+        owner = outcome.routes[0].owner if outcome.routes else empty_output().owner
+        return ProviderOutput(owner, outcome.objects, outcome.routes)
+    if not outcome.routes:
+        return empty_output()
+    return reads.providers[outcome.provider].emit(outcome.routes, reads=reads)

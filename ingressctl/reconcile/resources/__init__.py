@@ -1,0 +1,1 @@
+"""The resources that the sources need: their names, cached fields and RBAC rules."""

@@ -1,0 +1,370 @@
+"""The controller's RBAC rules, from which the Helm chart's roles are generated.
+
+Each rule lists the features that need it, such as a provider, workload management or Knative. The
+watched resources come from the same table, so the controller requests nothing without permission.
+Tests check that every permission is used.
+
+Objects are written with server-side apply, which needs `create` and `patch` but not `update`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any, Literal, Protocol
+
+from ingressctl.api.knative.ingresses import CLASS_SUFFIX
+from ingressctl.core.kinds import Resource
+from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core.provider import get_traits
+from ingressctl.core.routing import alias_service
+from ingressctl.core.serving.resources import ENDPOINT_SLICE, ENDPOINTS
+from ingressctl.core.settings import Part
+from ingressctl.core.snapshot import Kind
+from ingressctl.core.source import permissions
+from ingressctl.core.source.permissions import (
+    KINGRESS,
+    KNATIVE,
+    READ,
+    ROUTES,
+    SERVING,
+    WORKLOADS,
+    WRITES,
+    Feature,
+    PolicyRule,
+)
+from ingressctl.core.source.pod_mutation import PODS
+from ingressctl.reconcile.resources import kind_names, kinds
+from ingressctl.sources import registry
+
+RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator"]
+"""The namespaces of a role: all watched ones, KServe's, Knative's, the controller's own, those of
+--gateway-tls-namespace, or that of --activator-service."""
+
+
+LEASE = "ingressctl-controller"
+BASELINE = "ingressctl-routing-baseline"
+CERTIFICATES = "ingressctl-xds-certificates"
+LAST_VALID = "ingressctl-xds-last-valid"
+XDS_SERVICE = "ingressctl-xds"
+"""The Service that proxies connect to. The xDS server's certificate is issued for it."""
+WEBHOOK_SERVICE = "ingressctl-webhook"
+"""The Service that the API server calls. The webhook's certificate is issued for it."""
+WEBHOOK_CERTIFICATES = "ingressctl-webhook-certificates"
+
+LEADER: Feature = "leader"
+ISSUES_WEBHOOK_CERTIFICATES: Feature = "webhook-certificates"
+GATEWAY_TLS: Feature = "gateway-tls"
+XDS = "provider:envoy"
+
+
+class ProviderInfo(Protocol):
+    """The parts of a provider that determine its permissions."""
+
+    @property
+    def name(self) -> str:
+        """The provider's name in the configuration."""
+        ...
+
+    @property
+    def kinds(self) -> tuple[Kind, ...]:
+        """The kinds that the provider writes."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class Role:
+    """Rules that are granted together as a ClusterRole or a namespaced Role."""
+
+    name: str
+    scope: RoleScope
+    rules: tuple[PolicyRule, ...]
+    when: tuple[Feature, ...] = ()
+
+
+EXTRA_WRITES: Mapping[Kind, tuple[tuple[str, tuple[str, ...]], ...]] = {
+    # OpenShift requires this permission for a Route that sets its own host.
+    ("route.openshift.io", "Route"): (("routes/custom-host", ("create", "update")),),
+}
+"""Additional subresources and verbs required to write a kind."""
+
+_SERVICE: Kind = ("", "Service")
+_DEPLOYMENT: Kind = ("apps", "Deployment")
+_KNATIVE_SERVICE: Kind = ("serving.knative.dev", "Service")
+_CONFIG_MAP: Kind = ("", "ConfigMap")
+_HPA: Kind = ("autoscaling", "HorizontalPodAutoscaler")
+_SCALED_OBJECT: Kind = ("keda.sh", "ScaledObject")
+
+WATCH_LABELS: Mapping[Kind, str] = {
+    kind: label for source in registry.PRIMARY for kind, label in source.watch_labels.items()
+}
+"""Kinds that are watched only with this label in workload namespaces."""
+
+
+def _allow_read(kind: Kind, *when: Feature) -> PolicyRule:
+    return permissions.allow_read(kinds.BY_IDENTITY[kind], *when)
+
+
+def _allow_write(kind: Kind, *when: Feature) -> PolicyRule:
+    return permissions.allow_write(kinds.BY_IDENTITY[kind], *when)
+
+
+BASE = Role(
+    "base",
+    "everywhere",
+    (
+        *(rule for source in registry.PRIMARY for rule in source.permissions),
+        *(
+            permissions.allow_read(item, *filter(None, (source.feature,)))
+            for source in registry.SOURCES
+            for item in source.related
+        ),
+        _allow_read(_SERVICE),
+        _allow_read(_DEPLOYMENT),
+        *(rule for source in registry.SECOND_HOPS for rule in source.permissions),
+        *dict.fromkeys(
+            rule
+            for source in registry.SERVING
+            if source.feature == SERVING
+            for rule in source.permissions
+        ),
+        PolicyRule("events.k8s.io", "events", ("create",), (WRITES,)),
+    ),
+)
+"""The role that every installation needs."""
+
+COMPONENTS = Role(
+    "workloads",
+    "everywhere",
+    (
+        _allow_write(_SERVICE),
+        _allow_write(_DEPLOYMENT),
+        _allow_write(_KNATIVE_SERVICE, KNATIVE),
+        _allow_read(_HPA),
+        _allow_write(_HPA),
+        _allow_read(_SCALED_OBJECT),
+        _allow_write(_SCALED_OBJECT),
+        _allow_read(_CONFIG_MAP),
+        _allow_write(_CONFIG_MAP),
+    ),
+    (WORKLOADS,),
+)
+"""The role for managing component and router workloads in place of KServe."""
+
+CONFIGURATION = (
+    Role(
+        "configuration",
+        "config",
+        (
+            _allow_read(_CONFIG_MAP),
+            # Server-side apply names the object, so even its creation can be limited by name.
+            PolicyRule("", "configmaps", ("create", "patch"), (WRITES, ROUTES), names=(BASELINE,)),
+        ),
+    ),
+    Role("knative-configuration", "knative", (_allow_read(_CONFIG_MAP),), (KNATIVE,)),
+)
+"""The roles for reading ConfigMaps in the KServe and Knative namespaces."""
+
+KNATIVE_SERVING = (
+    Role("knative-leases", "knative", (permissions.allow_read(kinds.LEASES),), (SERVING,)),
+    Role(
+        "activator-endpoints",
+        "activator",
+        (permissions.allow_read(ENDPOINTS), permissions.allow_read(ENDPOINT_SLICE)),
+        (SERVING,),
+    ),
+)
+"""The roles for detecting Knative's own controller, and for finding the activator's pods."""
+
+COORDINATION = (
+    Role(
+        "leader",
+        "own",
+        (
+            PolicyRule(
+                "coordination.k8s.io", "leases", ("create",)
+            ),  # create cannot be name-scoped
+            PolicyRule("coordination.k8s.io", "leases", ("get", "update"), names=(LEASE,)),
+        ),
+        (LEADER, WRITES),
+    ),
+    Role(
+        "certificates",
+        "own",
+        (
+            PolicyRule("", "secrets", ("create",), (WRITES,)),
+            PolicyRule("", "secrets", ("get",), names=(CERTIFICATES, LAST_VALID)),
+            PolicyRule("", "secrets", ("patch",), (WRITES,), names=(CERTIFICATES, LAST_VALID)),
+        ),
+        (XDS, WRITES, ROUTES),
+    ),
+)
+"""The roles for state that replicas share: the leader Lease and the xDS server's Secrets."""
+
+SERVING_CERTIFICATES = (
+    Role(
+        "webhook-certificates",
+        "own",
+        (
+            PolicyRule("", "secrets", ("create",)),
+            PolicyRule("", "secrets", ("get", "patch"), names=(WEBHOOK_CERTIFICATES,)),
+        ),
+        (ISSUES_WEBHOOK_CERTIFICATES,),
+    ),
+    Role("gateway-certificates", "tls", (PolicyRule("", "secrets", READ),), (GATEWAY_TLS,)),
+)
+"""The roles for the webhook's certificate and for those that the Envoy gateway serves."""
+
+
+def build_provider_role(provider: ProviderInfo) -> Role:
+    """Return the role for the kinds that a provider reads and writes.
+
+    Raises KeyError if a kind is not in `kinds.BY_IDENTITY`.
+    """
+    written = [
+        rule
+        for kind in alias_service.list_written_kinds(provider.kinds)
+        for rule in _list_route_write_rules(kind)
+    ]
+    read_kinds = (*provider.kinds, *get_traits(provider).extra_reads)
+    read = [_allow_read(kind) for kind in read_kinds if kind != _SERVICE]  # BASE covers these
+    return Role(
+        f"provider-{provider.name.replace('_', '-')}",
+        "everywhere",
+        (*read, *written),
+        (get_provider_feature(provider.name),),
+    )
+
+
+def _build_adapter_role(adapter: adapters.Adapter) -> Role:
+    """Return the role for the objects that serve the KIngresses of one class."""
+    access, feature = adapter.access, get_class_feature(adapter.ingress_class)
+    written = dict.fromkeys((*access.owned, *access.shared))
+    edited = (kind for kind in access.edited if kind not in written)
+    rules = (
+        *map(_allow_read, dict.fromkeys((*written, *access.edited, *access.read))),
+        *map(_allow_write, written),
+        *(replace(_allow_write(kind), verbs=("patch",)) for kind in edited),
+    )
+    return Role(feature.replace(":", "-"), "everywhere", rules, (feature,))
+
+
+def get_class_feature(ingress_class: str) -> Feature:
+    """Return the feature name for a Knative ingress class."""
+    return f"{KINGRESS}:{ingress_class.removesuffix(CLASS_SUFFIX)}"
+
+
+def _list_route_write_rules(kind: Kind) -> Iterator[PolicyRule]:
+    rule = _allow_write(kind, ROUTES)
+    yield rule
+    for resource, verbs in EXTRA_WRITES.get(kind, ()):
+        yield replace(rule, resource=resource, verbs=verbs)
+
+
+def get_provider_feature(provider: str) -> Feature:
+    """Return the feature name for a provider."""
+    return f"provider:{provider}"
+
+
+def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
+    """Return every role that an installation with these providers might need."""
+    ordered = sorted(providers, key=lambda item: item.name)
+    adapter_roles = map(_build_adapter_role, filter(None, map(adapters.get_adapter, ordered)))
+    provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
+    namespaced = (*CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES, *KNATIVE_SERVING)
+    return (BASE, COMPONENTS, *provider_roles, *namespaced)
+
+
+def select_features(
+    *,
+    providers: Iterable[str],
+    write: frozenset[Part],
+    knative: bool,
+    dry_run: bool = False,
+    leader: bool = True,
+    pods: bool = False,
+    ingress_classes: Collection[str] = (),
+) -> frozenset[Feature]:
+    """Return the features that the given `run` settings enable."""
+    chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, PODS: pods}
+    chosen |= {KINGRESS: bool(ingress_classes)}
+    chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
+    enabled = (feature for feature, is_on in chosen.items() if is_on)
+    return frozenset((*enabled, *write, *map(get_provider_feature, providers)))
+
+
+def filter_roles(all_roles: Iterable[Role], features: Iterable[Feature]) -> tuple[Role, ...]:
+    """Return the roles and rules that the features need, omitting empty roles."""
+    enabled = frozenset(features)
+    return tuple(
+        replace(role, rules=rules)
+        for role in all_roles
+        if enabled.issuperset(role.when)
+        and (rules := tuple(rule for rule in role.rules if enabled.issuperset(rule.when)))
+    )
+
+
+def list_watched(
+    all_roles: Iterable[Role], features: Iterable[Feature]
+) -> tuple[tuple[Resource, RoleScope], ...]:
+    """Return the resources to watch for the features, each with its scope."""
+    known = (kinds.LEASES, *kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
+    by_plural = {(item.group, item.plural): item for item in known}
+    found = (
+        (by_plural[rule.group, rule.resource], role.scope)
+        for role in filter_roles(all_roles, features)
+        for rule in role.rules
+        if "watch" in rule.verbs
+    )
+    return tuple(dict.fromkeys(found))
+
+
+def list_watch_selectors(kind: Kind, features: Collection[Feature]) -> tuple[str, ...]:
+    """Return a label selector for each watch of a kind in workload namespaces; "" matches all.
+
+    A selector cannot express "or", so several labels take several watches, which do not overlap.
+    """
+    enabled = (one for one in registry.SOURCES if not one.feature or one.feature in features)
+    labels = list(dict.fromkeys(filter(None, (one.watch_labels.get(kind) for one in enabled))))
+    selectors = (
+        ",".join((label, *(f"!{earlier}" for earlier in labels[:index])))
+        for index, label in enumerate(labels)
+    )
+    return tuple(selectors) or ("",)
+
+
+def to_chart_data(all_roles: Iterable[Role]) -> dict[str, Any]:
+    """Serialize the roles for the Helm chart, whose templates select from them."""
+    return {"roles": [_serialize_role(role) for role in all_roles]}
+
+
+def _serialize_role(role: Role) -> dict[str, Any]:
+    return {
+        "name": role.name,
+        "place": role.scope,
+        "when": list(role.when),
+        "blocks": [
+            {"when": list(when), "namespaced": namespaced, "rules": rules}
+            for (when, namespaced), rules in _group_rules(role.rules).items()
+        ],
+    }
+
+
+def _group_rules(
+    rules: Iterable[PolicyRule],
+) -> Mapping[tuple[tuple[Feature, ...], bool], list[Any]]:
+    """Serialize rules, grouped by required features and scope."""
+    found: dict[tuple[tuple[Feature, ...], bool], list[Any]] = {}
+    for rule in rules:
+        found.setdefault((rule.when, rule.namespaced), []).append(_serialize_rule(rule))
+    return found
+
+
+def _serialize_rule(rule: PolicyRule) -> dict[str, Any]:
+    names = {"resourceNames": list(rule.names)} if rule.names else {}
+    return {
+        "apiGroups": [rule.group],
+        "resources": [rule.resource],
+        **names,
+        "verbs": list(rule.verbs),
+    }

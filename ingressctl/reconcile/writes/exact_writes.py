@@ -1,0 +1,45 @@
+"""Plan the writes of Knative Serving's children.
+
+Server-side apply cannot remove the fields that Knative's controllers own after a take-over. These
+children are therefore created with a POST and updated with one merge patch.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ingressctl.api.refs import Raw, Ref, version_of
+from ingressctl.core.status import conditions
+from ingressctl.core.values import replace
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.write_plan import Apply
+
+
+def convert_applies(applies: Iterable[Apply], result: ReconcileResult) -> Iterator[Apply]:
+    """Choose the method of each write to a child of the part "serving"."""
+    children = {child.ref: child for child in result.outcome.children if child.part == "serving"}
+    for apply in applies:
+        child = children.get(apply.ref)
+        if child is None:
+            yield apply
+        elif apply.stored is None:
+            yield replace(apply, method="create")
+        else:
+            version = version_of(apply.stored) if child.is_pinned else ""
+            yield replace(apply, method="patch", version=version)
+
+
+def report_rejection(obj: Raw, status: Mapping[str, Any], ref: Ref, text: str) -> Mapping[str, Any]:
+    """Return the status of an owner after a rejected write.
+
+    An owner that is ready stays so: its objects still serve, and Routes would stop following it.
+    """
+    stored: Mapping[str, Any] = obj.get("status") or {}
+    is_current = stored.get("observedGeneration") == obj["metadata"].get("generation")
+    if is_current and conditions.get_status(stored, "Ready") == "True":
+        return stored
+    message = f"cannot write {ref}: {text}"
+    ready = {"type": "Ready", "status": "False", "reason": "WriteRefused", "message": message}
+    others = conditions.omit_conditions(status, ("Ready",))["conditions"]
+    return {**status, "conditions": sorted((*others, ready), key=lambda item: item["type"])}

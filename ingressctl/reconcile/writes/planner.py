@@ -1,0 +1,302 @@
+"""Turn a reconcile result into an ordered plan of API writes.
+
+Backends are created before the routes that use them, and old backends are deleted last, once no
+gateway routes to them. The controller executes the plan without further decisions. The plan is
+empty if nothing differs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import datetime
+from functools import partial
+
+from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
+from ingressctl.core import control_annotations
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions, route_record, route_status
+from ingressctl.core.values import replace
+from ingressctl.reconcile.admission import visibility
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes import (
+    event_selection,
+    exact_writes,
+    propagation,
+    safe_pruning,
+    scale_downs,
+    shared_writes,
+    status_writes,
+)
+from ingressctl.reconcile.writes.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
+from ingressctl.reconcile.writes.safe_pruning import PruneSet
+from ingressctl.reconcile.writes.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
+from ingressctl.reconcile.writes.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
+from ingressctl.sources import registry
+
+SETTLED = conditions.TRAFFIC_SETTLED
+
+HANDOVER_REQUEUE_SECONDS = 10.0
+"""The requeue interval during a traffic handover, which may end by timeout alone."""
+
+
+def build_plan(
+    obj: Raw,
+    step: ReconcileResult,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    kinds: tuple[Kind, ...],
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
+    """Build the write plan for one object. `kinds` are the providers' routing kinds."""
+    if is_paused(obj):
+        plan = WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
+        return _add_route_record(plan, obj, step)
+    if registry.is_serving(step.ref[:2], settings) and shared_writes.lacks_input(step, context):
+        # A ConfigMap that cannot be read is not one with default values.
+        patches = (one for one in step.outcome.withdrawals if not is_paused(world.get(one.ref)))
+        return WritePlan(patches=tuple(patches))
+    if step.outcome.objects is not None:
+        plan = _plan_translated(obj, step, world, settings, context=context, now=now)
+    elif settings.beside_kserve:
+        plan = _plan_beside_kserve(
+            obj, step, world, settings, kinds=kinds, context=context, now=now
+        )
+    else:
+        plan = _plan(obj, step, world, settings, kinds=kinds, context=context, now=now)
+    if warnings := visibility.build_events(obj, world, settings):
+        plan = replace(plan, events=(*plan.events, *warnings))
+    return _add_route_record(shared_writes.add_to_plan(plan, obj, step, world, context), obj, step)
+
+
+def _add_route_record(plan: WritePlan, obj: Raw, step: ReconcileResult) -> WritePlan:
+    """Write changed xDS routes with the status, and so before their old backends are deleted."""
+    record = route_record.build_update(obj, step.emission.routes) if step.records_routes else None
+    if record is None:
+        return plan
+    stored = route_status.decode(obj, beside_kserve=True) if plan.beside_kserve else obj
+    status = (stored.get("status") or {}) if plan.status is None else plan.status
+    return replace(plan, status=route_record.with_text(status, record), is_transient=False)
+
+
+def _plan_translated(
+    obj: Raw,
+    result: ReconcileResult,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
+    """Plan for a source that waits for no settle time: a KIngress or a kind of Knative Serving."""
+    desired = dict(_list_desired(result, settings))
+    paused = frozenset(ref for ref in desired if is_paused(world.get(ref)))
+    changes = _list_applies(result, desired, world, has_external_weights=False)
+    applies = [
+        apply
+        for apply in exact_writes.convert_applies(changes, result)
+        if apply.ref not in paused and not apply.is_unsafe_create(context)
+    ]
+    status = status_writes.build_status(
+        obj, result.status, (), context, now, is_pruning=False, restart_wait=False
+    )
+    # Without `answers_for`, a False condition can be routine, such as Active at zero replicas.
+    warns = bool(result.outcome.ready_condition) and not result.errors
+    return WritePlan(
+        stages=_order_creates_first(applies, result),
+        patches=result.patches,
+        status=status,
+        deletes=safe_pruning.list_stale_routes(result, world, context, settings.cluster_domain),
+        events=(
+            *result.outcome.events,
+            *event_selection.build_warning_events(obj, result, status if warns else None),
+        ),
+        findings=(*result.findings, *map(_report_paused, sorted(paused))),
+        requeue_after=result.outcome.requeue_after,
+        ready_condition=result.outcome.ready_condition,
+        writes_routes=any(apply.method == "apply" for apply in applies),
+        report_rejection=_select_rejection_report(obj, result.outcome),
+    )
+
+
+def _select_rejection_report(obj: Raw, outcome: Outcome) -> ReportRejection | None:
+    if outcome.report_rejection or outcome.ready_condition or outcome.status is None:
+        return outcome.report_rejection
+    return partial(exact_writes.report_rejection, obj, outcome.status)
+
+
+def _order_creates_first(
+    applies: Sequence[Apply], result: ReconcileResult
+) -> tuple[tuple[Apply, ...], ...]:
+    """An update may refer to a new object, but a rejected create must not keep a route public."""
+    is_private = result.outcome.keep.remove_public
+    second = tuple(one for one in applies if one.uid and one.method == "apply" and not is_private)
+    first = tuple(one for one in applies if one not in second)
+    return tuple(filter(None, (first, second)))
+
+
+def _plan_beside_kserve(
+    obj: Raw,
+    step: ReconcileResult,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    kinds: tuple[Kind, ...],
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
+    decoded = route_status.decode(obj, beside_kserve=True)
+    result = _plan(decoded, step, world, settings, kinds=kinds, context=context, now=now)
+    status = result.status
+    if status is not None and route_status.encode(obj, status) == (obj.get("status") or {}):
+        status = None
+    warnings = (event for event in step.outcome.events if event.topic != "Ready")  # KServe's topic
+    return replace(
+        result,
+        status=status,
+        events=(*warnings, *event_selection.build_warning_events(decoded, step, status)),
+        is_transient=result.is_transient and status is not None,
+        beside_kserve=True,
+    )
+
+
+def _plan(
+    obj: Raw,
+    result: ReconcileResult,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    kinds: tuple[Kind, ...],
+    context: ApplyContext,
+    now: datetime,
+) -> WritePlan:
+    desired = dict(_list_desired(result, settings))
+    paused = [ref for ref in desired if is_paused(world.get(ref))]
+    findings = (*result.findings, *map(_report_paused, paused))
+    if _is_up_to_date(obj, result):
+        events = event_selection.select_events(obj, result, None)
+        return WritePlan(
+            events=events, findings=findings, ready_condition=result.outcome.ready_condition
+        )
+    paused_refs = frozenset(paused)
+    applies = [
+        apply
+        for apply in _list_applies(
+            result, desired, world, has_external_weights=control_annotations.is_external(obj)
+        )
+        if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
+    ]
+    routed = _has_route_writes(result, applies)
+    prune_set = PruneSet(obj, result, world, settings, kinds)
+    get_delay = partial(propagation.compute_delay, obj, result, world, context, now)
+    pruned_routes = prune_set.select_routes(paused_refs, context, get_delay(routed=routed))
+    delay = get_delay(routed=routed or bool(pruned_routes))
+    traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
+    allowed = list(scale_downs.defer(obj, applies, settings)) if traffic_pending else applies
+    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, delay)
+    reported = status_writes.adjust_for_propagation(
+        obj, result, settings, context, delay, routed=routed
+    )
+    is_waiting = reported.is_waiting or waiting or allowed != applies
+    is_pruning = bool(deletes) or prune_set.has_incomplete_input(context)
+    status = status_writes.build_status(
+        obj,
+        reported.status,
+        waiting,
+        context,
+        now,
+        is_pruning=is_pruning,
+        restart_wait=bool(pruned_routes),
+    )
+    return WritePlan(
+        stages=tuple(_order_stages(result, allowed)),
+        status=status,
+        deletes=deletes,
+        events=event_selection.select_events(obj, result, status),
+        findings=findings,
+        waiting=waiting,
+        requeue_after=_compute_requeue_delay(result, delay if is_waiting else 0.0),
+        ready_condition=result.outcome.ready_condition,
+        delays_ready=reported.delays_ready,
+        writes_routes=routed,
+        is_transient=not (deletes or waiting) and status_writes.is_transient(obj, status, result),
+    )
+
+
+def _compute_requeue_delay(result: ReconcileResult, seconds: float) -> float | None:
+    """Requeue only for time-based waits. Watch events cover everything that was read."""
+    return seconds or (HANDOVER_REQUEUE_SECONDS if result.outcome.serving else None)
+
+
+def _is_up_to_date(obj: Raw, result: ReconcileResult) -> bool:
+    """Return whether objects and status match and no deletion is pending."""
+    stored = obj.get("status") or {}
+    same = result.changes.is_empty and result.status == stored
+    return same and conditions.get_status(stored, SETTLED) != "False"
+
+
+def _report_paused(ref: Ref) -> Finding:
+    return Finding.of("IC7101", ref, object=str(ref))
+
+
+def _list_desired(result: ReconcileResult, settings: Settings) -> Iterator[tuple[Ref, Raw]]:
+    """Yield the managed desired objects: children in order, then routes."""
+    for child in result.outcome.children:
+        if child.part in settings.write:
+            yield child.ref, child.body
+    if "routes" in settings.write:
+        yield from ((ref_of(obj), obj) for obj in result.emission.objects)
+
+
+def _list_applies(
+    result: ReconcileResult,
+    desired: Mapping[Ref, Raw],
+    world: Snapshot,
+    *,
+    has_external_weights: bool,
+) -> Iterator[Apply]:
+    """Yield an apply for each desired object that is missing or differs.
+
+    Routes with external weights are pinned to their resourceVersion, so that the copied weights
+    cannot overwrite newer ones.
+    """
+    pinned = set(map(ref_of, result.emission.objects)) if has_external_weights else ()
+    for obj in result.changes.created:
+        ref = ref_of(obj)
+        if ref in desired:
+            yield Apply(ref, desired[ref])
+    for obj in result.changes.changed:
+        ref = ref_of(obj)
+        if ref in desired:
+            version = version_of(obj) if ref in pinned else ""
+            yield Apply(ref, desired[ref], uid_of(obj), world.get(ref), obj, version)
+
+
+def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:
+    """Group applies into stages, with dependencies first and routes after new children.
+
+    Nothing waits for an existing object, except for a Service whose ports change. An update is
+    therefore usually one stage, with routes sent first because their latency is the most visible.
+    """
+    after = {child.ref: child.after for child in result.outcome.children}
+    remaining = {apply.ref: apply for apply in applies}
+    if result.outcome.keep.remove_public:  # a rejected new child must not keep a route public
+        after |= {ref: () for ref, apply in remaining.items() if apply.uid and ref not in after}
+    while remaining:
+        new = {
+            ref
+            for ref, apply in remaining.items()
+            if ref in after and (not apply.uid or apply.changes_ports)
+        }
+        ready = [ref for ref in remaining if not new.intersection(after.get(ref, new))]
+        group = sorted(ready or remaining, key=after.__contains__)
+        yield tuple(remaining.pop(ref) for ref in group)
+
+
+def _has_route_writes(result: ReconcileResult, applies: Iterable[Apply]) -> bool:
+    routes = {ref_of(obj) for obj in result.emission.objects}
+    return any(apply.ref in routes for apply in applies)

@@ -1,0 +1,182 @@
+"""Wait for route changes to reach the gateways.
+
+Three things wait: an owner's first Ready, a status URL with a new host, and the deletion of old
+backends. A successful probe only shows that the gateway knows the host, so it ends the first wait.
+The others wait for the settle time or an xDS acknowledgement.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from datetime import datetime, timedelta
+from typing import Any
+from urllib.parse import urlsplit
+
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
+from ingressctl.core.status.stored_routes import has_service_reference
+from ingressctl.core.store.dependencies import KindScope
+from ingressctl.core.values import Value
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.gateway_probes import ProbeResult
+
+
+class ApplyContext(Value, frozen=True):
+    """Controller state that write planning needs in addition to the snapshot.
+
+    `settle` is the number of seconds a route may take to reach a gateway. `incomplete` holds the
+    lists that are forbidden, still syncing, or whose CRD was removed. `unacknowledged` holds the
+    owners whose routes a proxy has not acknowledged, and `held` the (namespace, name) of backends a
+    proxy still uses. `probed` is the latest gateway probe result for the owner.
+    """
+
+    settle: float = 0.0
+    incomplete: frozenset[KindScope] = frozenset()
+    unacknowledged: frozenset[Ref] = frozenset()
+    held: frozenset[tuple[str, str]] = frozenset()
+    probed: ProbeResult | None = None
+    removed: frozenset[KindScope] = frozenset()
+    """The part of `incomplete` whose CRD was removed, so that no such object can exist."""
+
+    def is_incomplete(self, space: KindScope) -> bool:
+        """Return whether a kind's list is incomplete in a namespace (None means any)."""
+        return any(
+            gap[:2] == space[:2] and (gap[2] is None or space[2] in (None, gap[2]))
+            for gap in self.incomplete
+        )
+
+
+def compute_delay(
+    obj: Raw,
+    result: ReconcileResult,
+    world: Snapshot,
+    context: ApplyContext,
+    now: datetime,
+    *,
+    routed: bool,
+) -> float:
+    """Return the seconds until the owner's routes reach the gateways, or 0 if they have.
+
+    `routed` means that routes are being written or deleted now. The time of an earlier deletion is
+    only recorded in the owner's status.
+    """
+    if result.ref in context.unacknowledged:
+        return max(context.settle, 1.0)
+    if routed or not context.settle:
+        return context.settle
+    times = [
+        when
+        for ref in map(ref_of, result.emission.objects)
+        if (stored := world.get(ref)) is not None
+        and (when := managed_fields.get_last_write_time(stored))
+    ]
+    if since := conditions.get_unsettled_since(obj.get("status") or {}):
+        times.append(since)
+    if not times:
+        return 0.0
+    # managedFields times are truncated to seconds, so add one.
+    deadline = max(times) + timedelta(seconds=context.settle + 1)
+    return max(0.0, (deadline - now).total_seconds())
+
+
+def should_delay_ready(
+    obj: Raw,
+    result: ReconcileResult,
+    settings: Settings,
+    context: ApplyContext,
+    delay: float,
+    *,
+    routed: bool,
+) -> bool:
+    """Return whether the first Ready must wait for a probe or for the settle time.
+
+    A probe result does not count for routes that are only being written now.
+    """
+    kind = result.outcome.ready_condition
+    if not kind or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+        return False
+    if conditions.get_status(result.status or {}, kind) != "True":
+        return False
+    if conditions.get_status(obj.get("status") or {}, kind) == "True":
+        return False
+    is_served = context.probed.follows if context.probed and not routed else None
+    if is_served is None or result.ref in context.unacknowledged:
+        return delay > 0
+    return not is_served
+
+
+OUTDATED = "StatusOutdated"
+"""The reason used when a gateway's status refers to an older generation of a route."""
+
+
+def should_stay_ready(obj: Raw, result: ReconcileResult, delay: float) -> bool:
+    """Return whether a Ready owner stays Ready while a gateway catches up.
+
+    The old routes still serve, so Ready should not flap on every edit. After the settle time, the
+    status reports that the gateway is behind.
+    """
+    kind = result.outcome.ready_condition
+    if not kind or not delay or conditions.get_status(obj.get("status") or {}, kind) != "True":
+        return False
+    return conditions.get_reason(result.status or {}, kind) == OUTDATED
+
+
+def keep_ready(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[str, Any]:
+    """Return the status with its route condition kept True."""
+    return conditions.set_dependent(status, result.outcome.ready_condition, "True")
+
+
+def has_pending_host(obj: Raw, result: ReconcileResult, settings: Settings, delay: float) -> bool:
+    """Return whether a status URL has a new host that gateways may not serve yet."""
+    if not delay or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+        return False
+    status = result.status or {}
+    return keep_old_urls(status, obj, result) != status
+
+
+def keep_old_urls(
+    status: Mapping[str, Any], obj: Raw, result: ReconcileResult
+) -> Mapping[str, Any]:
+    """Keep the previous URLs in the status if their hosts changed but are still served."""
+    stored = obj.get("status") or {}
+    served = {host.name for route in result.outcome.routes for host in route.hosts()}
+    parts = {
+        name: _keep_old_url(part, (stored.get("components") or {}).get(name) or {}, served)
+        for name, part in (status.get("components") or {}).items()
+    }
+    status = _keep_old_url(status, stored, served)
+    return {**status, "components": parts} if parts else status
+
+
+def _keep_old_url(
+    new: Mapping[str, Any], stored: Mapping[str, Any], served: Collection[str]
+) -> Mapping[str, Any]:
+    if new.get("url") == stored.get("url"):
+        return new
+    new_host, old_host = (urlsplit(str(part.get("url") or "")).hostname for part in (new, stored))
+    if not new_host or new_host == old_host or old_host not in served:
+        return new
+    return {**new, "url": stored["url"]}
+
+
+def has_backend(routes: Iterable[Raw], name: str) -> bool:
+    """Return whether any of the routes has a backend with this name."""
+    return any(has_service_reference(route.get("spec"), name) for route in routes)
+
+
+def mark_waiting(
+    status: Mapping[str, Any], result: ReconcileResult, context: ApplyContext
+) -> Mapping[str, Any]:
+    """Set the route condition to Unknown, with a message about what it is waiting for."""
+    if result.ref in context.unacknowledged:
+        text = "the proxies have not acknowledged the route yet"
+    else:
+        text = f"the route may take {context.settle:g} s to reach the gateway"
+        if context.probed is not None:
+            text = f"{text}; {context.probed.text}"
+    kind = result.outcome.ready_condition
+    return conditions.set_dependent(status, kind, "Unknown", reason="GatewaySettling", message=text)

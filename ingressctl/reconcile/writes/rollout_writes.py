@@ -1,0 +1,69 @@
+"""Connect a rollout to the write plan: wait for its routes, then store and report its progress."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.results.outcome import Event
+from ingressctl.core.status import conditions, route_status
+from ingressctl.core.values import replace
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.planner import WritePlan
+
+_TOPIC = "Rollout"
+
+
+def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) -> RolloutState:
+    """Make the rollout wait until its routes are written, accepted and propagated.
+
+    The propagation `delay` only postpones the start of a pause. A running pause continues while
+    proxies reconnect to a restarted controller.
+    """
+    if state.waiting_for:
+        return state
+    unwritten = set(map(ref_of, (*result.changes.created, *result.changes.changed)))
+    if (
+        result.errors
+        or result.outcome.keep.names
+        or not unwritten.isdisjoint(map(ref_of, result.emission.objects))
+        or conditions.get_status(result.status or {}, result.outcome.ready_condition) != "True"
+        or (delay and state.progress.serving_since is None)
+    ):
+        return replace(state, waiting_for="the weight to reach the gateway")
+    return state
+
+
+def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
+    """Add the progress and its Events. Routes follow a new weight only once it is stored."""
+    stored = rollouts.read_progress(obj)
+    if progress == stored and plan.status is None:
+        return plan
+    current = route_status.decode(obj, beside_kserve=plan.beside_kserve).get("status") or {}
+    return replace(
+        plan,
+        status=rollouts.with_progress(plan.status or current, progress),
+        events=(*plan.events, *_build_events(stored, progress)),
+        is_transient=plan.is_transient and progress == stored,
+    )
+
+
+def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
+    subject = f"Canary {new.canary}, step {new.step} of {new.steps}"
+    if old is not None and _get_position(old) == _get_position(new):
+        if new.failures > old.failures:
+            yield Event("Warning", "RolloutGateFailed", f"{subject}: {new.message}", _TOPIC)
+        elif new.inconclusive > old.inconclusive:
+            yield Event("Warning", "RolloutGateInconclusive", f"{subject}: {new.message}", _TOPIC)
+    elif new.phase == "RolledBack":
+        yield Event("Warning", "RolloutRolledBack", f"{subject}: {new.message}", _TOPIC)
+    elif new.phase == "Succeeded":
+        yield Event("Normal", "RolloutSucceeded", f"{subject}: {new.message}", _TOPIC)
+    elif not new.held:
+        yield Event("Normal", "RolloutStepStarted", f"{subject}: weight {new.weight}%", _TOPIC)
+
+
+def _get_position(progress: Progress) -> tuple[object, ...]:
+    return progress.revision, progress.phase, progress.step, progress.weight, progress.held

@@ -1,0 +1,207 @@
+"""Decide which stale routes and backends are safe to delete now.
+
+A stale route is deleted immediately, so that a renamed or newly private host stops being served.
+The exception is a route that another provider replaces, which is kept until the new one has reached
+the gateway. A backend is kept until no gateway routes to it. While a relevant list is incomplete,
+only routes that expose a private owner are deleted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, owner_of, ref_of, uid_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
+from ingressctl.core.store.dependencies import KindScope
+from ingressctl.core.values import Value
+from ingressctl.reconcile.diff import sync_and_prune
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes import propagation
+from ingressctl.reconcile.writes.propagation import ApplyContext
+
+
+class Delete(Value, frozen=True):
+    """A deletion, conditional on the object's UID.
+
+    With `first`, it runs before all writes and does not depend on their success.
+    """
+
+    ref: Ref
+    uid: str
+    first: bool = False
+
+
+def _is_retained(obj: Raw) -> bool:
+    """Return whether the object is paused or is waiting on a finalizer."""
+    return is_paused(obj) or is_terminating(obj)
+
+
+class PruneSet:
+    """The existing objects that one reconcile marked as stale."""
+
+    def __init__(
+        self,
+        obj: Raw,
+        result: ReconcileResult,
+        world: Snapshot,
+        settings: Settings,
+        kinds: tuple[Kind, ...],
+    ) -> None:
+        found = (world.get(ref) for ref in result.changes.deleted)
+        self._step = result
+        self._objects = {ref_of(stale): stale for stale in found if stale is not None}
+        self._routes = {
+            ref: stale
+            for ref, stale in self._objects.items()
+            if sync_and_prune.is_routing(stale, kinds)
+        }
+        self._domain = settings.cluster_domain
+        protect_backends = settings.compat.is_enabled(
+            Switch.WAIT_FOR_GATEWAY
+        )  # KServe leaves routes without backends
+        self._retained_routes = (
+            self._find_retained_routes(obj, world, kinds) if protect_backends else ()
+        )
+        route_status = conditions.get_status(result.status or {}, result.outcome.ready_condition)
+        self._unserved = protect_backends and route_status in ("False", "Unknown")
+
+    def select_routes(
+        self, paused: frozenset[Ref], context: ApplyContext, propagation_delay: float
+    ) -> frozenset[Ref]:
+        """Return the routes to delete now.
+
+        `propagation_delay` is the number of seconds until the desired routes reach the gateways.
+        """
+        if self.has_incomplete_input(context):
+            return frozenset(self._find_exposing_routes(paused))
+        is_too_early = propagation_delay > 0 or self._unserved
+        return frozenset(
+            ref
+            for ref, stored in self._routes.items()
+            if not (ref in paused or _is_retained(stored))
+            if not (is_too_early and self._is_replaced(ref, stored))
+        )
+
+    def partition(
+        self,
+        pruned_routes: frozenset[Ref],
+        paused: frozenset[Ref],
+        context: ApplyContext,
+        propagation_delay: float,
+    ) -> tuple[tuple[Delete, ...], tuple[Ref, ...]]:
+        """Return the deletions to run now, routes first, and the objects to delete later."""
+        now = [Delete(ref, uid_of(self._objects[ref]), first=True) for ref in sorted(pruned_routes)]
+        later: list[Ref] = []
+        for ref, stored in {} if self.has_incomplete_input(context) else self._objects.items():
+            if ref in pruned_routes or ref in paused or _is_retained(stored):
+                continue
+            if ref in self._routes or self._can_receive_traffic(ref, context, propagation_delay):
+                later.append(ref)
+            else:
+                now.append(Delete(ref, uid_of(stored)))
+        return tuple(now), tuple(later)
+
+    def has_incomplete_input(self, context: ApplyContext) -> bool:
+        """Return whether the reconcile read a list that is incomplete."""
+        return has_incomplete_input(self._step, context)
+
+    def _find_exposing_routes(self, paused: frozenset[Ref]) -> Iterator[Ref]:
+        """Yield the public routes of a private owner. This needs no complete lists."""
+        if not self._step.outcome.keep.remove_public:
+            return
+        for ref, stored in self._routes.items():
+            if (
+                ref not in paused
+                and not _is_retained(stored)
+                and sync_and_prune.is_exposed(stored, self._domain)
+            ):
+                yield ref
+
+    def _can_receive_traffic(
+        self, ref: Ref, context: ApplyContext, propagation_delay: float
+    ) -> bool:
+        in_use = (ref.namespace, ref.name) in context.held or ref.name in self._step.outcome.serving
+        return (
+            propagation_delay > 0
+            or in_use
+            or propagation.has_backend(self._retained_routes, ref.name)
+        )
+
+    def _find_retained_routes(
+        self, obj: Raw, world: Snapshot, kinds: tuple[Kind, ...]
+    ) -> tuple[Raw, ...]:
+        """Return the owner's routes that this reconcile does not change.
+
+        A route is retained while its new backend is not ready, while it is paused, or while a
+        finalizer blocks its deletion.
+        """
+        if not self._objects:
+            return ()
+        desired = {ref_of(route) for route in self._step.emission.objects}
+        changing = {*desired, *self._objects}
+        return tuple(
+            item
+            for item in world.owned(owner_of(obj))
+            if sync_and_prune.is_routing(item, kinds)
+            and (ref_of(item) not in changing or _is_retained(item))
+        )
+
+    def _is_replaced(self, ref: Ref, stored: Raw) -> bool:
+        """Return whether desired routes of another kind cover all of a route's public hosts."""
+        kinds = {ref_of(obj)[:2] for obj in self._step.emission.objects}
+        if not (kinds or self._step.emission.routes) or ref[:2] in kinds:
+            return False
+        desired = {
+            host.name
+            for route in self._step.outcome.routes
+            for host in route.hosts()
+            if host.reach == "public"
+        }
+        if sync_and_prune.is_exposed(stored, self._domain) and not desired:
+            return False
+        return sync_and_prune.list_public_hosts(stored, self._domain) <= desired
+
+
+def list_stale_routes(
+    result: ReconcileResult, world: Snapshot, context: ApplyContext, cluster_domain: str
+) -> tuple[Delete, ...]:
+    """Return the deletions of an owner without backends, which follow the other writes.
+
+    A route that exposes a private owner is deleted first, even if a list is incomplete.
+    """
+    is_complete, deletes = not has_incomplete_input(result, context), []
+    for delete in list_deletes(result.changes.deleted, world):
+        stored = world.get(delete.ref) or {}
+        if result.outcome.keep.remove_public and sync_and_prune.is_exposed(stored, cluster_domain):
+            deletes.append(Delete(delete.ref, delete.uid, first=True))
+        elif is_complete:
+            deletes.append(delete)
+    return tuple(deletes)
+
+
+def list_deletes(refs: Iterable[Ref], world: Snapshot) -> Iterator[Delete]:
+    """Yield a deletion for each object that is neither paused nor already terminating."""
+    for ref in refs:
+        stored = world.get(ref)
+        if stored is not None and not _is_retained(stored):
+            yield Delete(ref, uid_of(stored))
+
+
+def has_incomplete_input(result: ReconcileResult, context: ApplyContext) -> bool:
+    """Return whether a reconcile read a list that is incomplete."""
+    return bool(context.incomplete) and any(map(context.is_incomplete, list_read_scopes(result)))
+
+
+def list_read_scopes(result: ReconcileResult) -> set[KindScope]:
+    """Return the kinds and namespaces that a reconcile read."""
+    found: set[KindScope] = set()
+    for lookup in result.lookups:
+        if lookup.what in ("get", "list", "exists", "holds"):
+            found.add(lookup.key[:3])
+        elif lookup.what == "config":
+            found.add(("", "ConfigMap", lookup.key[0]))
+    return found

@@ -1,0 +1,220 @@
+"""Detect and back off from objects that do not keep the state that was applied.
+
+The same body is never sent twice for one resource version. Fields left by other managers are
+removed once, and any remaining difference is reported and tolerated. If another field manager
+reverts an object three times in a minute, writes to it pause.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from hashlib import blake2b
+from typing import Any, Literal
+
+import orjson
+
+from ingressctl.api.formats.merge_patch import build_merge_patch
+from ingressctl.api.refs import Raw, Ref, version_of
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.store import serialization
+from ingressctl.reconcile.writes.planner import Apply
+
+MAX_REWRITES, WINDOW_SECONDS, BACKOFF_SECONDS = 3, 60.0, 600.0
+"""This many rewrites within the window are a conflict, and writes pause for the backoff."""
+
+DELETED_BACKOFF_SECONDS = 10.0
+"""The backoff for an object that keeps being deleted. It is short because traffic is down."""
+
+WriteAction = Literal["apply", "trim", "leave"]
+"""Apply the object, apply it and remove leftover fields, or skip it."""
+
+
+class RewriteCounter:
+    """Counts the rewrites caused by another manager reverting a change."""
+
+    __slots__ = ("_times",)
+
+    def __init__(self) -> None:
+        self._times: tuple[float, ...] = ()
+
+    def record_rewrite(self, now: float) -> bool:
+        """Record a rewrite. Return True, and reset, if it reaches the conflict threshold."""
+        self._times = (*self._times, now)[-MAX_REWRITES:]
+        if len(self._times) < MAX_REWRITES or now - self._times[0] > WINDOW_SECONDS:
+            return False
+        self._times = ()
+        return True
+
+
+@dataclass(slots=True)
+class _LastWrite:
+    body: bytes
+    version: str = ""
+    generation: int | None = None
+    action: WriteAction = "apply"
+    rewrites: RewriteCounter = field(default_factory=RewriteCounter)
+    finding: Finding | None = None
+
+
+class ConflictTracker:
+    """Tracks the last write to each object. Times are monotonic seconds."""
+
+    def __init__(self) -> None:
+        self._last: dict[Ref, _LastWrite] = {}
+        self._backoff_until: dict[Ref, float] = {}
+        self._refs_by_owner: dict[Ref, set[Ref]] = {}
+        """Used to drop an owner's entries when it is deleted."""
+
+    def decide(self, apply: Apply, owner: Ref, now: float) -> WriteAction:
+        """Decide how to handle an object that differs from its desired state."""
+        self._refs_by_owner.setdefault(owner, set()).add(apply.ref)
+        body, version = digest(apply.body), version_of(apply.stored or {})
+        last = self._last.get(apply.ref)
+        if last is None or last.body != body:
+            self._backoff_until.pop(apply.ref, None)
+            self._last[apply.ref] = _LastWrite(body)
+            return "apply"
+        if (
+            apply.stored is None
+            and self._backoff_until.get(apply.ref, now) > now + DELETED_BACKOFF_SECONDS
+        ):
+            del self._backoff_until[apply.ref]  # the contested object was deleted
+        if self._is_backing_off(apply.ref, now):
+            return "leave"
+        if last.version == version or _has_same_generation(last, apply):
+            return self._decide_unchanged(last, apply)
+        last.action = "apply"
+        if last.rewrites.record_rewrite(now):
+            backoff = DELETED_BACKOFF_SECONDS if apply.stored is None else BACKOFF_SECONDS
+            self._backoff_until[apply.ref] = now + backoff
+            others = managed_fields.list_other_managers(apply.stored or {})
+            last.finding = build_conflict_finding(
+                apply.ref, str(apply.ref), others, _list_reverted_fields(apply), backoff
+            )
+            return "leave"
+        return "apply"
+
+    def record_write(self, ref: Ref, stored: serialization.StoreItem, action: WriteAction) -> None:
+        """Record the API server's response to a write."""
+        last = self._last.get(ref)
+        if last is not None:
+            last.version, last.action = serialization.get_identity(stored)[1], action
+            if ref.kind == "Deployment":
+                last.generation = serialization.deserialize(stored)["metadata"].get("generation")
+
+    def forget(self, ref: Ref) -> None:
+        """Forget an object that was deleted or whose write failed."""
+        self._last.pop(ref, None)
+        self._backoff_until.pop(ref, None)
+
+    def forget_all(self, owner: Ref) -> None:
+        """Forget all objects of a deleted owner."""
+        for ref in self._refs_by_owner.pop(owner, ()):
+            self.forget(ref)
+
+    def _is_backing_off(self, ref: Ref, now: float) -> bool:
+        """Return whether writes to the object are paused, clearing an expired backoff."""
+        until = self._backoff_until.get(ref)
+        if until is None or until > now:
+            return until is not None
+        del self._backoff_until[ref]
+        return False
+
+    def get_findings(self, ref: Ref) -> tuple[Finding, ...]:
+        """Return the findings that explain why an object is skipped."""
+        last = self._last.get(ref)
+        return () if last is None or last.finding is None else (last.finding,)
+
+    def _decide_unchanged(self, last: _LastWrite, apply: Apply) -> WriteAction:
+        """Handle an object that is unmodified since the last write but still differs."""
+        if last.action == "apply":
+            return "trim"
+        last.finding = Finding.of(
+            "IC7103",
+            apply.ref,
+            object=str(apply.ref),
+            fields=", ".join(list_differing_paths(apply)),
+        )
+        return "leave"
+
+
+def _has_same_generation(last: _LastWrite, apply: Apply) -> bool:
+    """A Deployment's status changes throughout a rollout, which reverts nothing."""
+    if last.generation is None or apply.stored is None or apply.method != "apply":
+        return False
+    return bool(apply.stored["metadata"].get("generation") == last.generation)
+
+
+def _list_reverted_fields(apply: Apply) -> tuple[str, ...]:
+    return list_differing_paths(apply) if apply.stored is not None else ("the existence",)
+
+
+def build_conflict_finding(
+    ref: Ref,
+    subject: str,
+    managers: Sequence[str],
+    fields: Iterable[str],
+    backoff: float = BACKOFF_SECONDS,
+) -> Finding:
+    """Report that `subject` is left to the first manager for `backoff` seconds."""
+    return Finding.of(
+        "IC7102",
+        ref,
+        manager=managers[0] if managers else "another client",
+        fields=", ".join(fields),
+        object=subject,
+        seconds=int(backoff),
+    )
+
+
+def list_differing_paths(apply: Apply) -> tuple[str, ...]:
+    """Return the paths, two levels deep, where the stored and desired objects differ."""
+    return tuple(_diff_paths(apply.body, apply.stored or {}))
+
+
+def _diff_paths(desired: Raw, stored: Raw) -> list[str]:
+    found: list[str] = []
+    for section in ("metadata", "spec"):
+        desired_section, stored_section = desired.get(section) or {}, stored.get(section) or {}
+        fields = (
+            managed_fields.MERGED
+            if section == "metadata"
+            else sorted({*desired_section, *stored_section})
+        )
+        found += [
+            f"{section}.{key}"
+            for key in fields
+            if desired_section.get(key) != stored_section.get(key)
+        ]
+    return found
+
+
+def build_cleanup_patch(apply: Apply) -> Mapping[str, Any]:
+    """Return a JSON merge patch that removes undesired fields from the stored object.
+
+    It covers the spec, labels and annotations. Lists are replaced as a whole.
+    """
+    desired, stored = apply.whole or apply.body, apply.stored or {}
+    meta = {
+        key: extra
+        for key in managed_fields.MERGED
+        if (
+            extra := build_merge_patch(
+                _get_metadata_map(desired, key), _get_metadata_map(stored, key)
+            )
+        )
+    }
+    patch: dict[str, Any] = {"metadata": meta} if meta else {}
+    spec = build_merge_patch(desired.get("spec") or {}, stored.get("spec") or {})
+    return {**patch, "spec": spec} if spec else patch
+
+
+def _get_metadata_map(obj: Raw, key: str) -> Mapping[str, Any]:
+    return (obj.get("metadata") or {}).get(key) or {}
+
+
+def digest(value: Mapping[str, Any]) -> bytes:
+    """Hash a mapping independently of its key order."""
+    return blake2b(orjson.dumps(value, option=orjson.OPT_SORT_KEYS), digest_size=16).digest()

@@ -1,0 +1,98 @@
+"""The API writes for one owner, which the planner builds and the controller executes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Literal
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.results.outcome import Event, Finding, Patch, ReportRejection
+from ingressctl.core.results.shared_objects import Finalizers
+from ingressctl.core.values import Value, replace
+from ingressctl.reconcile.diff import workload_updates
+from ingressctl.reconcile.writes.propagation import ApplyContext
+from ingressctl.reconcile.writes.safe_pruning import Delete
+
+
+class Apply(Value, frozen=True):
+    """A write of one object. `uid` is the existing object's UID, or "" to create it.
+
+    `stored` is the current object, if known, and `whole` the complete expected result. `version` is
+    a resourceVersion precondition, or "" for none.
+    """
+
+    ref: Ref
+    body: Raw
+    uid: str = ""
+    stored: Raw | None = None
+    whole: Raw | None = None
+    version: str = ""
+    is_shared: bool = False
+    """Whether other owners apply the same object, so that their writes are no conflict."""
+    method: Literal["apply", "create", "patch"] = "apply"
+    """A server-side apply, a POST, or a merge patch from `stored` to `whole`."""
+
+    @property
+    def changes_ports(self) -> bool:
+        """Whether this changes the ports of an existing Service, which routes refer to."""
+        return self.stored is not None and workload_updates.changes_ports(self.stored, self.body)
+
+    def is_unsafe_create(self, context: ApplyContext) -> bool:
+        """Return whether this could overwrite an object that is missing from an incomplete list."""
+        return not self.uid and context.is_incomplete(self.ref[:3])
+
+
+class Edit(Value, frozen=True):
+    """A change to the spec of another owner's object, valid only while `stored` is current."""
+
+    stored: Raw
+    spec: Mapping[str, Any]
+
+
+class WritePlan(Value, frozen=True):
+    """The writes for one owner: `stages` in order, then `status`, then `deletes`.
+
+    `waiting` lists deferred deletions, and `requeue_after` is the requeue delay in seconds.
+    `delays_ready` means that the first Ready is waiting for gateways, `writes_routes` that routes
+    are written, and `is_transient` that only gateway-reported conditions change. `ready_condition`
+    is the condition to set to False if a write is rejected. With `beside_kserve`, only the route
+    part of `status` is written, as status annotations.
+    """
+
+    stages: tuple[tuple[Apply, ...], ...] = ()
+    status: Mapping[str, Any] | None = None
+    deletes: tuple[Delete, ...] = ()
+    events: tuple[Event, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    waiting: tuple[Ref, ...] = ()
+    requeue_after: float | None = None
+    ready_condition: str = ""
+    delays_ready: bool = False
+    writes_routes: bool = False
+    is_transient: bool = False
+    beside_kserve: bool = False
+    edits: tuple[Edit, ...] = ()
+    """Changes to other owners' objects, which follow `stages`."""
+    patches: tuple[Patch, ...] = ()
+    """Merge patches, which are sent together with the first stage."""
+    finalizers: Finalizers = Finalizers()
+    """The owner's finalizers to add first and to remove last."""
+    report_rejection: ReportRejection | None = None
+    """Builds the status for a rejected write, instead of setting `ready_condition` to False."""
+
+    def without_status(self) -> WritePlan:
+        """Return the plan without status and Events, for a caller that will requeue soon."""
+        return replace(self, status=None, events=())
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether there is nothing to write."""
+        writes = (
+            self.stages,
+            self.edits,
+            self.patches,
+            self.deletes,
+            self.finalizers.add,
+            self.finalizers.remove,
+        )
+        return self.status is None and not any(writes)

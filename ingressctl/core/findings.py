@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from string import Formatter
 
+from ingressctl.api.limits import shorten
 from ingressctl.core.finding_codes import (
     cluster,
     graphs,
@@ -52,12 +53,12 @@ def get_definition(finding: Finding) -> FindingDefinition:
 
 def format_message(finding: Finding) -> str:
     """Return the sentence that describes the problem."""
-    return _FORMATTER.vformat(get_definition(finding).template, (), dict(finding.args))
+    return shorten(_FORMATTER.vformat(get_definition(finding).template, (), dict(finding.args)))
 
 
 def format_help(finding: Finding) -> str:
     """Return the suggested fix, or "" if there is none."""
-    return _FORMATTER.vformat(get_definition(finding).help, (), dict(finding.args))
+    return shorten(_FORMATTER.vformat(get_definition(finding).help, (), dict(finding.args)))
 
 
 def get_level(finding: Finding) -> Level:

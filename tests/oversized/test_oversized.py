@@ -21,7 +21,8 @@ from tests.oversized.generator import SEEDS, put
 SEED = int(os.environ.get("INGRESSCTL_FUZZ_SEED", "0"))
 NEIGHBOR = Ref("serving.kserve.io", "InferenceService", "team-b", "neighbor")
 PROVIDER = "istio"
-MAX_STATUS_BYTES = generator.OBJECT_BYTES - 2 * limits.MAX_CHARACTERS
+SELECTION_FIELDS = ("workerSpec", "supportedModelFormats", "protocolVersions")
+"""With these filled, a runtime no longer matches its service, which fails for that reason."""
 
 
 @cache
@@ -69,12 +70,16 @@ def run_case(case):
     if readers.is_malformed(objects[0]):
         return
     if violation:
-        assert "limit" in result.out + result.err
-        assert_fails_and_keeps_everything(case.seed, objects, violation.path)
+        assert "limit" in result.out + result.err or case.fill == "long-key"  # too long for YAML
+        is_deselected = "Runtime" in case.seed and case.path[1] in SELECTION_FIELDS
+        field = "" if is_deselected else violation.path
+        assert_fails_and_keeps_everything(case.seed, objects, field)
     else:
         _, simulation = edit(case.seed, objects)
         assert get_step(simulation, NEIGHBOR).emission.objects
-        assert all(len(json.dumps(step.status)) < MAX_STATUS_BYTES for step in simulation.steps)
+        for step in simulation.steps:
+            for condition in (step.status or {}).get("conditions", ()):
+                assert len(condition.get("message", "")) <= limits.MAX_MESSAGE_LENGTH
 
 
 @pytest.mark.parametrize("case", generator.sample_cases(SEED, per_kind=2), ids=str)

@@ -58,12 +58,12 @@ def _review_pod_autoscaler(obj: Raw, _: Raw | None, config: validation.Config) -
     refusals = autoscaling_admission.validate_pod_autoscaler(
         Node(dict(stored)), config.autoscaler, config.defaults
     )
-    return Admitted(stored, tuple(refusals))
+    return Admitted(stored, take_errors(refusals))
 
 
 def _review_metric(obj: Raw, _: Raw | None, config: validation.Config) -> Admitted:
     refusals = autoscaling_admission.validate_metric(Node(dict(obj)), config.autoscaler)
-    return Admitted(obj, tuple(refusals))
+    return Admitted(obj, take_errors(refusals))
 
 
 def _review_ingress(obj: Raw, *_: object) -> Admitted:
@@ -71,7 +71,7 @@ def _review_ingress(obj: Raw, *_: object) -> Admitted:
 
 
 def _review_serverless_service(obj: Raw, *_: object) -> Admitted:
-    return Admitted(obj, tuple(networking.validate_serverless_service(Node(dict(obj)))))
+    return Admitted(obj, take_errors(networking.validate_serverless_service(Node(dict(obj)))))
 
 
 def _admit(

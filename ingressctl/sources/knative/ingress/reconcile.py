@@ -65,7 +65,8 @@ class _Reconciler:
         except ingresses.IngressTypeError as error:
             if is_deleted:
                 return replace(self._base, finalizers=Finalizers(remove=(FINALIZER,)))
-            return self._reject([problems.report_invalid(self._ref, error.path, error.problem)])
+            cause = limits.find_violation(self._obj) or (error.path, error.problem)
+            return self._reject([problems.report_invalid(self._ref, *cause)])
         if ingress.rules and all(rule.is_local for rule in ingress.rules):
             self._base = replace(self._base, keep=replace(self._base.keep, remove_public=True))
         try:

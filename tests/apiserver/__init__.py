@@ -1,1 +1,1 @@
-"""An in-memory Kubernetes API server that runs in a test's event loop."""
+"""An in-memory Kubernetes API server that runs in a test's event loop or in a thread."""

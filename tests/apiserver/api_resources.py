@@ -33,6 +33,7 @@ _OTHERS = (
         Kind("admissionregistration.k8s.io", kind, f"{kind.lower()}s", ("v1",), namespaced=False)
         for kind in ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
     ),
+    Kind("apps", "ReplicaSet", "replicasets", ("v1",)),
     Kind("coordination.k8s.io", "Lease", "leases", ("v1",)),
     Kind("", "Pod", "pods", ("v1",)),
     Kind("", "ServiceAccount", "serviceaccounts", ("v1",)),

@@ -54,7 +54,10 @@ class RequestInfo:
         return self.request.query.get("fieldManager") or agent
 
     def matches_selector(self, obj: dict[str, Any]) -> bool:
-        """Match the label selector."""
+        """Match the label selector, and a field selector for the name or the type."""
+        fields = (None, f"metadata.name={obj['metadata'].get('name')}", f"type={obj.get('type')}")
+        if self.request.query.get("fieldSelector") not in fields:
+            return False
         selector = selectors.parse(self.request.query.get("labelSelector", ""))
         return selector.selects(obj["metadata"].get("labels") or {})
 

@@ -44,6 +44,9 @@ class AuditEntry(NamedTuple):
 class ApiServer:
     """An async context manager. `absent` kinds are not served until `bring` is called."""
 
+    namespace = "kserve"
+    """The default namespace of the kubeconfig."""
+
     def __init__(self, *, absent: tuple[GroupResource, ...] = (), bookmarks: float = 0.2) -> None:
         self.objects = Storage()
         self.watches = Watches(self.objects, bookmarks=bookmarks)
@@ -161,9 +164,11 @@ class ApiServer:
         self.absent |= set(resources)
         self.watches.cut(resources)
 
-    def kubeconfig(self, path: Path, *, token: str = "secret", url: str = "") -> Path:
+    def kubeconfig(
+        self, path: Path, *, token: str = "secret", url: str = "", namespace: str = ""
+    ) -> Path:
         """Write a kubeconfig for this server, or for a proxy at `url`."""
-        context = {"cluster": "here", "user": "me", "namespace": "kserve"}
+        context = {"cluster": "here", "user": "me", "namespace": namespace or self.namespace}
         config = {
             "apiVersion": "v1",
             "kind": "Config",
@@ -210,8 +215,13 @@ class ApiServer:
         what = (info.verb, info.plural, info.name)
         self.log.append(AuditEntry(user, *what, response.status, at, manager, info.namespace))
         if info.verb == "watch" and response.status == 200:
-            return await self.watches.serve(info, response)
+            return await self._serve_watch(info, response)
         return response
+
+    async def _serve_watch(
+        self, info: RequestInfo, response: web.StreamResponse
+    ) -> web.StreamResponse:
+        return await self.watches.serve(info, response)
 
     async def _dispatch(self, info: RequestInfo) -> web.StreamResponse:
         try:
@@ -243,6 +253,9 @@ class ApiServer:
             raise StatusError(404, "the server could not find the requested resource")
         return kind
 
+    def _build_list_item(self, info: RequestInfo, obj: dict[str, Any]) -> dict[str, Any]:
+        return info.convert(obj)
+
     async def discover(self, info: RequestInfo) -> web.StreamResponse:
         served = (
             kind._replace(versions=self._get_versions(kind)) for kind in api_resources.ALL_KINDS
@@ -268,7 +281,9 @@ class ApiServer:
         if end < len(found):
             meta["continue"] = f"{version}:{len(self.log)}"
             self._pages[meta["continue"]] = (version, found[end:])
-        items = [info.convert(obj) for obj in found[:end] if info.matches_selector(obj)]
+        items = [
+            self._build_list_item(info, obj) for obj in found[:end] if info.matches_selector(obj)
+        ]
         return web.json_response({"kind": "List", "metadata": meta, "items": items})
 
     async def watch(self, info: RequestInfo) -> web.StreamResponse:

@@ -150,6 +150,10 @@ class Storage:
         self._delete_dependents(str(obj["metadata"]["uid"]))
         return obj
 
+    def restore(self, objects: Iterable[Object]) -> None:
+        """Replace all objects, without defaults, new metadata or watch events."""
+        self._entries = {key_of(obj): _Entry(obj) for obj in objects}
+
     def vanish(self, resources: Iterable[GroupResource]) -> None:
         """Delete every object of these resources, as removing their CRDs does."""
         for key in [key for key in self._entries if key[0] in resources]:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.cli.fakeapi import FakeApi
+from tests.apiserver.threaded import ThreadedApiServer
 
 
 @pytest.fixture(autouse=True)
@@ -22,6 +22,6 @@ def alone(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 @pytest.fixture
-def api() -> Iterator[FakeApi]:
-    with FakeApi() as server:
+def api() -> Iterator[ThreadedApiServer]:
+    with ThreadedApiServer() as server:
         yield server

@@ -76,7 +76,7 @@ def cluster(api, tmp_path):
         ("latestCreatedRevisionName", "latestReadyRevisionName"), "hello-00003"
     )
     api.groups = ("serving.knative.dev",)
-    api.objects = [stored, revision(1), revision(2, "False"), revision(3)]
+    api.manifests = [stored, revision(1), revision(2, "False"), revision(3)]
     return (
         "--against",
         "cluster",

@@ -119,21 +119,21 @@ def test_a_secret_annotation_with_a_namespace_is_reported(check):
 
 
 def test_a_missing_gateway_secret_is_reported_before_any_service_exists(api, tmp_path):
-    api.objects += GATEWAYS["envoy"]
+    api.manifests += GATEWAYS["envoy"]
     flags = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), "--provider", "envoy")
     assert list_messages(*flags) == ["the Secret cannot serve HTTPS: it does not exist"]
 
 
 def test_only_referenced_secrets_are_read_from_a_cluster(api, tmp_path):
     flags = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), "--provider", "gateway_api")
-    api.objects += [*GATEWAYS["gateway_api"], TAGGED, runtime()]
-    api.objects.append(CA.issue_secret("kserve", "other", "a.io"))
+    api.manifests += [*GATEWAYS["gateway_api"], TAGGED, runtime()]
+    api.manifests.append(CA.issue_secret("kserve", "other", "a.io"))
     assert list_messages(*flags) == ["the Secret cannot serve HTTPS: it does not exist"]
-    api.objects.append(CA.issue_secret("kserve", "tls", "a.io"))
+    api.manifests.append(CA.issue_secret("kserve", "tls", "a.io"))
     assert HOSTS[0] in list_messages(*flags)[0]
-    reads = {path.partition("&")[0] for _, path, _ in api.seen if "/secrets" in path}
+    reads = {path.partition("&")[0] for _, path, _ in api.requests if "/secrets" in path}
     assert reads == {"/api/v1/namespaces/kserve/secrets?fieldSelector=metadata.name%3Dtls"}
-    api.status["secrets"] = 403
+    api.errors["secrets"] = 403
     assert list_messages(*flags) == []
 
 

@@ -8,19 +8,19 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
-from tests.cli.fakeapi import FakeApi
 
 TAKEOVER = Path(__file__).parents[1] / "takeover" / "kserve-standard-gateway-api"
 SERVICES = TAKEOVER / "inferenceservices.yaml"
 
 
-def load(api: FakeApi) -> None:
+def load(api: ThreadedApiServer) -> None:
     for path in TAKEOVER.glob("*.yaml"):
-        api.objects += [obj for obj in yaml.load_all(path.read_text(), yaml.CSafeLoader) if obj]
+        api.manifests += [obj for obj in yaml.load_all(path.read_text(), yaml.CSafeLoader) if obj]
 
 
-def test_a_cluster_is_taken_over_without_a_change(api: FakeApi, tmp_path: Path) -> None:
+def test_a_cluster_is_taken_over_without_a_change(api: ThreadedApiServer, tmp_path: Path) -> None:
     """What a folder shows, a cluster shows: nothing, under kserve."""
     load(api)
     config = api.kubeconfig(tmp_path / "config")
@@ -30,23 +30,25 @@ def test_a_cluster_is_taken_over_without_a_change(api: FakeApi, tmp_path: Path) 
     assert 'using context "' in done.err
 
 
-def test_only_gets_are_sent_with_the_token_and_in_pages(api: FakeApi, tmp_path: Path) -> None:
+def test_only_gets_are_sent_with_the_token_and_in_pages(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     """Nothing is written, and no list is asked for in one piece."""
     load(api)
     config = api.kubeconfig(tmp_path / "config")
     run("preview", "-f", SERVICES, "--kubeconfig", config, "--as", "jane", "--as-group", "dev")
-    assert {method for method, _, _ in api.seen} == {"GET"}
-    assert all(headers["Authorization"] == "Bearer secret" for _, _, headers in api.seen)
-    assert all(headers["Impersonate-User"] == "jane" for _, _, headers in api.seen)
-    assert all(headers["Impersonate-Group"] == "dev" for _, _, headers in api.seen)
-    assert any("continue=" in path for _, path, _ in api.seen)
-    assert not [path for _, path, _ in api.seen if path.startswith("/api/v1/configmaps")]
+    assert {method for method, _, _ in api.requests} == {"GET"}
+    assert all(headers["Authorization"] == "Bearer secret" for _, _, headers in api.requests)
+    assert all(headers["Impersonate-User"] == "jane" for _, _, headers in api.requests)
+    assert all(headers["Impersonate-Group"] == "dev" for _, _, headers in api.requests)
+    assert any("continue=" in path for _, path, _ in api.requests)
+    assert not [path for _, path, _ in api.requests if path.startswith("/api/v1/configmaps")]
 
 
-def test_a_kind_that_may_not_be_listed_is_named(api: FakeApi, tmp_path: Path) -> None:
+def test_a_kind_that_may_not_be_listed_is_named(api: ThreadedApiServer, tmp_path: Path) -> None:
     """The rest is answered."""
     load(api)
-    api.status["namespaces"] = 403
+    api.errors["namespaces"] = 403
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--compat", "kserve")
     assert "no permission to list namespaces in all namespaces (skipped)" in done.err
@@ -68,11 +70,11 @@ def test_a_kind_that_may_not_be_listed_is_named(api: FakeApi, tmp_path: Path) ->
     ids=lambda words: words[0],
 )
 def test_every_command_names_the_right_that_it_lacks(
-    words: tuple[str | Path, ...], api: FakeApi, tmp_path: Path
+    words: tuple[str | Path, ...], api: ThreadedApiServer, tmp_path: Path
 ) -> None:
     """Verb, resource and namespace, not to be muted; and there is an answer all the same."""
     load(api)
-    api.status |= {"gateways": 403, "configmaps": 403}
+    api.errors |= {"gateways": 403, "configmaps": 403}
     config = api.kubeconfig(tmp_path / "config", namespace="default")
     done = run(*words, "-q", "--kubeconfig", config)
     assert (
@@ -90,19 +92,23 @@ def test_every_command_names_the_right_that_it_lacks(
     assert "no permission to read ConfigMap kserve/inferenceservice-config" in named.err
 
 
-def test_what_passes_is_asked_for_again(api: FakeApi, tmp_path: Path) -> None:
+def test_what_passes_is_asked_for_again(api: ThreadedApiServer, tmp_path: Path) -> None:
     """A server under load answers 429 for a moment, one that starts 503."""
     load(api)
-    api.passing["inferenceservices"] = [429, 503]
+    api.transient_errors["inferenceservices"] = [429, 503]
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--compat", "kserve")
     assert done.out == "0 to create, 0 to change, 0 to remove; 0 warnings\n"
-    asked = [path for _, path, _ in api.seen if path.split("?")[0].endswith("/inferenceservices")]
+    asked = [
+        path for _, path, _ in api.requests if path.split("?")[0].endswith("/inferenceservices")
+    ]
     assert len(asked) >= 3
-    assert api.passing["inferenceservices"] == []
+    assert api.transient_errors["inferenceservices"] == []
 
 
-def test_objects_without_namespace_get_that_of_the_context(api: FakeApi, tmp_path: Path) -> None:
+def test_objects_without_namespace_get_that_of_the_context(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     """As kubectl does, and said."""
     config = api.kubeconfig(tmp_path / "config")
     manifest = tmp_path / "m.yaml"
@@ -114,7 +120,7 @@ def test_objects_without_namespace_get_that_of_the_context(api: FakeApi, tmp_pat
 
 @pytest.mark.parametrize("form", ["diff", "human", "summary", "yaml", "json", "github"])
 def test_an_unreachable_cluster_is_a_fault_in_every_form(tmp_path: Path, form: str) -> None:
-    with FakeApi() as gone:
+    with ThreadedApiServer() as gone:
         config = gone.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "-o", form)
     assert done.code == 2
@@ -125,21 +131,22 @@ def test_an_unreachable_cluster_is_a_fault_in_every_form(tmp_path: Path, form: s
 def test_a_silent_cluster_ends_with_the_time_limit(tmp_path: Path) -> None:
     """A port that accepts and says nothing."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        config = FakeApi(port=listener.getsockname()[1]).kubeconfig(tmp_path / "config")
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        config = ThreadedApiServer().kubeconfig(tmp_path / "config", url=url)
         done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--request-timeout", "200ms")
     assert done.code == 2
     assert "did not respond within 0.2 s" in done.err
 
 
-def test_refused_credentials_are_a_fault(api: FakeApi, tmp_path: Path) -> None:
-    api.status["services"] = 401
+def test_refused_credentials_are_a_fault(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.errors["services"] = 401
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config)
     assert done.code == 2
     assert "returned 401" in done.err
 
 
-def test_a_context_that_is_not_there_is_named(api: FakeApi, tmp_path: Path) -> None:
+def test_a_context_that_is_not_there_is_named(api: ThreadedApiServer, tmp_path: Path) -> None:
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "--context", "two")
     assert done.code == 2
@@ -152,8 +159,8 @@ def test_no_kubeconfig_is_said_when_a_cluster_is_asked_for() -> None:
     assert "no kubeconfig found" in done.err
 
 
-def test_get_does_not_deny_what_it_may_not_see(api: FakeApi, tmp_path: Path) -> None:
-    api.status["inferenceservices"] = 403
+def test_get_does_not_deny_what_it_may_not_see(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.errors["inferenceservices"] = 403
     done = run("get", "isvc", "iris", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert done.code == 2
     assert "cannot look up isvc iris" in done.err

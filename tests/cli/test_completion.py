@@ -11,8 +11,8 @@ import pytest
 
 from ingressctl.cli import main, name_completion
 from ingressctl.cli.commands import completion
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
-from tests.cli.fakeapi import FakeApi
 
 INPUTS = Path(__file__).parent / "inputs"
 INFERENCE_KINDS = [
@@ -71,9 +71,9 @@ def test_kubectl_gets_candidates(words: list[str], found: list[str]) -> None:
     assert [line.split("\t")[0] for line in got] == found
 
 
-def test_names_come_from_the_cluster(api: FakeApi, tmp_path: Path) -> None:
+def test_names_come_from_the_cluster(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Of the namespace of -n, else of that of the context."""
-    api.objects += [
+    api.manifests += [
         {
             "apiVersion": "serving.kserve.io/v1beta1",
             "kind": "InferenceService",
@@ -101,7 +101,8 @@ def test_a_cluster_that_does_not_answer_completes_nothing_and_says_nothing(
     assert name_completion.TIMEOUT_SECONDS == 2
     monkeypatch.setattr(name_completion, "TIMEOUT_SECONDS", 0.2)
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        config = FakeApi(port=listener.getsockname()[1]).kubeconfig(tmp_path / "config")
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        config = ThreadedApiServer().kubeconfig(tmp_path / "config", url=url)
         words = ["describe", "--kubeconfig", str(config), "isvc/i"]
         assert list(completion.list_candidates(main.build_tree(), words)) == []
     assert capfd.readouterr().err == ""

@@ -8,30 +8,30 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
-from tests.cli.fakeapi import FakeApi
 from tests.unit.plan.describe import owner_chains
 
 INPUTS = Path(__file__).parent / "inputs"
 MODEL, BASE = INPUTS / "model.yaml", INPUTS / "base"
 
 
-def test_the_first_line_is_the_first_cause(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += owner_chains.build_stuck_canary()
+def test_the_first_line_is_the_first_cause(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += owner_chains.build_stuck_canary()
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert done.out.startswith(
         "InferenceService a/m is not ready: Pod a/m-two-predictor-1-x: ImagePullBackOff"
     )
-    assert {method for method, _, _ in api.seen} == {"GET"}
-    assert not [path for _, path, _ in api.seen if path.startswith("/api/v1/pods")]
+    assert {method for method, _, _ in api.requests} == {"GET"}
+    assert not [path for _, path, _ in api.requests if path.startswith("/api/v1/pods")]
 
 
 def test_a_right_that_is_missing_is_named_and_the_rest_is_told(
-    api: FakeApi, tmp_path: Path
+    api: ThreadedApiServer, tmp_path: Path
 ) -> None:
-    api.objects += owner_chains.build_stuck_canary()
-    api.status["pods"] = 403
+    api.manifests += owner_chains.build_stuck_canary()
+    api.errors["pods"] = 403
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert "no permission to list pods in namespace a (skipped): pods is forbidden" in done.err
@@ -40,10 +40,10 @@ def test_a_right_that_is_missing_is_named_and_the_rest_is_told(
     assert "Deployment a/m-two-predictor" in done.out.splitlines()[0]
 
 
-def test_what_cannot_be_seen_is_not_blamed(api: FakeApi, tmp_path: Path) -> None:
+def test_what_cannot_be_seen_is_not_blamed(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Without the right to see runtimes, that there is none is no cause."""
-    api.objects += owner_chains.build_stuck_canary()
-    api.status |= {"pods": 403, "clusterservingruntimes": 403, "servingruntimes": 403}
+    api.manifests += owner_chains.build_stuck_canary()
+    api.errors |= {"pods": 403, "clusterservingruntimes": 403, "servingruntimes": 403}
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert "no runtime" not in done.out.splitlines()[0]
@@ -51,16 +51,16 @@ def test_what_cannot_be_seen_is_not_blamed(api: FakeApi, tmp_path: Path) -> None
 
 
 def test_a_kind_that_may_not_be_listed_is_the_reason_why_it_is_not_found(
-    api: FakeApi, tmp_path: Path
+    api: ThreadedApiServer, tmp_path: Path
 ) -> None:
-    api.status["inferenceservices"] = 403
+    api.errors["inferenceservices"] = 403
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert (done.code, done.out) == (2, "")
     assert "no permission to list inferenceservices.serving.kserve.io" in done.err
 
 
-def test_a_kind_that_is_not_served_is_told(api: FakeApi, tmp_path: Path) -> None:
+def test_a_kind_that_is_not_served_is_told(api: ThreadedApiServer, tmp_path: Path) -> None:
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "ksvc/m", "--kubeconfig", config)
     assert done.code == 2
@@ -68,8 +68,8 @@ def test_a_kind_that_is_not_served_is_told(api: FakeApi, tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("form", ["json", "yaml"])
-def test_forms_for_programs_hold_all(form: str, api: FakeApi, tmp_path: Path) -> None:
-    api.objects += owner_chains.build_stuck_canary()
+def test_forms_for_programs_hold_all(form: str, api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += owner_chains.build_stuck_canary()
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config, "-o", form)
     value = json.loads(done.out) if form == "json" else yaml.safe_load(done.out)
@@ -141,10 +141,10 @@ def test_an_object_that_is_refused_is_not_called_missing(tmp_path: Path) -> None
 
 @pytest.mark.parametrize(("plural", "found"), [("servingruntimes", False), ("pods", True)])
 def test_that_no_runtime_fits_is_found_only_by_who_may_see_them(
-    api: FakeApi, tmp_path: Path, plural: str, *, found: bool
+    api: ThreadedApiServer, tmp_path: Path, plural: str, *, found: bool
 ) -> None:
-    api.objects.append(owner_chains.service(**owner_chains.ready("True")))
-    api.status[plural] = 403
+    api.manifests.append(owner_chains.service(**owner_chains.ready("True")))
+    api.errors[plural] = 403
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config)
     assert ("IC3001" in done.out, done.code) == (found, int(found))

@@ -163,6 +163,6 @@ def test_misspelt_fields(obj, meant):
 
 @pytest.mark.parametrize(("status", "code"), [({}, "IC5001"), ({"gateways": 403}, "IC5002")])
 def test_a_gateway_missing_from_a_cluster(api, tmp_path, status, code):
-    api.objects.append(route(rule("a")))
-    api.status.update(status)
+    api.manifests.append(route(rule("a")))
+    api.errors.update(status)
     assert code in run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config")).out

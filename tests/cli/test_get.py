@@ -9,14 +9,16 @@ import pytest
 import yaml
 
 from tests.apiserver import builders
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
-from tests.cli.fakeapi import FakeApi
 from tests.cli.test_cluster import TAKEOVER, load
 
 HELD = Path(__file__).parent / "inputs" / "held"
 
 
-def test_routes_of_a_cluster_are_those_of_the_namespace(api: FakeApi, tmp_path: Path) -> None:
+def test_routes_of_a_cluster_are_those_of_the_namespace(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     load(api)
     config = api.kubeconfig(tmp_path / "config", namespace="default")
     done = run("get", "routes", "--kubeconfig", config)
@@ -29,7 +31,9 @@ def test_routes_of_a_cluster_are_those_of_the_namespace(api: FakeApi, tmp_path: 
     assert len(everywhere.out.splitlines()) > len(lines)
 
 
-def test_nothing_found_is_said_on_stderr_and_is_no_fault(api: FakeApi, tmp_path: Path) -> None:
+def test_nothing_found_is_said_on_stderr_and_is_no_fault(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     load(api)
     config = api.kubeconfig(tmp_path / "config")
     done = run("get", "routes", "--kubeconfig", config, "-n", "empty")
@@ -134,7 +138,9 @@ def test_an_object_that_is_refused_is_a_fault(tmp_path: Path) -> None:
     assert "error" in done.err
 
 
-def test_who_may_look_only_at_home_is_told_and_answered(api: FakeApi, tmp_path: Path) -> None:
+def test_who_may_look_only_at_home_is_told_and_answered(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     """The usual right of a team: a namespace, and nothing beyond."""
     load(api)
     api.only_in = "default"

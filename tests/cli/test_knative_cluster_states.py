@@ -38,7 +38,7 @@ def install(api):
     controller = copy.deepcopy(CONTROLLER)
     container = controller["spec"]["template"]["spec"]["containers"][0]
     container["args"].append("--activator-service=kserve/activator")
-    api.objects += [controller, endpoints("activator", "kserve", "10.0.0.1")]
+    api.manifests += [controller, endpoints("activator", "kserve", "10.0.0.1")]
 
 
 def set_condition(obj, kind, status):
@@ -47,7 +47,9 @@ def set_condition(obj, kind, status):
 
 
 def refuse_traffic(api):
-    api.objects = [obj for obj in api.objects if obj["kind"] not in ("Ingress", "VirtualService")]
+    api.manifests = [
+        obj for obj in api.manifests if obj["kind"] not in ("Ingress", "VirtualService")
+    ]
     for obj in (find(api, "Service"), find(api, "Route")):
         set_ready(obj, "False", "RevisionMissing")
         del obj["status"]["traffic"]
@@ -68,7 +70,7 @@ def test_unchanged_manifest_previews_as_no_change(api, cluster, files, flags, on
     install(api)
     api.only_in = only_in
     find(api, "Endpoints")["subsets"] = subsets("10.0.0.1")
-    api.objects.append(endpoints("hello-00001-private", "demo", "10.0.0.2"))
+    api.manifests.append(endpoints("hello-00001-private", "demo", "10.0.0.2"))
     find(api, "ServerlessService")["spec"].update(mode="Serve", numActivators=7)
     set_condition(find(api, "PodAutoscaler"), "Active", "Unknown")
     result = run("preview", *files(HELLO), *cluster, *flags)
@@ -85,7 +87,7 @@ def test_failed_newest_revision_is_shown_and_not_promoted(api, cluster):
     service, failed = find(api, "Service"), copy.deepcopy(find(api, "Revision"))
     failed["metadata"].update(name="hello-00002", uid="newest")
     set_ready(failed, "False", "ExitCode3")
-    api.objects.append(failed)
+    api.manifests.append(failed)
     service["status"]["latestCreatedRevisionName"] = "hello-00002"
     assert "Failed (ExitCode3)" in run("canary", "hello", *cluster).out
     refused = run("canary", "hello", "promote", "latest", *cluster)
@@ -101,7 +103,7 @@ def test_missing_domain_claim_is_the_cause_and_is_reported_once(api, cluster):
     mapping["metadata"]["uid"] = "mapping"
     mapping["status"] = {"url": "http://hello.org", "address": {"url": "http://hello.org"}}
     set_ready(mapping, "False", "DomainAlreadyClaimed", "in use by another DomainMapping")
-    api.objects.append(mapping)
+    api.manifests.append(mapping)
     described = run("describe", "dm/hello.org", *cluster).out
     assert "ClusterDomainClaim" in described.splitlines()[0]
     assert "(in the cluster)" not in described
@@ -150,7 +152,7 @@ def install_activator(api, available):
     activator = copy.deepcopy(CONTROLLER)
     activator["metadata"].update(name="ingressctl-activator", uid="activator")
     activator["metadata"]["labels"]["app.kubernetes.io/component"] = "activator"
-    api.objects.append({**activator, "status": {"availableReplicas": available}})
+    api.manifests.append({**activator, "status": {"availableReplicas": available}})
 
 
 def scale_to_zero(api, activator_reason):

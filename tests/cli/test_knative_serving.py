@@ -123,13 +123,13 @@ def with_uids(obj):
 
 @pytest.fixture
 def cluster(api, tmp_path):
-    api.objects = copy.deepcopy([*deploy(), DOMAINS])
-    api.groups = tuple({obj["apiVersion"].rpartition("/")[0] for obj in api.objects} - {""})
+    api.manifests = copy.deepcopy([*deploy(), DOMAINS])
+    api.groups = tuple({obj["apiVersion"].rpartition("/")[0] for obj in api.manifests} - {""})
     return ("--kubeconfig", api.kubeconfig(tmp_path / "kubeconfig", namespace="demo"))
 
 
 def find(api, kind):
-    return next(obj for obj in api.objects if obj["kind"] == kind)
+    return next(obj for obj in api.manifests if obj["kind"] == kind)
 
 
 def set_ready(obj, status, reason="", message=""):
@@ -262,8 +262,8 @@ def test_configuration_change_restarts_pods(files):
 
 def test_installed_controller_turns_the_simulation_on(api, cluster, files):
     assert list_changes(*files(UPDATED), *cluster) == {"changed KService demo/hello"}
-    assert not any("/revisions" in path or "/pods" in path for _, path, _ in api.seen)
-    api.objects.append(CONTROLLER)
+    assert not any("/revisions" in path or "/pods" in path for _, path, _ in api.requests)
+    api.manifests.append(CONTROLLER)
     assert run("preview", *files(HELLO), *cluster).out.startswith("0 to create, 0 to change")
     result = run("preview", *files(UPDATED), *cluster)
     assert "+ created Revision demo/hello-00002" in result.out
@@ -277,18 +277,18 @@ def test_installed_controller_turns_the_simulation_on(api, cluster, files):
 
 
 def test_a_cluster_without_config_domain_has_no_public_hosts(api, cluster, files):
-    api.objects.append(CONTROLLER)
+    api.manifests.append(CONTROLLER)
     arguments = ("preview", *files(HELLO.replace("hello", "other")), *cluster)
     assert "other.demo.example.com" in run(*arguments).out
-    api.objects.remove(DOMAINS)
+    api.manifests.remove(DOMAINS)
     preview = run(*arguments).out
     assert "other.demo.svc.cluster.local" in preview
     assert "other.demo.example.com" not in preview
 
 
 def test_missing_permissions_are_no_error(api, cluster, files):
-    api.objects.append(CONTROLLER)
-    api.status = dict.fromkeys(("podautoscalers", "metrics", "endpoints"), 403)
+    api.manifests.append(CONTROLLER)
+    api.errors = dict.fromkeys(("podautoscalers", "metrics", "endpoints"), 403)
     described = run("describe", "ksvc/hello", *cluster)
     assert (described.code, "permission" in described.err) == (0, False)
     previewed = run("preview", *files(HELLO), *cluster)
@@ -330,7 +330,7 @@ def test_an_earlier_failed_revision_is_not_the_cause(api, cluster):
     set_ready(failed, "False", "ProgressDeadlineExceeded")
     for obj in (find(api, "Service"), find(api, "Configuration"), starting):
         set_ready(obj, "Unknown", "Deploying")
-    api.objects.append(failed)
+    api.manifests.append(failed)
     result = run("wait", "ksvc/hello", "--timeout", "0", *cluster)
     assert result.code == 3
     assert "is not ready after" in result.err

@@ -6,7 +6,7 @@ from tests.cli.manifests import service, write
 
 
 def test_check_fails_if_services_cannot_be_listed(api, tmp_path):
-    api.status["inferenceservices"] = 403
+    api.errors["inferenceservices"] = 403
     done = run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert (done.code, done.out) == (2, "")
     assert "cannot check the cluster" in done.err
@@ -22,7 +22,7 @@ def test_get_includes_the_namespaces_of_the_input(api, tmp_path):
 def test_wait_names_the_rejected_field(api, tmp_path):
     obj = service(minReplicas=5, maxReplicas=2)
     obj["metadata"]["uid"] = "1"
-    api.objects.append(obj)
+    api.manifests.append(obj)
     config = api.kubeconfig(tmp_path / "config", namespace="lab")
     done = run("wait", "isvc/iris", "--timeout", "0", "--kubeconfig", config)
     assert done.code == 3

@@ -35,7 +35,7 @@ def test_a_setting_is_previewed_without_files(base):
 
 
 def test_a_setting_is_previewed_on_a_cluster_without_files(api, cluster):
-    api.objects += [config(), runtime(), service()]
+    api.manifests += [config(), runtime(), service()]
     done = run("preview", *cluster, "--set", f"{SETTING}.tenants={json.dumps(TENANTS)}")
     assert "may not use host iris-lab.example.com" in done.err
 
@@ -52,7 +52,7 @@ def test_a_redirect_is_not_a_timeout_change(base):
 
 
 def test_explain_names_the_policy_that_denies_a_host(api, cluster):
-    api.objects += [config(tenants=TENANTS), runtime(), service()]
+    api.manifests += [config(tenants=TENANTS), runtime(), service()]
     hint = "ingress.tenants keeps this host from InferenceService lab/iris"
     assert hint in run("explain", "http://iris-lab.example.com/", *cluster).out
     assert hint not in run("explain", "http://iris-lab.example.org/", *cluster).out
@@ -77,6 +77,6 @@ def test_explain_checks_the_certificate_of_the_requested_host(tmp_path, provider
 def test_describe_names_ingressctl_as_the_creator_of_a_missing_object(api, cluster):
     stored = service()
     stored["metadata"] |= {"uid": "1", "resourceVersion": "1"}
-    api.objects += [config(), runtime(), stored]
+    api.manifests += [config(), runtime(), stored]
     done = run("describe", "isvc/iris", "-n", "lab", *cluster)
     assert "help: the ingressctl controller creates it" in done.out

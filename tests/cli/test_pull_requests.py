@@ -58,7 +58,7 @@ def test_prune_removes_a_service_and_its_routes():
 
 
 def test_prune_on_a_cluster_spares_other_namespaces(api, tmp_path):
-    api.objects += [service("elm"), service("fir", "other")]
+    api.manifests += [service("elm"), service("fir", "other")]
     done = run("preview", "-f", IRIS, "--prune", "--kubeconfig", api.kubeconfig(tmp_path / "kube"))
     assert re.findall(r"removed InferenceService (\S+)", done.out) == ["lab/elm"]
 
@@ -111,7 +111,7 @@ def test_an_applied_file_shows_nothing(api, tmp_path):
         "uid": "1",
         "annotations": {last_applied.ANNOTATION: json.dumps(web), "added": "later"},
     }
-    api.objects.append(live)
+    api.manifests.append(live)
     write(IRIS, web, {"apiVersion": "v1", "kind": "Secret", "metadata": metadata})
     args = ("preview", "-f", IRIS, "--kubeconfig", api.kubeconfig(tmp_path / "kube"))
     assert run(*args).code == 0

@@ -9,15 +9,17 @@ from typing import Any
 
 import pytest
 
+from tests.apiserver.threaded import CUT, HOLD, ThreadedApiServer
 from tests.cli.cli_runner import CommandResult, run
-from tests.cli.fakeapi import CUT, HOLD, FakeApi
 from tests.unit.plan.describe import owner_chains
 from tests.unit.plan.describe.owner_chains import build_object, ready
 
 INPUTS = Path(__file__).parent / "inputs"
 
 
-def wait(api: FakeApi, tmp_path: Path, *words: str, timeout: str = "30s") -> CommandResult:
+def wait(
+    api: ThreadedApiServer, tmp_path: Path, *words: str, timeout: str = "30s"
+) -> CommandResult:
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     return run("wait", *words, "--kubeconfig", config, "--timeout", timeout)
 
@@ -38,16 +40,16 @@ def event(obj: dict[str, Any], kind: str = "MODIFIED", version: str = "101") -> 
     return {"type": kind, "object": {**obj, "metadata": metadata}}
 
 
-def watches(api: FakeApi, plural: str) -> list[str]:
-    return [path for _, path, _ in api.seen if f"/{plural}?" in path and "watch=true" in path]
+def watches(api: ThreadedApiServer, plural: str) -> list[str]:
+    return [path for _, path, _ in api.requests if f"/{plural}?" in path and "watch=true" in path]
 
 
 READY = owner_chains.service(**ready("True"))
 
 
-def test_a_service_that_becomes_ready_ends_with_0(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += starting()
-    api.streams["inferenceservices"] = [[event(READY), HOLD]]
+def test_a_service_that_becomes_ready_ends_with_0(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += starting()
+    api.watch_scripts["inferenceservices"] = [[event(READY), HOLD]]
     done = wait(api, tmp_path, "isvc/m")
     assert (done.code, done.out) == (
         0,
@@ -56,45 +58,47 @@ def test_a_service_that_becomes_ready_ends_with_0(api: FakeApi, tmp_path: Path) 
     lines = [line for line in done.err.splitlines() if re.match(r" *\d+\.\ds ", line)]
     assert len(lines) == 1
     assert lines[0].endswith("Deployment a/m-predictor: Slow")
-    assert {method for method, _, _ in api.seen} == {"GET"}
+    assert {method for method, _, _ in api.requests} == {"GET"}
     (asked,) = watches(api, "inferenceservices")
     assert asked.startswith("/apis/serving.kserve.io/v1beta1/namespaces/a/")
     assert "resourceVersion=100" in asked
     assert "allowWatchBookmarks=true" in asked
 
 
-def test_one_that_is_ready_is_not_followed(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += [READY, owner_chains.RUNTIME]
+def test_one_that_is_ready_is_not_followed(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += [READY, owner_chains.RUNTIME]
     assert wait(api, tmp_path, "isvc/m").code == 0
-    assert not [path for _, path, _ in api.seen if "watch" in path]
+    assert not [path for _, path, _ in api.requests if "watch" in path]
 
 
-def test_time_that_is_up_is_3_and_tells_the_first_cause(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += starting()
+def test_time_that_is_up_is_3_and_tells_the_first_cause(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
+    api.manifests += starting()
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert (done.code, done.out) == (3, "")
     assert re.search(r"error: InferenceService a/m is not ready after \d+s: Deployment", done.err)
 
 
-def test_zero_looks_once(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += starting()
+def test_zero_looks_once(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += starting()
     assert wait(api, tmp_path, "isvc/m", timeout="0").code == 3
-    assert not [path for _, path, _ in api.seen if "watch" in path]
+    assert not [path for _, path, _ in api.requests if "watch" in path]
 
 
-def test_repeats_of_a_reason_are_one_mark(api: FakeApi, tmp_path: Path) -> None:
+def test_repeats_of_a_reason_are_one_mark(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Reasons that change are lines of their own."""
     objects = starting()
-    api.objects += objects
+    api.manifests += objects
     slow = objects[1]
     other = {**slow, "status": ready("Unknown", "Slower", kind="Available")}
-    api.streams["deployments"] = [
+    api.watch_scripts["deployments"] = [
         [event(slow), event(slow, version="102"), HOLD],
     ]
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert done.err.count("Deployment a/m-predictor: Slow\n") == 2  # once waiting, once at the end
     assert done.err.count(" ...\n") == 1
-    api.streams["deployments"] = [[event(other), HOLD]]
+    api.watch_scripts["deployments"] = [[event(other), HOLD]]
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert "s Deployment a/m-predictor: Slower\n" in done.err
 
@@ -114,21 +118,21 @@ def test_repeats_of_a_reason_are_one_mark(api: FakeApi, tmp_path: Path) -> None:
     ],
 )
 def test_a_watch_that_breaks_is_taken_up_again(
-    first: list[Any], api: FakeApi, tmp_path: Path
+    first: list[Any], api: ThreadedApiServer, tmp_path: Path
 ) -> None:
-    api.objects += starting()
-    api.streams["inferenceservices"] = [first, [event(READY), HOLD]]
+    api.manifests += starting()
+    api.watch_scripts["inferenceservices"] = [first, [event(READY), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert len(watches(api, "inferenceservices")) == 2
 
 
-def test_what_a_forgotten_place_hid_is_listed(api: FakeApi, tmp_path: Path) -> None:
+def test_what_a_forgotten_place_hid_is_listed(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Between the two watches the service became ready, and no event says so."""
-    api.objects += starting()
+    api.manifests += starting()
     gone = {"type": "ERROR", "object": {"kind": "Status", "code": 410, "message": "old"}}
-    api.streams["inferenceservices"] = [[event(READY, "QUIETLY"), gone], [HOLD]]
-    api.objects = [obj for obj in api.objects if obj["kind"] != "InferenceService"]
-    api.objects.append(starting()[0])
+    api.watch_scripts["inferenceservices"] = [[event(READY, "QUIETLY"), gone], [HOLD]]
+    api.manifests = [obj for obj in api.manifests if obj["kind"] != "InferenceService"]
+    api.manifests.append(starting()[0])
 
     real = api.store
 
@@ -139,22 +143,22 @@ def test_what_a_forgotten_place_hid_is_listed(api: FakeApi, tmp_path: Path) -> N
     assert wait(api, tmp_path, "isvc/m").code == 0
 
 
-def test_a_bookmark_is_where_the_next_watch_begins(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += starting()
+def test_a_bookmark_is_where_the_next_watch_begins(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += starting()
     mark = {"type": "BOOKMARK", "object": {"kind": "InferenceService", "metadata": {
         "resourceVersion": "555"}}}  # fmt: skip
-    api.streams["inferenceservices"] = [[mark], [event(READY), HOLD]]
+    api.watch_scripts["inferenceservices"] = [[mark], [event(READY), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert "resourceVersion=555" in watches(api, "inferenceservices")[1]
 
 
-def test_who_may_not_watch_is_told_and_lists(api: FakeApi, tmp_path: Path) -> None:
+def test_who_may_not_watch_is_told_and_lists(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
-    api.objects += objects
+    api.manifests += objects
     api.groups = (*api.groups, "networking.k8s.io")
-    api.streams["inferenceservices"] = [[403]]
-    api.streams["deployments"] = [[event({**objects[1], "status": ready("True", kind="Available")}),
-                                   event(READY), HOLD]]  # fmt: skip
+    api.watch_scripts["inferenceservices"] = [[403]]
+    available = {**objects[1], "status": ready("True", kind="Available")}
+    api.watch_scripts["deployments"] = [[event(available), event(READY), HOLD]]
     done = wait(api, tmp_path, "isvc/m")
     assert done.code == 0
     assert (
@@ -163,23 +167,23 @@ def test_who_may_not_watch_is_told_and_lists(api: FakeApi, tmp_path: Path) -> No
     )
 
 
-def test_an_object_that_is_deleted_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
+def test_an_object_that_is_deleted_ends_the_wait(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
-    api.objects += objects
-    api.streams["inferenceservices"] = [[event(objects[0], "DELETED"), HOLD]]
+    api.manifests += objects
+    api.watch_scripts["inferenceservices"] = [[event(objects[0], "DELETED"), HOLD]]
     done = wait(api, tmp_path, "isvc/m")
     assert done.code == 3
     assert "will not become ready: it was deleted" in done.err
 
 
-def test_a_deployment_that_gave_up_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
+def test_a_deployment_that_gave_up_ends_the_wait(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
-    api.objects += objects
+    api.manifests += objects
     failed = {
         **objects[1],
         "status": ready("False", "ProgressDeadlineExceeded", "no progress", kind="Progressing"),
     }
-    api.streams["deployments"] = [[event(failed), HOLD]]
+    api.watch_scripts["deployments"] = [[event(failed), HOLD]]
     done = wait(api, tmp_path, "isvc/m")
     assert done.code == 3
     assert (
@@ -189,24 +193,27 @@ def test_a_deployment_that_gave_up_ends_the_wait(api: FakeApi, tmp_path: Path) -
     )
 
 
-def test_an_object_that_is_not_there_is_a_fault(api: FakeApi, tmp_path: Path) -> None:
+def test_an_object_that_is_not_there_is_a_fault(api: ThreadedApiServer, tmp_path: Path) -> None:
     assert wait(api, tmp_path, "isvc/m").code == 2
 
 
 def test_what_never_says_whether_it_is_ready_is_not_waited_for(
-    api: FakeApi, tmp_path: Path
+    api: ThreadedApiServer, tmp_path: Path
 ) -> None:
     isvc = starting()[0]
     api.groups = (*api.groups, "networking.istio.io")
-    api.objects += [isvc, build_object("networking.istio.io/v1", "VirtualService", "m", owner=isvc)]
+    api.manifests += [
+        isvc,
+        build_object("networking.istio.io/v1", "VirtualService", "m", owner=isvc),
+    ]
     done = wait(api, tmp_path, "vs/m")
     assert done.code == 2
     assert "wait for its owner instead: ingressctl wait inferenceservice/m" in done.err
 
 
-def test_another_condition_is_waited_for_by_name(api: FakeApi, tmp_path: Path) -> None:
+def test_another_condition_is_waited_for_by_name(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
-    api.objects += objects
+    api.manifests += objects
     words = ("deploy/m-two-predictor", "--for", "condition=Available")
     assert wait(api, tmp_path, *words).code == 0
     words = ("deploy/m-two-predictor", "--for", "condition=available=False")
@@ -215,11 +222,11 @@ def test_another_condition_is_waited_for_by_name(api: FakeApi, tmp_path: Path) -
     assert "is not available=False" in done.err
 
 
-def test_a_crd_that_is_missing_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
+def test_a_crd_that_is_missing_ends_the_wait(api: ThreadedApiServer, tmp_path: Path) -> None:
     """The cluster of this server has no networking.k8s.io: routes cannot be made there."""
     objects = starting()
     objects[1]["status"] = ready("True", kind="Available")
-    api.objects += objects
+    api.manifests += objects
     done = wait(api, tmp_path, "isvc/m")
     assert done.code == 3
     assert "the cluster does not serve ingresses.networking.k8s.io" in done.err
@@ -254,10 +261,12 @@ def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
     assert says in done.err
 
 
-def test_a_kind_that_its_group_lacks_is_not_followed(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += starting()
-    api.status["inferencegraphs"] = 404
-    api.streams["inferenceservices"] = [[event(READY), HOLD]]
+def test_a_kind_that_its_group_lacks_is_not_followed(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
+    api.manifests += starting()
+    api.errors["inferencegraphs"] = 404
+    api.watch_scripts["inferenceservices"] = [[event(READY), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert not watches(api, "inferencegraphs")
 
@@ -272,33 +281,37 @@ def with_route_status(state: str, reason: str = "") -> dict[str, Any]:
     )
 
 
-def test_route_status_beside_kserve_decides(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += [with_route_status("Unknown", "GatewaySettling"), *starting()[1:]]
+def test_route_status_beside_kserve_decides(api: ThreadedApiServer, tmp_path: Path) -> None:
+    api.manifests += [with_route_status("Unknown", "GatewaySettling"), *starting()[1:]]
     assert wait(api, tmp_path, "isvc/m", timeout="0").code == 3
     described = run("describe", "isvc/m", "--kubeconfig", str(tmp_path / "config")).out
     assert "GatewaySettling" in described
     assert "http://served.example.com" in described
-    api.streams["inferenceservices"] = [[event(with_route_status("True")), HOLD]]
+    api.watch_scripts["inferenceservices"] = [[event(with_route_status("True")), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
 
 
-def test_beside_kserve_its_ready_alone_is_not_enough(api: FakeApi, tmp_path: Path) -> None:
-    api.objects += [READY, owner_chains.RUNTIME]
+def test_beside_kserve_its_ready_alone_is_not_enough(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
+    api.manifests += [READY, owner_chains.RUNTIME]
     assert wait(api, tmp_path, "isvc/m", "--beside", "kserve", timeout="0").code == 3
 
 
-def test_missing_knative_ends_the_wait(api: FakeApi, tmp_path: Path) -> None:
+def test_missing_knative_ends_the_wait(api: ThreadedApiServer, tmp_path: Path) -> None:
     isvc = owner_chains.service(**ready("Unknown"), deploymentMode="Knative")
     isvc["metadata"]["annotations"] = {}
     del isvc["spec"]["canary"]
-    api.objects += [isvc, owner_chains.RUNTIME]
+    api.manifests += [isvc, owner_chains.RUNTIME]
     done = wait(api, tmp_path, "isvc/m", timeout="0")
     assert "will not become ready: ServerlessModeRejected" in done.err
 
 
-def test_services_created_during_the_wait_are_seen(api: FakeApi, tmp_path: Path) -> None:
+def test_services_created_during_the_wait_are_seen(api: ThreadedApiServer, tmp_path: Path) -> None:
     """A foreign Service in the predictor's place ends the wait only if Services are watched."""
-    api.objects += starting()
-    api.streams["services"] = [[event(build_object("v1", "Service", "m-predictor"), "ADDED"), HOLD]]
+    api.manifests += starting()
+    api.watch_scripts["services"] = [
+        [event(build_object("v1", "Service", "m-predictor"), "ADDED"), HOLD]
+    ]
     done = wait(api, tmp_path, "isvc/m", "--write", "routes,workloads")
     assert "will not become ready: Service a/m-predictor" in done.err

@@ -18,8 +18,8 @@ from ingressctl.plan.checks import runner
 from ingressctl.plan.installation import access, controllers
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.resources import kinds, rbac
+from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
-from tests.cli.fakeapi import FakeApi
 from tests.unit.findings.objects import config, gateway
 
 PROVIDERS = plugins.load_providers()
@@ -225,7 +225,9 @@ def test_commands_read_the_controllers_config_map(tmp_path):
     own["metadata"]["namespace"] = "ingressctl"
     model = tmp_path / "model.yaml"
     model.write_text(json.dumps(MODEL))
-    with FakeApi([controller("--config-namespace=ingressctl"), own, config(), RUNTIME]) as api:
+    with ThreadedApiServer(
+        [controller("--config-namespace=ingressctl"), own, config(), RUNTIME]
+    ) as api:
         command = ("preview", "-f", model, "--kubeconfig", api.kubeconfig(tmp_path / "config"))
         assert "iris-team-a.own.example.org" in run(*command).out
         assert "iris-team-a.example.com" in run(*command, "--config-namespace=kserve").out
@@ -233,7 +235,8 @@ def test_commands_read_the_controllers_config_map(tmp_path):
 
 def test_check_simulates_what_the_controller_manages(tmp_path):
     model = {**MODEL, "spec": {"predictor": {"pmml": {"storageUri": "s3://models/iris"}}}}
-    with FakeApi([controller(*STANDALONE), CONFIG, RUNTIME, model]) as api:
+    with ThreadedApiServer([controller(*STANDALONE), CONFIG, RUNTIME, model]) as api:
+        api.errors["subjectaccessreviews"] = 501
         done = run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert "no runtime found" in done.out
     assert "could not check the controller's permissions: the cluster returned 501" in done.out
@@ -241,7 +244,8 @@ def test_check_simulates_what_the_controller_manages(tmp_path):
 
 
 def test_check_says_what_the_user_may_not_find_out(tmp_path):
-    with FakeApi([MODEL], status={"deployments": 403}) as api:
+    with ThreadedApiServer([MODEL]) as api:
+        api.errors["deployments"] = 403
         done = run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert "[IC5705] could not check the controller: no permission to list deployments" in done.out
 

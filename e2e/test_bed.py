@@ -124,7 +124,7 @@ def test_a_store_with_crds_is_an_empty_cluster(make_bed: Callable[..., Bed], bed
     ]
 
 
-def test_what_is_missing_is_named_with_its_remedy(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_prerequisite_is_reported_with_a_remedy(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "/nonexistent")
     monkeypatch.setattr("sys.executable", "/nonexistent/python")
     with pytest.raises(
@@ -133,14 +133,14 @@ def test_what_is_missing_is_named_with_its_remedy(monkeypatch: pytest.MonkeyPatc
         go_build.find_go()
 
 
-def test_a_part_that_ends_says_so_with_its_last_words(tmp_path: Path) -> None:
+def test_exited_process_is_reported_with_its_log(tmp_path: Path) -> None:
     log = tmp_path / "log"
     part = Process("part", ("sh", "-c", "echo out of ideas; exit 3"), log=log)
     with pytest.raises(ProcessExitedError, match=r"part exited with code 3(.|\n)*out of ideas"):
         part.start(lambda: False)
 
 
-def test_a_part_runs_where_its_prefix_says(tmp_path: Path) -> None:
+def test_process_runs_under_its_command_prefix(tmp_path: Path) -> None:
     log = tmp_path / "log"
     command = ("sh", "-c", "echo $PLACE; sleep 60")
     part = Process("part", command, log=log, prefix=("env", "PLACE=there"))
@@ -148,7 +148,7 @@ def test_a_part_runs_where_its_prefix_says(tmp_path: Path) -> None:
     part.stop()
 
 
-def test_a_stubborn_part_ends_with_what_it_started(tmp_path: Path) -> None:
+def test_process_that_ignores_sigterm_is_killed_with_its_children(tmp_path: Path) -> None:
     """It ignores TERM, and so does its child."""
     script = "trap '' TERM; (trap '' TERM; sleep 60) & echo up; sleep 60"
     log = tmp_path / "log"

@@ -182,7 +182,7 @@ def _conditions(item: dict[str, Any]) -> list[tuple[str, ...]]:
     )
 
 
-def test_it_ends_as_without_faults(
+def test_state_converges_despite_injected_faults(
     bed: Bed, controller: Controller, proxy: FaultProxy, faults: FaultSchedule
 ) -> None:
     """Changes in team-a under faults; team-b gets the same services when there are none."""

@@ -62,7 +62,7 @@ def try_out(cluster: Bed, objects: list[dict[str, Any]]) -> str:
 
 
 @each_set
-def test_helm_has_nothing_to_say(values: Mapping[str, Any]) -> None:
+def test_helm_lint_passes(values: Mapping[str, Any]) -> None:
     assert "1 chart(s) linted, 0 chart(s) failed" in helm.lint(values)
 
 
@@ -183,7 +183,7 @@ def test_every_port_of_a_pod_is_admitted_and_no_other() -> None:
         assert admitted == sorted(open_ports)
 
 
-def test_the_arguments_say_what_the_values_say() -> None:
+def test_values_become_controller_flags() -> None:
     args = container(charts.SETS["everything"])["args"]
     assert args[0] == "run"
     assert {
@@ -272,12 +272,12 @@ def build_template_values(definition: str) -> dict[str, Any]:
     ],
     ids=lambda item: item if isinstance(item, str) else "",
 )
-def test_contradictions_are_told(values: Mapping[str, Any], said: str) -> None:
+def test_contradictory_values_are_rejected(values: Mapping[str, Any], said: str) -> None:
     with pytest.raises(helm.HelmError, match=said):
         charts.render(values)
 
 
-def test_a_service_monitor_is_made_on_request() -> None:
+def test_service_monitor_selects_the_metrics_service() -> None:
     """Its kind is not of this cluster: only its form is looked at."""
     values = {"serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}}}
     monitor = charts.find_object(charts.render(values), "ServiceMonitor", "ingressctl")
@@ -290,7 +290,7 @@ def test_a_service_monitor_is_made_on_request() -> None:
     assert monitor["metadata"]["labels"]["release"] == "prometheus"
 
 
-def test_an_own_configuration_tells_commands_the_provider() -> None:
+def test_chart_managed_configmap_names_the_provider() -> None:
     values = {**charts.SETS["own configuration"], "providers": ["istio"], "provider": "istio"}
     data = charts.find_object(charts.render(values), "ConfigMap", "inferenceservice-config")["data"]
     ingress = configmaps.parse_ingress(data["ingress"], gateway_optional=False)

@@ -236,7 +236,7 @@ async def test_a_renewed_certificate_is_taken_without_a_restart(
             assert set(admitted) == {"again"}
 
 
-def test_the_bootstrap_knows_what_up_tells_its_envoy() -> None:
+def test_chart_bootstrap_matches_that_of_up() -> None:
     """What the one Envoy needs to be told beside its sockets, the other needs as well."""
     objects = charts.render(charts.SETS["knative"])
     config = charts.find_object(objects, "ConfigMap", "ingressctl-gateway")

@@ -102,7 +102,9 @@ def table(values: Mapping[str, Any], namespace: str) -> Held:
         ("namespaced", "knative-serving"),
     ],
 )
-def test_the_account_may_what_the_table_says(cluster: Bed, name: str, namespace: str) -> None:
+def test_service_account_permissions_match_the_rbac_table(
+    cluster: Bed, name: str, namespace: str
+) -> None:
     """Asked of the API server's own authorizer, with the account's token."""
     held = may(cluster, charts.SETS[name], namespace)
     # The role for the release's own webhook configurations is not in the table.

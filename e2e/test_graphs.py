@@ -90,7 +90,7 @@ def ready(bed: Bed, name: str = "pipe") -> dict[str, Any]:
     return found
 
 
-def test_a_graph_is_made_and_becomes_ready(bed: Bed, controller: Controller) -> None:
+def test_graph_is_created_and_becomes_ready(bed: Bed, controller: Controller) -> None:
     apply(bed, graph({"serviceUrl": "http://model.elsewhere/"}))
     found = ready(bed)
     assert found["status"]["url"].endswith("pipe-team-a.example.com")
@@ -163,7 +163,7 @@ def test_a_stopped_graph_leaves_nothing(bed: Bed, controller: Controller) -> Non
     eventually("no map", lambda: get(bed, "configmap", "pipe-graph") is None)
 
 
-def test_the_schema_refuses_what_a_graph_cannot_say(bed: Bed, controller: Controller) -> None:
+def test_crd_schema_rejects_invalid_graphs(bed: Bed, controller: Controller) -> None:
     wrong = graph(name="wrong")
     wrong["spec"]["nodes"]["root"]["routerType"] = "Fanout"
     with pytest.raises(KubectlError, match="routerType"):

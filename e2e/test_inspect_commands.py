@@ -167,7 +167,9 @@ def begin(*words: str, config: Path, log: Path) -> subprocess.Popen[str]:
     return running
 
 
-def test_describe_leads_to_the_pod_and_names_missing_rights(bed: Bed, person: Path) -> None:
+def test_describe_finds_the_failing_pod_and_names_missing_permissions(
+    bed: Bed, person: Path
+) -> None:
     isvc = service(bed, "stuck", "False", "MinimumReplicasUnavailable")
     deployment = create(
         bed,
@@ -220,7 +222,7 @@ def test_get_lists_the_routes_of_the_namespace(bed: Bed, person: Path) -> None:
 
 
 @pytest.mark.parametrize("who", ["person", "reader"])
-def test_wait_ends_when_the_status_says_so(
+def test_wait_ends_when_the_status_becomes_ready(
     who: str, bed: Bed, request: pytest.FixtureRequest, tmp_path: Path
 ) -> None:
     """By a watch; by lists for whom may not watch, which is told."""

@@ -64,11 +64,11 @@ def assert_same(told: RolloutReport, undisturbed: RolloutReport) -> None:
     assert "\n".join(found) == ""
 
 
-def test_nobody_notices_a_rollout(undisturbed: RolloutReport) -> None:
+def test_rollout_drops_no_requests(undisturbed: RolloutReport) -> None:
     assert_unnoticed(undisturbed)
 
 
-def test_nobody_notices_a_predictor_that_becomes_what_the_canary_was(
+def test_promotion_into_the_stable_predictor_drops_no_requests(
     gateway_api: RolloutRunner,
 ) -> None:
     """Its own pods are replaced before the canary goes: nobody meets the old version again."""
@@ -76,7 +76,7 @@ def test_nobody_notices_a_predictor_that_becomes_what_the_canary_was(
 
 
 @pytest.mark.usefixtures("pods")
-def test_nobody_notices_a_rollout_over_virtual_services(bed: Bed, loop: BackgroundLoop) -> None:
+def test_rollout_over_virtual_services_drops_no_requests(bed: Bed, loop: BackgroundLoop) -> None:
     assert_unnoticed(
         RolloutRunner(
             bed, loop, traffic_paths.create_istio_path(bed, "istio"), RolloutTiming()
@@ -85,7 +85,7 @@ def test_nobody_notices_a_rollout_over_virtual_services(bed: Bed, loop: Backgrou
 
 
 @pytest.mark.parametrize("before", ORDERS)
-def test_nobody_notices_controllers_that_die_of_each_write(
+def test_controller_crash_at_every_write_drops_no_requests(
     gateway_api: RolloutRunner, undisturbed: RolloutReport, *, before: bool
 ) -> None:
     """Each lives for one write; two in a row differ in whether they have learnt of it."""
@@ -96,7 +96,7 @@ def test_nobody_notices_controllers_that_die_of_each_write(
 
 
 @pytest.mark.soak
-def test_nobody_notices_a_controller_that_dies_once(
+def test_single_controller_crash_drops_no_requests(
     gateway_api: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
     """At one write of all that a rollout has, in a rollout of its own for each."""

@@ -30,7 +30,7 @@ def bed(make_bed: Callable[..., Bed]) -> Bed:
 
 
 @pytest.mark.soak
-def test_nobody_notices_a_rollout_before_a_slow_gateway(bed: Bed, pods: PodRuntime) -> None:
+def test_rollout_with_a_slow_gateway_drops_no_requests(bed: Bed, pods: PodRuntime) -> None:
     """The objects say what is to be long before Envoy does: nothing that it leads to may go."""
     with BackgroundLoop() as loop:
         told = RolloutRunner(

@@ -61,11 +61,11 @@ def undisturbed(envoy: RolloutRunner) -> RolloutReport:
     return envoy.run()
 
 
-def test_nobody_notices_a_rollout(undisturbed: RolloutReport) -> None:
+def test_rollout_drops_no_requests(undisturbed: RolloutReport) -> None:
     assert_unnoticed(undisturbed)
 
 
-def test_nobody_notices_controllers_that_die_of_each_write(
+def test_controller_crash_at_every_write_drops_no_requests(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
     told = envoy.run(lambda _: True)
@@ -75,7 +75,7 @@ def test_nobody_notices_controllers_that_die_of_each_write(
 
 
 @pytest.mark.soak
-def test_nobody_notices_a_controller_that_dies_once(
+def test_single_controller_crash_drops_no_requests(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
     for place in range(1, len(undisturbed.writes) + 1, STEP):

@@ -92,7 +92,9 @@ def test_a_rolling_update_loses_no_request(bed: Bed) -> None:
     assert versions[-1] == "v2"
 
 
-def test_a_crash_is_counted_and_told(bed: Bed, pods: PodRuntime, client: str) -> None:
+def test_crash_is_counted_and_reported_in_the_status(
+    bed: Bed, pods: PodRuntime, client: str
+) -> None:
     """The container starts anew in the same pod, with its last words in the status."""
     crashing = {"image": "shell", "args": ["-c", "echo no more; sleep 1; exit 7"]}
     bed.apply(objects.dump_yaml(objects.build_pod("crashing", crashing)))
@@ -106,7 +108,7 @@ def test_a_crash_is_counted_and_told(bed: Bed, pods: PodRuntime, client: str) ->
     assert (last["exitCode"], last["message"]) == (7, "no more\n")
 
 
-def test_liveness_restarts_what_hangs(bed: Bed) -> None:
+def test_liveness_probe_restarts_a_hung_container(bed: Bed) -> None:
     """A process that ignores SIGTERM is killed when its grace is over."""
     probe = {"exec": {"command": ["/bin/false"]}, "periodSeconds": 1, "failureThreshold": 2}
     hanging = {
@@ -168,7 +170,7 @@ def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: PodRuntim
     _wait_log(pods, "reading", "c", f"reading {address} 1 reading-1\ntwo")
 
 
-def test_an_unknown_image_is_told(bed: Bed) -> None:
+def test_unknown_image_is_reported_in_the_status(bed: Bed) -> None:
     """As a real one that cannot be pulled."""
     bed.apply(objects.dump_yaml(objects.build_pod("unknown", {"image": "registry.example/none:1"})))
 
@@ -192,7 +194,7 @@ def test_nothing_is_left_of_a_deleted_pod(bed: Bed, pods: PodRuntime) -> None:
     assert place not in runtime.list_namespaces()
 
 
-def test_what_a_crash_left_is_swept(bed: Bed, pods: PodRuntime) -> None:
+def test_runtime_restart_cleans_up_old_pods(bed: Bed, pods: PodRuntime) -> None:
     """The next run ends the pods of the one before and runs them anew."""
     before = runtime.list_namespaces()
     assert before

@@ -32,7 +32,7 @@ def test_a_service_prefers_ready_endpoints() -> None:
     assert _backends(broken) == ()
 
 
-def test_a_service_without_endpoints_is_no_target() -> None:
+def test_service_without_endpoints_rejects_connections() -> None:
     """Its packets are refused; the table knows nothing else of it."""
     rules = services.build_ruleset(services.list_frontends([SERVICE], []), hosts=[addresses.HOST])
     assert "10.96.0.9" not in rules

@@ -68,7 +68,7 @@ def test_a_case_ends_as_in_its_file(case: CaseRun, place: Kubeconfigs) -> None:
 
 
 @pytest.mark.parametrize("left_out", LEFT_OUT)
-def test_what_is_left_out_cannot_be_played(left_out: str, place: Kubeconfigs) -> None:
+def test_excluded_cases_cannot_be_replayed(left_out: str, place: Kubeconfigs) -> None:
     """An excluded case has an unsupported stage or input that the API server rejects."""
     assert LEFT_OUT[left_out]
     runs = [run for run in RUNS if name(run) == left_out]

@@ -173,7 +173,7 @@ async def client() -> AsyncIterator[aiohttp.ClientSession]:
         yield session
 
 
-async def test_requests_arrive_where_explain_says(
+async def test_requests_are_routed_as_explain_predicts(
     bed: Bed, cluster: Cluster, client: aiohttp.ClientSession, request: pytest.FixtureRequest
 ) -> None:
     """30 requests a world; at least a quarter of those of each listener reach a model."""

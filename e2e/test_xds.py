@@ -218,7 +218,7 @@ def test_a_deleted_service_is_served_no_more(scene: Scene) -> None:
     assert scene.ask("iris")[0] == 200
 
 
-def test_whoever_leads_knows_what_envoys_of_another_replica_have(scene: Scene) -> None:
+def test_leader_gets_envoy_acks_from_other_replicas(scene: Scene) -> None:
     """It asks that replica: the time it would wait otherwise is longer than this test."""
     flags = scene.flags(scene.beside, settle=10 * SECONDS)
     other = controllers.start_controller(scene.bed, *flags, values=VALUES, pod="controller-1")

@@ -48,7 +48,7 @@ async def test_an_answer_without_a_body_ends_with_its_head(method: str, status: 
     assert (answered.body, seen.body) == (b"", b"")
 
 
-def test_a_case_may_have_a_router_type_that_nobody_knows() -> None:
+def test_unknown_router_type_runs_only_under_kserve() -> None:
     steps = [{"serviceUrl": "http://a/"}]
     plan = {
         "graph": {"nodes": {"root": {"routerType": "Chain", "steps": steps}}},

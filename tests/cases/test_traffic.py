@@ -68,7 +68,7 @@ def test_one_backend_does_not_hold_for_a_split() -> None:
     assert len(judge(SPLIT, {"backend": A})) == 1
 
 
-def test_nothing_seen_is_a_fault() -> None:
+def test_request_that_reaches_no_backend_fails_the_case() -> None:
     assert judge(NOWHERE, {"path": "/other"}) == [
         "gateway edge/public: GET m.example.com/other: path: reaches no backend, status 404"
     ]
@@ -84,13 +84,13 @@ def test_nothing_seen_is_a_fault() -> None:
         ({}, {"responseHeaders": {"a": "b"}}),
     ],
 )
-def test_what_needs_a_running_proxy_is_a_fault_not_a_skip(
+def test_expectation_that_needs_a_proxy_fails_the_case(
     more: dict[str, Any], expect: dict[str, Any]
 ) -> None:
     assert judge(SPLIT, expect, **more)
 
 
-def test_unknown_words_raise() -> None:
+def test_unknown_keys_and_entry_points_raise() -> None:
     for request_, expect, more in (
         ({**SPLIT, "body": "x"}, {}, {}),
         (SPLIT, {"stauts": 200}, {}),
@@ -120,7 +120,7 @@ spec:
 
 
 @pytest.mark.parametrize("port", [80, 443, 8081])
-def test_a_request_comes_by_whatever_port_the_gateway_has(port: int) -> None:
+def test_request_uses_the_port_of_the_named_gateway(port: int) -> None:
     """A case names the Gateway, not the port; Knative's local one listens on 8081."""
     gateway = comparison.parse_documents(f"""
 apiVersion: networking.istio.io/v1

@@ -54,14 +54,14 @@ def write(path: Path, text: str | bytes) -> Path:
     ],
 )
 @pytest.mark.parametrize("command", ["preview", "render", "check"])
-def test_a_broken_file_is_told_with_its_line(
+def test_invalid_file_is_reported_with_its_line(
     tmp_path: Path, text: str | bytes, says: str, command: str
 ) -> None:
     path = write(tmp_path / "m.yaml", text)
     refused(run(command, "-f", path, "--against", "none"), says)
 
 
-def test_every_fault_of_every_file_is_told_at_once(tmp_path: Path) -> None:
+def test_errors_of_all_files_are_reported_together(tmp_path: Path) -> None:
     one = write(tmp_path / "one.yaml", "a: [\n---\nkind: X\n")
     two = write(tmp_path / "two.yaml", "")
     done = run("preview", "-f", one, "-f", two, "-f", tmp_path / "three.yaml", "-f", GOOD)
@@ -100,14 +100,12 @@ def test_links_that_lead_back_are_refused(tmp_path: Path) -> None:
     assert done.err.count("error:") == 1
 
 
-def test_a_link_that_leads_nowhere_is_told(tmp_path: Path) -> None:
+def test_dangling_symlink_is_reported(tmp_path: Path) -> None:
     (tmp_path / "m.yaml").symlink_to(tmp_path / "gone.yaml")
     refused(run("preview", "-f", tmp_path), "m.yaml: does not exist")
 
 
-def test_a_folder_or_file_without_rights_is_told(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_unreadable_directory_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Tests may run as root, whom no right is denied: the refusal is simulated."""
 
     def denied(self: Path) -> Iterator[Path]:
@@ -172,7 +170,7 @@ def site(tmp_path: Path) -> Iterator[str]:
         thread.join(5)
 
 
-def test_urls_are_read_and_their_faults_told(site: str) -> None:
+def test_urls_are_fetched_and_failures_reported(site: str) -> None:
     done = run("preview", "-f", f"{site}/model.yaml", "--against", "none")
     assert "InferenceService team-a/churn" in done.out
     refused(run("preview", "-f", f"{site}/gone.yaml"), "returned 404")
@@ -243,7 +241,7 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
         ),
     ],
 )
-def test_a_flag_that_cannot_be_is_told(words: list[str | Path], says: str) -> None:
+def test_invalid_flags_are_rejected(words: list[str | Path], says: str) -> None:
     refused(run(*words), says)
 
 
@@ -262,7 +260,7 @@ def test_usage_mistakes_end_with_two() -> None:
         (["preview", "model.yaml"], "Pass files with -f"),
     ],
 )
-def test_a_word_too_many_is_told_with_what_is_meant(words: list[str], says: str) -> None:
+def test_extra_argument_gets_a_usage_hint(words: list[str], says: str) -> None:
     done = run(*words)
     assert done.code == 2
     assert says in done.err
@@ -276,7 +274,7 @@ def test_a_word_too_many_is_told_with_what_is_meant(words: list[str], says: str)
         ("trafficPercent: 10", "trafficPercent: 250", "trafficPercent"),
     ],
 )
-def test_a_field_that_cannot_be_is_told_with_its_line(
+def test_invalid_field_is_reported_with_its_line(
     tmp_path: Path, old: str, new: str, says: str
 ) -> None:
     """An object that admission refuses: 2, and for check an error finding and 1."""
@@ -311,7 +309,7 @@ spec:
         ("autoScaling: {behavior: [x]}", "autoScaling.behavior"),
     ],
 )
-def test_a_field_that_no_schema_checks_harms_nobody_else(
+def test_invalid_schemaless_field_does_not_affect_other_objects(
     tmp_path: Path, field: str, says: str
 ) -> None:
     """In the files it is told with its line, in a folder beneath them it is left out."""
@@ -354,9 +352,7 @@ data:
 
 
 @pytest.mark.parametrize("command", ["preview", "render", "check", "explain http://a.b/"])
-def test_objects_that_have_not_the_shape_of_their_kind_are_told(
-    tmp_path: Path, command: str
-) -> None:
+def test_fields_of_the_wrong_type_are_reported(tmp_path: Path, command: str) -> None:
     """No API server has checked a file: a rule must never meet text where a list belongs."""
     path = write(tmp_path / "m.yaml", BROKEN_SHAPES)
     refused(
@@ -369,7 +365,7 @@ def test_objects_that_have_not_the_shape_of_their_kind_are_told(
 
 
 @pytest.mark.parametrize("command", ["preview", "render", "check"])
-def test_what_a_file_holds_gives_a_terminal_no_orders(tmp_path: Path, command: str) -> None:
+def test_control_characters_in_input_are_escaped(tmp_path: Path, command: str) -> None:
     """A title, a colour or a reversed text in a name is shown by its escape."""
     name = 'apiVersion: v1\nkind: Service\nmetadata: {name: "a\\e]0;b\\a"}\n'
     done = run(command, "-f", write(tmp_path / "m.yaml", name), "--against", "none")
@@ -381,7 +377,7 @@ def test_what_a_file_holds_gives_a_terminal_no_orders(tmp_path: Path, command: s
     assert (done.err + done.out).replace("\n", "").isprintable()
 
 
-def test_names_that_no_server_takes_are_told(tmp_path: Path) -> None:
+def test_invalid_object_names_are_rejected(tmp_path: Path) -> None:
     text = "apiVersion: v1\nkind: Service\nmetadata:\n  name: %s\n  namespace: %s\n"
     path = write(
         tmp_path / "m.yaml", "---\n".join((text % ("a" * 300, "d"), text % ("a/b", "../x")))
@@ -414,7 +410,7 @@ items:
     )
 
 
-def test_every_fault_of_the_configuration_is_told_where_it_stands(tmp_path: Path) -> None:
+def test_configuration_errors_are_reported_once_with_their_lines(tmp_path: Path) -> None:
     """The ConfigMap's lines, once each, however many services ask for it."""
     config = """\
 ---
@@ -445,7 +441,7 @@ data:
         ("ingress", '{"ingressGateway": 3}', "ingress"),
     ],
 )
-def test_a_configuration_that_cannot_be_is_told(key: str, value: str, says: str) -> None:
+def test_invalid_configuration_value_is_rejected(key: str, value: str, says: str) -> None:
     done = run(
         "preview",
         "-f",
@@ -459,7 +455,7 @@ def test_a_configuration_that_cannot_be_is_told(key: str, value: str, says: str)
     assert says in done.err
 
 
-def test_a_full_disk_is_no_internal_fault(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_full_disk_is_reported_as_a_system_error(monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> None:
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
@@ -479,7 +475,7 @@ def test_a_wrapper_that_closes_a_stream_changes_no_verdict(
     assert not ended.value.code
 
 
-def test_an_internal_fault_is_a_sentence(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_internal_error_prints_no_traceback(monkeypatch: pytest.MonkeyPatch) -> None:
     """--debug shows the traceback; nothing else does."""
 
     def broken(*_: object, **__: object) -> None:
@@ -491,19 +487,19 @@ def test_an_internal_fault_is_a_sentence(monkeypatch: pytest.MonkeyPatch) -> Non
     assert "unexpected RuntimeError: something impossible" in done.err
 
 
-def test_an_entry_that_nobody_has_is_a_fault_with_those_that_are_known() -> None:
+def test_unknown_gateway_error_lists_the_known_gateways() -> None:
     words = ("explain", "http://x.example.com/", "-f", GOOD, "--against", INPUTS / "base")
     refused(run(*words, "--via", "nope"), "unknown gateway 'nope'; known gateways:", "mesh")
 
 
-def test_a_form_that_is_none_is_told_without_the_exception() -> None:
+def test_invalid_output_format_gets_a_plain_error() -> None:
     done = run("check", "-o", "xml")
     assert done.code == 2
     assert "'xml' is not one of" in done.err
     assert "Value error" not in done.err
 
 
-def test_a_kind_that_is_misspelt_is_told_even_when_quiet(tmp_path: Path) -> None:
+def test_misspelled_kind_is_reported_even_with_quiet(tmp_path: Path) -> None:
     text = GOOD.read_text().replace("kind: InferenceService", "kind: InferenceServise")
     bad = write(tmp_path / "m.yaml", text)
     done = run("preview", "-q", "-f", bad, "--against", "none")
@@ -512,7 +508,7 @@ def test_a_kind_that_is_misspelt_is_told_even_when_quiet(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("command", ["preview", "render", "explain", "up --dump"])
-def test_a_model_without_any_runtime_is_told_what_to_add(tmp_path: Path, command: str) -> None:
+def test_missing_runtime_error_suggests_a_fix(tmp_path: Path, command: str) -> None:
     """With --assume ready the runtimes are assumed that KServe ships, which the text says."""
     told = "\nstatus: {conditions: [{type: Ready, status: 'False'}]}\n"
     model = write(tmp_path / "m.yaml", GOOD.read_text() + told)

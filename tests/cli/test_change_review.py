@@ -96,7 +96,7 @@ def test_only_a_growing_share_of_errors_is_lost(tmp_path):
     assert "(some requests only) will stop" in preview(tmp_path, working, broken).err
 
 
-def test_a_comment_counts_what_was_left_out(review):
+def test_comment_counts_omitted_services(review):
     assert "left out 1 service" in review([service()], [], "preview -o github -q").out
 
 

@@ -44,7 +44,7 @@ def test_findings_are_introduced_fixed_or_unchanged(held: Path, tmp_path: Path) 
         assert run(*words, *LOSSY).code == 0, "what stays does not fail a change"
 
 
-def test_a_change_that_mends_shows_what_it_fixes(held: Path, tmp_path: Path) -> None:
+def test_fixed_findings_are_listed(held: Path, tmp_path: Path) -> None:
     private = tmp_path / "private.yaml"
     label = "team: crm\n    networking.kserve.io/visibility: cluster-local"
     private.write_text(MODEL.read_text().replace("team: crm", label))
@@ -67,7 +67,7 @@ def test_a_finding_can_be_ignored_by_code_object_or_annotation(tmp_path: Path) -
     assert "IC4001" not in codes(json.loads(run(*words, "-f", annotated).out)["findings"])
 
 
-def test_a_suppression_that_matches_nothing_is_told(tmp_path: Path) -> None:
+def test_unused_suppression_is_reported(tmp_path: Path) -> None:
     words = ("check", "-f", MODEL, "--against", "none", "-o", "json")
     found = json.loads(run(*words, *LOSSY, "--ignore", "IC4001=Service/a/b").out)["findings"]
     assert {"IC4001", "IC1501"} <= set(codes(found))
@@ -90,7 +90,7 @@ def test_two_owners_of_one_host_are_found_across_namespaces(tmp_path: Path) -> N
     assert "IC2101" in done.out
 
 
-def test_one_fault_of_a_configuration_is_told_once(tmp_path: Path) -> None:
+def test_configuration_error_is_reported_once_for_all_services(tmp_path: Path) -> None:
     """However many services it is for; the ConfigMap and its line come first."""
     many = tmp_path / "many.yaml"
     texts = [MODEL.read_text().replace("name: churn", f"name: churn-{n}") for n in range(9)]
@@ -108,7 +108,7 @@ def test_one_fault_of_a_configuration_is_told_once(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("provider", ["istio", "ingress", "gateway_api"])
-def test_what_preview_prints_is_a_base(tmp_path: Path, provider: str) -> None:
+def test_preview_output_is_accepted_as_a_base(tmp_path: Path, provider: str) -> None:
     """Nothing in it is foreign to its own service, though owners without uid are not written."""
     words = ("-f", MODEL, "-f", INPUTS / "base", "--against", "none", "--provider", provider)
     (tmp_path / "dump.yaml").write_text(run("preview", *words, "-o", "yaml").out)
@@ -120,7 +120,7 @@ def test_what_preview_prints_is_a_base(tmp_path: Path, provider: str) -> None:
         assert "IC5101" not in run("check", *files, *over).out
 
 
-def test_the_closing_line_counts_what_is_listed(held: Path) -> None:
+def test_summary_counts_preexisting_errors(held: Path) -> None:
     """An error that was there before does not fail a change, but it is counted."""
     config = held / "config.yaml"
     both = '"domainTemplate": "{{.Name}}.{{.IngressDomain}}", "enableGatewayApi": true,'
@@ -134,7 +134,7 @@ def test_the_closing_line_counts_what_is_listed(held: Path) -> None:
     assert done.code == 0
 
 
-def test_what_preview_cannot_derive_check_does_not_pass(tmp_path: Path) -> None:
+def test_check_fails_when_preview_cannot_render(tmp_path: Path) -> None:
     """A configuration without the key router is none for a graph: told once, and 1 for check."""
     given = tmp_path / "graph.yaml"
     given.write_text(GRAPH_WITHOUT_ROUTER)

@@ -92,7 +92,7 @@ def test_every_command_names_the_right_that_it_lacks(
     assert "no permission to read ConfigMap kserve/inferenceservice-config" in named.err
 
 
-def test_what_passes_is_asked_for_again(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_transient_api_errors_are_retried(api: ThreadedApiServer, tmp_path: Path) -> None:
     """A server under load answers 429 for a moment, one that starts 503."""
     load(api)
     api.transient_errors["inferenceservices"] = [429, 503]
@@ -119,7 +119,7 @@ def test_objects_without_namespace_get_that_of_the_context(
 
 
 @pytest.mark.parametrize("form", ["diff", "human", "summary", "yaml", "json", "github"])
-def test_an_unreachable_cluster_is_a_fault_in_every_form(tmp_path: Path, form: str) -> None:
+def test_unreachable_cluster_exits_2_in_every_format(tmp_path: Path, form: str) -> None:
     with ThreadedApiServer() as gone:
         config = gone.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config, "-o", form)
@@ -138,7 +138,7 @@ def test_a_silent_cluster_ends_with_the_time_limit(tmp_path: Path) -> None:
     assert "did not respond within 0.2 s" in done.err
 
 
-def test_refused_credentials_are_a_fault(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_rejected_credentials_exit_2(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.errors["services"] = 401
     config = api.kubeconfig(tmp_path / "config")
     done = run("preview", "-f", SERVICES, "--kubeconfig", config)
@@ -153,13 +153,13 @@ def test_a_context_that_is_not_there_is_named(api: ThreadedApiServer, tmp_path: 
     assert "two" in done.err
 
 
-def test_no_kubeconfig_is_said_when_a_cluster_is_asked_for() -> None:
+def test_against_cluster_requires_a_kubeconfig() -> None:
     done = run("preview", "-f", SERVICES, "--against", "cluster")
     assert done.code == 2
     assert "no kubeconfig found" in done.err
 
 
-def test_get_does_not_deny_what_it_may_not_see(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_get_reports_forbidden_instead_of_not_found(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.errors["inferenceservices"] = 403
     done = run("get", "isvc", "iris", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
     assert done.code == 2

@@ -94,7 +94,7 @@ def test_names_come_from_the_cluster(api: ThreadedApiServer, tmp_path: Path) -> 
     assert found("wait", "-n", "b") == ["isvc/iron"]
 
 
-def test_a_cluster_that_does_not_answer_completes_nothing_and_says_nothing(
+def test_completion_times_out_silently(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     """A port that accepts and says nothing, with less patience than a shell gets."""
@@ -127,7 +127,7 @@ def test_a_shell_gets_candidates_from_the_program() -> None:
     assert done.stderr == ""
 
 
-def test_a_typer_that_completes_otherwise_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_typer_version_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     """Its names for completion are private: they may be gone in the next version."""
     monkeypatch.setitem(sys.modules, "typer._completion_shared", None)
     done = run("completion", "bash")

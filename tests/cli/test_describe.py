@@ -27,7 +27,7 @@ def test_the_first_line_is_the_first_cause(api: ThreadedApiServer, tmp_path: Pat
     assert not [path for _, path, _ in api.requests if path.startswith("/api/v1/pods")]
 
 
-def test_a_right_that_is_missing_is_named_and_the_rest_is_told(
+def test_missing_permission_is_reported_with_a_partial_description(
     api: ThreadedApiServer, tmp_path: Path
 ) -> None:
     api.manifests += owner_chains.build_stuck_canary()
@@ -40,7 +40,9 @@ def test_a_right_that_is_missing_is_named_and_the_rest_is_told(
     assert "Deployment a/m-two-predictor" in done.out.splitlines()[0]
 
 
-def test_what_cannot_be_seen_is_not_blamed(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_unreadable_runtimes_are_not_reported_as_missing(
+    api: ThreadedApiServer, tmp_path: Path
+) -> None:
     """Without the right to see runtimes, that there is none is no cause."""
     api.manifests += owner_chains.build_stuck_canary()
     api.errors |= {"pods": 403, "clusterservingruntimes": 403, "servingruntimes": 403}
@@ -60,7 +62,7 @@ def test_a_kind_that_may_not_be_listed_is_the_reason_why_it_is_not_found(
     assert "no permission to list inferenceservices.serving.kserve.io" in done.err
 
 
-def test_a_kind_that_is_not_served_is_told(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_kind_without_a_crd_is_reported(api: ThreadedApiServer, tmp_path: Path) -> None:
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "ksvc/m", "--kubeconfig", config)
     assert done.code == 2
@@ -111,7 +113,7 @@ def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
     assert says in done.err
 
 
-def test_two_kinds_of_one_word_have_to_be_told_apart(tmp_path: Path) -> None:
+def test_ambiguous_kind_must_be_qualified(tmp_path: Path) -> None:
     both = tmp_path / "both.yaml"
     both.write_text(
         "apiVersion: v1\nkind: Service\nmetadata: {name: s, namespace: a}\n---\n"
@@ -140,7 +142,7 @@ def test_an_object_that_is_refused_is_not_called_missing(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize(("plural", "found"), [("servingruntimes", False), ("pods", True)])
-def test_that_no_runtime_fits_is_found_only_by_who_may_see_them(
+def test_missing_runtime_is_reported_only_if_runtimes_are_readable(
     api: ThreadedApiServer, tmp_path: Path, plural: str, *, found: bool
 ) -> None:
     api.manifests.append(owner_chains.service(**owner_chains.ready("True")))

@@ -81,7 +81,7 @@ def test_explain_is_zero_whether_or_not_something_answers(form: str) -> None:
 
 
 @pytest.mark.parametrize("url", ["http://not_a_url/", "not_a_url", "http://a..b/", "http://*.b/"])
-def test_a_host_that_nobody_can_ask_is_two(url: str) -> None:
+def test_invalid_host_exits_2(url: str) -> None:
     done = run("explain", url, "-f", MODEL, "--against", BASE)
     assert done.code == 2
     assert "is not a valid host" in done.err
@@ -125,7 +125,7 @@ def test_environment_variables_stand_for_flags(monkeypatch: pytest.MonkeyPatch) 
     assert run("preview", "-f", MODEL, "--against", "none", "-o", "yaml").out.startswith("api")
 
 
-def test_quiet_mutes_talk_and_not_errors(tmp_path: Path) -> None:
+def test_quiet_suppresses_notices_but_not_errors(tmp_path: Path) -> None:
     assert run("preview", "-f", MODEL, "--against", "none").err
     words = ("-f", MODEL, "--against", BASE, "-q")
     assert run("preview", *words).err == ""
@@ -158,14 +158,14 @@ def test_a_name_that_is_far_is_not(words: tuple[str, ...]) -> None:
 
 
 @pytest.mark.parametrize("place", ["nowhere", ":1", "a:b", "a:0", "a:65536"])
-def test_a_place_that_nobody_can_be_asked_at_is_two(place: str) -> None:
+def test_invalid_xds_replicas_address_exits_2(place: str) -> None:
     done = run("run", "--provider", "envoy", "--xds-replicas", place)
     assert done.code == 2
     assert f"invalid --xds-replicas value '{place}'" in done.err
     assert "use HOST:PORT" in done.err
 
 
-def test_providers_of_templates_are_called_as_their_file_says(tmp_path: Path) -> None:
+def test_template_provider_is_named_by_its_provider_yaml(tmp_path: Path) -> None:
     folder = tmp_path / "mygw"
     shutil.copytree(templates.find_bundled_root() / "providers" / "traefik", folder)
     file = folder / "provider.yaml"
@@ -182,11 +182,11 @@ def test_providers_of_templates_are_called_as_their_file_says(tmp_path: Path) ->
         assert "nothing selects other (pass --provider other" in run(*words).err
 
 
-def test_the_version_is_told_as_other_programs_tell_theirs() -> None:
+def test_version_flag_matches_the_version_command() -> None:
     assert run("--version") == run("version")
 
 
-def test_quiet_never_mutes_what_is_counted() -> None:
+def test_quiet_still_prints_warnings() -> None:
     words = ("-f", MODEL, "--against", BASE, "-q", *LOSSY)
     for command in ("preview", "render"):
         assert "warning [IC4001]" in run(command, *words).err
@@ -194,7 +194,7 @@ def test_quiet_never_mutes_what_is_counted() -> None:
 
 
 @pytest.mark.parametrize("command", ["preview", "render", "check", "explain http://a.b/"])
-def test_an_object_in_two_files_is_told_with_both_places(tmp_path: Path, command: str) -> None:
+def test_duplicate_object_warning_names_both_files(tmp_path: Path, command: str) -> None:
     """The later one holds, and nobody has to guess which that is."""
     for name in ("a", "b"):
         (tmp_path / f"{name}.yaml").write_text(MODEL.read_text())
@@ -208,7 +208,7 @@ def test_an_object_in_two_files_is_told_with_both_places(tmp_path: Path, command
     assert "IC1502" not in run(*words, "--ignore", "IC1502").err
 
 
-def test_a_setting_over_a_file_is_no_second_copy() -> None:
+def test_set_override_is_not_a_duplicate_object() -> None:
     setting = ("--set", "inferenceservice-config.ingress.ingressDomain=x.org")
     done = run("preview", "-f", MODEL, "-f", BASE, "--against", "none", *setting)
     assert "IC1502" not in done.err
@@ -261,7 +261,9 @@ def test_a_version_that_is_not_served_is_a_refused_object(tmp_path: Path, comman
 @pytest.mark.parametrize(
     "command", ["preview", "render", "explain http://churn-team-a.example.com/"]
 )
-def test_what_is_written_in_vain_is_told_by_every_command(tmp_path: Path, command: str) -> None:
+def test_unknown_fields_and_kinds_are_reported_by_every_command(
+    tmp_path: Path, command: str
+) -> None:
     text = MODEL.read_text()
     (tmp_path / "m.yaml").write_text(text.replace("spec:\n", "spec:\n  predictr: {}\n", 1))
     (tmp_path / "n.yaml").write_text(
@@ -274,7 +276,7 @@ def test_what_is_written_in_vain_is_told_by_every_command(tmp_path: Path, comman
     assert run(*words, "--fail-on", "warning").code == 1
 
 
-def test_quiet_does_not_hide_what_makes_the_command_fail() -> None:
+def test_quiet_prints_findings_that_fail_the_command() -> None:
     words = ("render", "-f", MODEL, "--against", "none", "-q")
     assert "info [" not in run(*words).err
     done = run(*words, "--fail-on", "info")

@@ -31,9 +31,7 @@ def test_routes_of_a_cluster_are_those_of_the_namespace(
     assert len(everywhere.out.splitlines()) > len(lines)
 
 
-def test_nothing_found_is_said_on_stderr_and_is_no_fault(
-    api: ThreadedApiServer, tmp_path: Path
-) -> None:
+def test_empty_result_prints_a_notice_and_exits_0(api: ThreadedApiServer, tmp_path: Path) -> None:
     load(api)
     config = api.kubeconfig(tmp_path / "config")
     done = run("get", "routes", "--kubeconfig", config, "-n", "empty")
@@ -91,7 +89,7 @@ def test_objects_of_a_folder_without_a_namespace_are_in_the_chosen_one(tmp_path:
     assert "InferenceService team-a/model" in done.err or done.code == 0
 
 
-def test_what_has_no_route_is_told_where_routes_of_files_are_listed() -> None:
+def test_service_without_a_route_gets_a_notice() -> None:
     demo = Path(__file__).parents[2] / "examples" / "demo"
     done = run("get", "routes", "-f", demo, "--against", "none")
     assert "iris-demo.example.com" in done.out
@@ -127,7 +125,7 @@ def test_routes_of_a_provider_without_objects_are_listed() -> None:
     assert "envoy" in done.out.splitlines()[1]
 
 
-def test_an_object_that_is_refused_is_a_fault(tmp_path: Path) -> None:
+def test_invalid_object_exits_2(tmp_path: Path) -> None:
     bad = tmp_path / "m.yaml"
     bad.write_text(
         "apiVersion: serving.kserve.io/v1beta1\nkind: InferenceService\n"
@@ -138,7 +136,7 @@ def test_an_object_that_is_refused_is_a_fault(tmp_path: Path) -> None:
     assert "error" in done.err
 
 
-def test_who_may_look_only_at_home_is_told_and_answered(
+def test_namespace_scoped_user_gets_routes_and_permission_notices(
     api: ThreadedApiServer, tmp_path: Path
 ) -> None:
     """The usual right of a team: a namespace, and nothing beyond."""

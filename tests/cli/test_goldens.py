@@ -189,7 +189,7 @@ ALL = (
 
 
 @pytest.mark.parametrize("golden", ALL, ids=lambda golden: golden.name)
-def test_output_is_as_it_was_looked_at(golden: Golden, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_output_matches_the_golden_file(golden: Golden, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(HERE)
     writes = os.environ.get("GOLDENS") == "write"
     done = run(*golden.words)

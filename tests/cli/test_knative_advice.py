@@ -91,7 +91,7 @@ def test_valid_config_entries_have_no_finding():
         ),
     ],
 )
-def test_an_error_says_what_to_write(obj, advice):
+def test_error_suggests_a_valid_value(obj, advice):
     result = run_on(obj)
     assert result.code == 1
     assert advice in result.out

@@ -141,7 +141,7 @@ def test_explain_names_the_envoy_gateway(files):
     assert "at ingressctl's public gateway (envoy)" in explained
 
 
-def test_revision_at_zero_shows_no_fault(api, cluster):
+def test_revision_at_zero_is_not_shown_as_failing(api, cluster):
     serverless = find(api, "ServerlessService")
     set_ready(serverless, "Unknown", "NoHealthyBackends")
     set_condition(serverless, "ActivatorEndpointsPopulated", "True")

@@ -286,7 +286,7 @@ def test_a_cluster_without_config_domain_has_no_public_hosts(api, cluster, files
     assert "other.demo.example.com" not in preview
 
 
-def test_missing_permissions_are_no_error(api, cluster, files):
+def test_missing_permissions_are_not_an_error(api, cluster, files):
     api.manifests.append(CONTROLLER)
     api.errors = dict.fromkeys(("podautoscalers", "metrics", "endpoints"), 403)
     described = run("describe", "ksvc/hello", *cluster)

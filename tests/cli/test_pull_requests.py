@@ -120,7 +120,7 @@ def test_an_applied_file_shows_nothing(api, tmp_path):
     assert "1 to change" in run(*args).out
 
 
-def test_the_api_version_is_no_change():
+def test_api_version_change_is_ignored():
     rule = {"kind": "DestinationRule", "metadata": {"name": "web"}, "spec": {"host": "web"}}
     write(IRIS, {"apiVersion": "networking.istio.io/v1", **rule})
     commit()

@@ -71,16 +71,14 @@ def test_one_that_is_ready_is_not_followed(api: ThreadedApiServer, tmp_path: Pat
     assert not [path for _, path, _ in api.requests if "watch" in path]
 
 
-def test_time_that_is_up_is_3_and_tells_the_first_cause(
-    api: ThreadedApiServer, tmp_path: Path
-) -> None:
+def test_timeout_exits_3_with_the_root_cause(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += starting()
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert (done.code, done.out) == (3, "")
     assert re.search(r"error: InferenceService a/m is not ready after \d+s: Deployment", done.err)
 
 
-def test_zero_looks_once(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_zero_timeout_checks_once_without_watching(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += starting()
     assert wait(api, tmp_path, "isvc/m", timeout="0").code == 3
     assert not [path for _, path, _ in api.requests if "watch" in path]
@@ -126,7 +124,7 @@ def test_a_watch_that_breaks_is_taken_up_again(
     assert len(watches(api, "inferenceservices")) == 2
 
 
-def test_what_a_forgotten_place_hid_is_listed(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_expired_watch_triggers_a_relist(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Between the two watches the service became ready, and no event says so."""
     api.manifests += starting()
     gone = {"type": "ERROR", "object": {"kind": "Status", "code": 410, "message": "old"}}
@@ -152,7 +150,7 @@ def test_a_bookmark_is_where_the_next_watch_begins(api: ThreadedApiServer, tmp_p
     assert "resourceVersion=555" in watches(api, "inferenceservices")[1]
 
 
-def test_who_may_not_watch_is_told_and_lists(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_forbidden_watch_falls_back_to_polling(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
     api.manifests += objects
     api.groups = (*api.groups, "networking.k8s.io")
@@ -193,13 +191,11 @@ def test_a_deployment_that_gave_up_ends_the_wait(api: ThreadedApiServer, tmp_pat
     )
 
 
-def test_an_object_that_is_not_there_is_a_fault(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_missing_object_exits_2(api: ThreadedApiServer, tmp_path: Path) -> None:
     assert wait(api, tmp_path, "isvc/m").code == 2
 
 
-def test_what_never_says_whether_it_is_ready_is_not_waited_for(
-    api: ThreadedApiServer, tmp_path: Path
-) -> None:
+def test_kind_without_readiness_is_rejected(api: ThreadedApiServer, tmp_path: Path) -> None:
     isvc = starting()[0]
     api.groups = (*api.groups, "networking.istio.io")
     api.manifests += [
@@ -233,7 +229,7 @@ def test_a_crd_that_is_missing_ends_the_wait(api: ThreadedApiServer, tmp_path: P
     assert "install the CRD" in done.err
 
 
-def test_files_are_looked_at_once(tmp_path: Path) -> None:
+def test_files_are_checked_once(tmp_path: Path) -> None:
     words = ("-f", INPUTS / "model.yaml", "--against", INPUTS / "base")
     assert run("wait", "isvc/churn", *words).code == 0
     waits = tmp_path / "m.yaml"

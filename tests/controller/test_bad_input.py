@@ -103,7 +103,7 @@ async def test_odd_objects_of_others_are_left_out(
     assert [record.keys["name"] for record in told] == ["odd"]
 
 
-async def test_a_broken_configuration_leaves_the_last_good_one_in_force(
+async def test_invalid_configuration_keeps_the_last_valid_one(
     server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     """By log and event; new services are made by the good one, and a mended one counts."""
@@ -129,7 +129,7 @@ async def test_a_broken_configuration_leaves_the_last_good_one_in_force(
     assert told.count("configuration loaded") == 1
 
 
-async def test_a_provider_that_is_not_followed_is_told_and_routes_stay(
+async def test_selecting_a_disabled_provider_is_reported_and_keeps_routes(
     server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     """Somebody switches the Gateway API off under a controller that follows nothing else."""
@@ -193,7 +193,7 @@ async def test_within_namespaces_nothing_outside_is_asked_for(
     assert server.places == {"team-a", "kserve"}
 
 
-async def test_a_missing_right_is_told_once_and_mended_without_a_restart(
+async def test_missing_permission_is_logged_once_and_recovers_without_a_restart(
     server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     """While routes cannot be listed nothing is pruned; with the right all goes on."""

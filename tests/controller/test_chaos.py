@@ -108,7 +108,7 @@ async def without_faults(seed: int, folder: Path) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
-async def test_it_ends_as_without_faults(
+async def test_state_converges_despite_injected_faults(
     seed: int, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     expected = await without_faults(seed, tmp_path)

@@ -36,7 +36,7 @@ def graph(name: str) -> dict[str, Any]:
     ("owner", "foreign"),
     [(graph("billing"), "billing"), (builders.service("billing"), "billing-predictor")],
 )
-async def test_no_route_shows_a_service_that_is_somebody_elses(
+async def test_no_route_exposes_a_foreign_service(
     server: ApiServer, kubeconfig: Path, owner: dict[str, Any], foreign: str
 ) -> None:
     """He never asked for one; and no good news is told of what is not to be."""

@@ -26,7 +26,9 @@ async def comes(server: ApiServer) -> None:
     await wait_until_ready(server, "pipe", GRAPH)
 
 
-async def test_it_comes_back_however_it_went(server: ApiServer, kubeconfig: Path) -> None:
+async def test_configmap_is_recreated_after_deletion_stop_or_graph_recreation(
+    server: ApiServer, kubeconfig: Path
+) -> None:
     async with fake_controllers.run(server), running_replica(kubeconfig):
         await comes(server)
         server.delete("ConfigMap", "pipe-graph")
@@ -48,9 +50,7 @@ async def test_a_restart_does_not_write_it_again(server: ApiServer, kubeconfig: 
     assert server.counts["patch", "configmaps"] == 1
 
 
-async def test_somebody_elses_of_that_name_is_left_alone(
-    server: ApiServer, kubeconfig: Path
-) -> None:
+async def test_foreign_configmap_is_not_overwritten(server: ApiServer, kubeconfig: Path) -> None:
     meta = {"name": "pipe-graph", "namespace": "team-a"}
     server.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"own": "x"}})
     async with fake_controllers.run(server), running_replica(kubeconfig):

@@ -106,7 +106,7 @@ async def test_one_that_is_refused_another_host_keeps_this_one(
         await refused(server)
 
 
-async def test_one_outside_of_the_selector_claims_only_what_it_holds(
+async def test_service_outside_the_selector_claims_only_hosts_it_serves(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     server.put(builders.namespace("a"), rival(), builders.service("x", labels={"ours": "yes"}))

@@ -75,7 +75,7 @@ def envoy() -> ManagerConfig:
     return build_config("envoy", settings=settings)
 
 
-async def test_proxies_are_answered_when_every_owner_has_been_looked_at(
+async def test_xds_starts_after_every_owner_is_reconciled(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     listener = Listener()
@@ -98,7 +98,7 @@ async def test_with_no_service_at_all_they_are_answered_as_well(
     assert listener.at_first == {}
 
 
-async def test_after_a_start_with_a_broken_configuration_nobody_is_told_that_routes_are_gone(
+async def test_invalid_configuration_at_startup_delays_xds(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     """The process before had a good one and served by it: Envoys go on with that."""
@@ -120,7 +120,7 @@ async def test_after_a_start_with_a_broken_configuration_nobody_is_told_that_rou
 
 
 @pytest.mark.parametrize("is_defect", [False, True])
-async def test_whoever_cannot_be_reconciled_at_the_start_is_told_of_by_its_hosts(
+async def test_owner_that_fails_at_startup_reports_its_hosts_to_xds(
     server: ApiServer, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch, *, is_defect: bool
 ) -> None:
     """Envoys may have its routes: by the word of its status, from the process before."""
@@ -178,9 +178,7 @@ async def test_a_forbidden_namespace_stops_no_write_in_others_and_loses_no_route
         await eventually("answered", lambda: listener.at_first)
 
 
-async def test_a_service_that_is_made_again_at_once_inherits_no_routes(
-    server: ApiServer, kubeconfig: Path
-) -> None:
+async def test_recreated_service_inherits_no_routes(server: ApiServer, kubeconfig: Path) -> None:
     listener = Listener()
     server.put(builders.service("iris"))
     async with running_replica(kubeconfig, envoy(), listener):

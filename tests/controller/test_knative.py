@@ -44,7 +44,7 @@ def hosts(server: ApiServer) -> tuple[str, ...]:
 
 
 @pytest.mark.parametrize("hindrance", HINDRANCES)
-async def test_knative_hears_that_it_is_private_whatever_hinders(
+async def test_cluster_local_label_reaches_knative_despite_errors(
     server: ApiServer, kubeconfig: Path, hindrance: str
 ) -> None:
     annotations, predictor = HINDRANCES[hindrance]
@@ -71,7 +71,7 @@ async def test_a_child_that_is_refused_keeps_no_route_public(
         await eventually("hidden", lambda: HOST not in hosts(server))
 
 
-async def test_a_renamed_predictor_gets_no_traffic_by_the_word_on_the_old_one(
+async def test_renamed_predictor_does_not_inherit_readiness(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     async with running_replica(kubeconfig, KNATIVE):

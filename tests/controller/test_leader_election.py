@@ -63,7 +63,9 @@ async def test_no_write_arrives_after_the_lease_is_lost(
     assert late == []
 
 
-async def test_a_write_under_way_is_let_go_of(server: ApiServer, kubeconfig: Path) -> None:
+async def test_pending_write_is_cancelled_before_the_lease_expires(
+    server: ApiServer, kubeconfig: Path
+) -> None:
     """The server answers nothing any more. What hangs is cut before the lease has run out, so
     it cannot arrive when somebody else leads."""
     async with running_replica(kubeconfig, build_config(lease_timing=SLOW, request_seconds=60.0)):
@@ -78,7 +80,7 @@ async def test_a_write_under_way_is_let_go_of(server: ApiServer, kubeconfig: Pat
         await eventually("made up for", lambda: server.get("Service", "iris-predictor"))
 
 
-async def test_what_was_refused_in_a_lapse_is_made_up_for(
+async def test_writes_resume_after_the_lease_is_regained(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     async with running_replica(kubeconfig, build_config(lease_timing=TERMS)):
@@ -189,9 +191,7 @@ async def test_a_new_leader_catches_up_before_it_writes(
     assert not server.counts["patch", "httproutes"]
 
 
-async def test_who_leads_from_its_start_opens_no_watch_twice(
-    server: ApiServer, kubeconfig: Path
-) -> None:
+async def test_initial_leader_opens_each_watch_once(server: ApiServer, kubeconfig: Path) -> None:
     async with running_replica(kubeconfig, build_config(lease_timing=LeaseTiming())):
         await led(server)
     assert server.counts["watch", "services"] == 1
@@ -208,7 +208,7 @@ async def test_a_kind_that_was_never_readable_does_not_block_a_new_leader(
         await eventually("written", lambda: server.get("Deployment", "iris-predictor"))
 
 
-async def test_what_happened_while_nobody_led_is_told_by_the_next_leader(
+async def test_new_leader_emits_events_missed_without_a_leader(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     def told(words: str) -> bool:

@@ -53,7 +53,7 @@ async def test_a_service_becomes_ready_by_six_writes(server: ApiServer, kubeconf
         )
 
 
-async def test_what_somebody_deletes_comes_back(server: ApiServer, kubeconfig: Path) -> None:
+async def test_deleted_route_is_recreated(server: ApiServer, kubeconfig: Path) -> None:
     async with fake_controllers.run(server), running_replica(kubeconfig):
         server.put(builders.service("iris"))
         await eventually("ready", lambda: ready(server, "iris"))
@@ -91,7 +91,7 @@ async def test_a_restart_writes_nothing(server: ApiServer, kubeconfig: Path) -> 
         assert server.written[before:] == []
 
 
-async def test_routes_made_anew_at_a_start_all_come_before_what_is_told_of_them(
+async def test_startup_recreates_all_routes_before_writing_statuses(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     """By then the gateway has read most, and their statuses are as they were."""
@@ -157,7 +157,7 @@ async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
         assert told == "True"
 
 
-async def test_without_knative_nothing_is_made_that_nobody_would_see(
+async def test_knative_mode_without_knative_is_rejected_once(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     """A service that asks for it is told so, once; the next start finds nothing to write."""
@@ -179,7 +179,7 @@ async def test_without_knative_nothing_is_made_that_nobody_would_see(
         assert server.written[before:] == []
 
 
-async def test_in_bulk_work_a_slow_gateway_is_waited_for_and_a_silent_one_is_told_of(
+async def test_bulk_status_writes_wait_for_the_gateway_until_a_timeout(
     server: ApiServer, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Ready does not flap if the gateway accepts the routes within the delay."""
@@ -213,9 +213,7 @@ async def test_in_bulk_work_a_slow_gateway_is_waited_for_and_a_silent_one_is_tol
         assert not any(ready(server, name) for name in names)
 
 
-async def test_in_bulk_work_what_a_gateway_says_of_two_routes_is_one_look(
-    server: ApiServer, kubeconfig: Path
-) -> None:
+async def test_bulk_route_status_updates_are_coalesced(server: ApiServer, kubeconfig: Path) -> None:
     """It reads them one after the other; one look makes them, another hears of both."""
     names = [f"model-{number}" for number in range(3)]
     looks: Counter[str] = Counter()
@@ -267,7 +265,7 @@ async def test_in_bulk_work_a_refused_write_is_tried_again_when_the_server_asks(
     assert min(pauses) >= 0.95
 
 
-async def test_a_route_that_was_left_to_somebody_comes_back_when_it_is_deleted(
+async def test_route_abandoned_after_a_conflict_is_recreated_when_deleted(
     server: ApiServer, kubeconfig: Path
 ) -> None:
     theirs = ["other.example"]

@@ -109,7 +109,7 @@ async def test_a_template_that_fails_takes_no_route_away(
 
 
 @pytest.mark.parametrize("annotation", [FROZEN, PAUSED])
-async def test_envoys_serve_what_is_left_alone_as_it_was_also_after_a_restart(
+async def test_frozen_or_paused_routes_are_served_unchanged_after_a_restart(
     server: ApiServer, kubeconfig: Path, annotation: str
 ) -> None:
     first, second = proxies(), proxies()

@@ -41,7 +41,7 @@ async def test_a_thousand_changes_fail_no_request(rig: Rig) -> None:
     assert sum(answers.values()) > CHANGES // 4
 
 
-async def test_a_split_is_served_as_wanted(rig: Rig) -> None:
+async def test_traffic_follows_the_split_weights(rig: Rig) -> None:
     """Of 2,000 requests each backend gets its share within five standard deviations."""
     shares = {"stable": 70, "blue": 20, "green": 10}
     rule = route_builders.rule(

@@ -59,14 +59,14 @@ def test_the_dump_is_json_on_stdout(file: str) -> None:
         (["--compat", "x"], "compat must start with"),
     ],
 )
-def test_what_cannot_be_is_said_with_a_remedy(file: str, words: list[str], said: str) -> None:
+def test_invalid_flags_are_rejected_with_a_remedy(file: str, words: list[str], said: str) -> None:
     ended = call("-f", file, *words)
     assert ended.returncode == 2
     assert re.search(f"error: .*{said}.*\n  help: ", ended.stderr), ended.stderr
     assert "Traceback" not in ended.stderr
 
 
-def test_missing_and_broken_files_are_said(tmp_path: Path) -> None:
+def test_missing_and_invalid_files_are_reported(tmp_path: Path) -> None:
     broken = tmp_path / "broken.yaml"
     broken.write_text("a: [")
     ended = call("-f", str(tmp_path / "absent.yaml"), "-f", str(broken))

@@ -94,7 +94,9 @@ async def check(rig: Rig, request: Request, wanted: list[tuple[Branch, str] | No
     return True
 
 
-async def test_envoy_goes_where_explain_says(rig: Rig, request: pytest.FixtureRequest) -> None:
+async def test_envoy_routes_requests_as_explain_predicts(
+    rig: Rig, request: pytest.FixtureRequest
+) -> None:
     """At least 2,000 requests over 200 random worlds, through every hop."""
     count = int(request.config.getoption("--truth-worlds"))
     asked = reached = 0

@@ -143,7 +143,7 @@ async def test_before_it_is_served_no_route_counts_as_taken(
     assert replica.proxies.has_unacked_routes(owner)
 
 
-async def test_nothing_is_answered_before_the_first_picture_is_complete(
+async def test_nothing_is_served_before_the_initial_sync(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     data = issue_certificates()
@@ -160,7 +160,7 @@ async def test_nothing_is_answered_before_the_first_picture_is_complete(
     await replica.end()
 
 
-async def test_who_has_no_certificate_gets_nothing(
+async def test_xds_rejects_clients_without_a_trusted_certificate(
     stubs: EchoServers, gateway_port: int, ports: list[int]
 ) -> None:
     """Neither without any, nor with one of another authority."""
@@ -283,7 +283,7 @@ async def inherited(
         yield second
 
 
-async def test_what_a_successor_cannot_know_stays_as_it_is(
+async def test_inherited_routes_are_served_until_their_owner_is_reconciled(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     """With the pods that there are now, for whose Service nothing may be ended; and what is
@@ -307,7 +307,7 @@ async def test_what_a_successor_cannot_know_stays_as_it_is(
         assert await client.get("one") == 200
 
 
-async def test_what_others_lead_to_as_well_stays_when_they_go(
+async def test_backend_shared_with_inherited_routes_outlives_other_owners(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     """A table that is left may lead there too; nobody else waits for it."""
@@ -321,7 +321,7 @@ async def test_what_others_lead_to_as_well_stays_when_they_go(
         assert replica.proxies.is_draining(one, ("ns", "one"))
 
 
-async def test_of_whoever_is_gone_nothing_is_inherited(
+async def test_deleted_owner_loses_its_inherited_routes(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     async with inherited(stubs, client, gateway_port, ports) as replica:
@@ -333,7 +333,7 @@ async def test_of_whoever_is_gone_nothing_is_inherited(
         assert await client.get("other") == 200
 
 
-async def test_whoever_asks_to_be_hidden_inherits_nothing_public(
+async def test_cluster_local_owner_loses_its_inherited_public_routes(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     hidden = PrunePolicy(everything=True, remove_public=True)

@@ -37,7 +37,7 @@ MATCHES = (
 HEADERS = ({}, {"x-a": "1"}, {"x-a": "12", "x-b": ""}, {"x-a": "x1"}, {"X-A": "1", "X-B": "y"})
 
 
-async def test_matches_take_what_the_table_says(rig: Rig) -> None:
+async def test_envoy_matches_requests_like_the_route_table(rig: Rig) -> None:
     """Every match on a host of its own, asked with every path, method and set of headers."""
     groups = (
         route_builders.group(f"m{number}.example.com", route_builders.to("m", matches=(match,)))
@@ -79,7 +79,7 @@ REWRITES = [
 
 
 @pytest.mark.parametrize("number", range(len(REWRITES)))
-async def test_rewrites_make_what_the_model_says(rig: Rig, number: int) -> None:
+async def test_envoy_rewrites_paths_like_the_route_model(rig: Rig, number: int) -> None:
     """The path that arrives is what core.rewriting says of the rule as it was written."""
     match, rewrite = REWRITES[number]
     rule = route_builders.to("m", matches=(Match(match),), filters=(rewrite,))

@@ -29,7 +29,7 @@ async def test_hosts_in_any_spelling_reach_the_model_unchanged(rig: Rig) -> None
     assert not rig.refusals
 
 
-async def test_wildcards_take_what_no_exact_host_takes(rig: Rig) -> None:
+async def test_exact_host_wins_over_the_longest_wildcard(rig: Rig) -> None:
     """The longest wildcard wins, an exact host before it even where its rules do not match."""
     table = await rig.serve(
         route_builders.route(

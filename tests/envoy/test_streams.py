@@ -144,7 +144,7 @@ async def test_many_requests_at_once_are_not_refused(rig: Rig) -> None:
         assert set(await asyncio.gather(*(ask() for _ in range(1100)))) == {200}
 
 
-async def test_only_a_wanted_time_limit_holds(rig: Rig) -> None:
+async def test_only_an_explicit_nonzero_timeout_applies(rig: Rig) -> None:
     """A rule's timeout ends a request with 504; "0s" and none at all are no limit."""
     table = await rig.serve(
         route_builders.route(

@@ -182,7 +182,7 @@ async def test_a_broken_file_is_refused_while_the_last_good_one_is_served(
 LOCAL = "networking.kserve.io/visibility: cluster-local"
 
 
-async def test_files_that_are_good_again_are_told(file: Path) -> None:
+async def test_recovery_from_invalid_files_is_reported(file: Path) -> None:
     """Also where what they say is what was served all the time."""
     async with running(file) as run:
         file.write_text("a: [")
@@ -216,7 +216,9 @@ spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: absent}]}}}
         ),
     ],
 )
-async def test_why_no_host_is_served_is_told(file: Path, old: str, new: str, said: str) -> None:
+async def test_warning_explains_why_no_host_is_served(
+    file: Path, old: str, new: str, said: str
+) -> None:
     assert old in manifest()
     file.write_text(manifest().replace(old, new))
     async with running(file) as run:
@@ -226,7 +228,7 @@ async def test_why_no_host_is_served_is_told(file: Path, old: str, new: str, sai
         assert any(said in line for line in after)
 
 
-async def test_a_backend_that_no_route_leads_to_is_told(file: Path) -> None:
+async def test_unused_backend_flag_is_reported(file: Path) -> None:
     told = tuple(map(backends.parse, ("nope=127.0.0.1:9", "m-predictor=127.0.0.1:9")))
     async with running(file, stub=False, backends=told) as run:
         assert [line for line in run.lines if "no route targets" in line] == [
@@ -255,7 +257,7 @@ spec: {predictor: {model: {modelFormat: {name: unheard-of}}}}
 """
 
 
-async def test_a_host_that_two_ask_for_is_told(file: Path) -> None:
+async def test_host_conflict_is_reported_and_the_older_service_wins(file: Path) -> None:
     """The dash of the host template makes two services meet: the older one is served."""
     other = yaml.safe_load(BAD)
     other["metadata"] = {
@@ -272,7 +274,7 @@ async def test_a_host_that_two_ask_for_is_told(file: Path) -> None:
         assert any("IC2101" in line or "IC4201" in line for line in run.lines)
 
 
-async def test_backends_told_on_the_command_line_are_used(file: Path) -> None:
+async def test_backend_flag_routes_to_a_local_server(file: Path) -> None:
     async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"\r\n\r\n")
         body = b'{"mine": true}'

@@ -74,7 +74,7 @@ async def test_a_step_is_called_at_its_stub(file: Path) -> None:
     assert (status, seen["service"], seen["path"]) == (200, "m-predictor", "/v1/models/m:predict")
 
 
-async def test_a_graph_in_a_graph_goes_over_both_routers(file: Path) -> None:
+async def test_nested_graph_passes_through_both_routers(file: Path) -> None:
     inner = graph({"name": "in", "serviceName": "k"}, name="inner")
     file.write_text(world(graph({"name": "out", "graphName": "inner"}), inner))
     async with running(file, settings=READY) as run:
@@ -116,7 +116,7 @@ async def test_a_step_at_a_service_in_knative_mode_comes_to_its_revision(file: P
     assert (found[0], found[1]["service"]) == (200, "m-predictor-00001")
 
 
-async def test_a_graph_that_goes_is_never_answered_by_nobody(file: Path) -> None:
+async def test_deleted_graph_returns_200_until_it_returns_404(file: Path) -> None:
     """Its router runs on until Envoy has let go of it: then there is no such host."""
     async with running(file, settings=READY) as run:
         assert (await post(run))[0] == 200
@@ -138,7 +138,7 @@ async def test_a_change_of_the_graph_is_live_without_a_new_process(file: Path) -
         assert _router_of(run).pid == before
 
 
-async def test_a_graph_that_loops_is_refused_and_the_last_one_goes_on(file: Path) -> None:
+async def test_cyclic_graph_is_rejected_and_the_previous_one_keeps_serving(file: Path) -> None:
     async with running(file, settings=READY) as run:
         file.write_text(world(graph({"nodeName": "root"})))
         await run.says("rejected: ")
@@ -172,7 +172,7 @@ async def test_no_router_outlives_up(file: Path) -> None:
     assert not mine.lives()
 
 
-async def test_without_stubs_what_is_missing_is_the_answer(file: Path) -> None:
+async def test_unresolvable_step_returns_502_without_stubs(file: Path) -> None:
     """The name of a Service means nothing to this machine's resolver."""
     async with running(file, settings=READY, stub=False) as run:
         status, seen = await post(run)

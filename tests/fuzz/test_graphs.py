@@ -166,7 +166,7 @@ async def test_every_request_through_every_graph_is_answered() -> None:
     assert asyncio.all_tasks() == {asyncio.current_task()}
 
 
-async def test_an_ensemble_answers_json_whatever_its_members_say() -> None:
+async def test_ensemble_returns_valid_json_or_502() -> None:
     for seed in range(RUNS // 10):
         rnd = random.Random(seed)
         answers = {
@@ -212,7 +212,7 @@ def test_any_text_is_a_condition_of_any_document() -> None:
         assert condition.matches(document) == condition.matches_decoded(document), (seed, text)
 
 
-def test_documents_of_any_bytes_are_json_or_told_apart() -> None:
+def test_conditions_detect_invalid_json_in_mutated_documents() -> None:
     conditions = [gjson.parse(text) for text in ("a", "@this", '[@this].#(a=="b")', "@keys")]
     for seed in range(RUNS):
         rnd = random.Random(seed)

@@ -31,7 +31,7 @@ CHANGES = 12
 
 
 @pytest.mark.parametrize("seed", range(WORLDS))
-def test_what_a_change_touches_is_enough(seed: int) -> None:
+def test_incremental_reconcile_equals_full_reconcile(seed: int) -> None:
     """Whatever changes, reconciling those who looked gives what reconciling all gives."""
     settings = _settings(seed)
     picture = ObjectStore(settings, pipeline.CLAIMANTS)
@@ -43,7 +43,7 @@ def test_what_a_change_touches_is_enough(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(1, WORLDS, 2))
-def test_an_edit_of_a_runtime_reaches_who_is_served_by_it(seed: int) -> None:
+def test_runtime_edit_requeues_its_services(seed: int) -> None:
     """What is derived from a runtime, once for all services, is derived anew."""
     settings = _settings(seed)
     picture = ObjectStore(settings, pipeline.CLAIMANTS)
@@ -69,7 +69,7 @@ def test_one_edit_wakes_one_service() -> None:
     assert picture.apply_changes([(ref_of(edited), edited)]) == {ref_of(edited)}
 
 
-def test_a_key_that_nobody_read_wakes_nobody() -> None:
+def test_unread_configmap_key_requeues_nothing() -> None:
     """A ConfigMap's keys are told apart."""
     settings = _settings(0)
     picture = ObjectStore(settings, pipeline.CLAIMANTS)
@@ -81,7 +81,7 @@ def test_a_key_that_nobody_read_wakes_nobody() -> None:
     assert picture.apply_changes([(ref, stored)]) == set()
 
 
-def test_a_service_more_in_a_namespace_wakes_nobody_else() -> None:
+def test_existence_lookup_requeues_only_when_its_result_changes() -> None:
     """Whoever asks only whether there is any object is not woken by the second one."""
     picture = ObjectStore(Settings())
     one, two = (
@@ -95,7 +95,7 @@ def test_a_service_more_in_a_namespace_wakes_nobody_else() -> None:
     assert picture.apply_changes([(two, None)]) == {"asker"}
 
 
-def test_what_nobody_asks_any_more_is_not_remembered() -> None:
+def test_stale_dependencies_are_dropped() -> None:
     """Services come and go for months, each with names and hosts of its own."""
     dependencies = DependencyTracker()
     listed = Lookup("list", ("", "Service", "a", ()), False)

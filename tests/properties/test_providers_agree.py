@@ -165,7 +165,7 @@ def test_contour_loses_only_path_based_routes(seed: int) -> None:
 
 @settings(max_examples=60, deadline=None)
 @given(seed=st.integers(0, 10_000_000))
-def test_what_an_ingress_answers_is_never_wrong_only_less(seed: int) -> None:
+def test_ingress_provider_may_drop_routes_but_never_misroutes(seed: int) -> None:
     """A lossy provider may answer 404 or give all to the first backend, never another one."""
     generated = worlds.generate(seed, modes=("Standard",))
     reference, other = output(generated, "istio"), output(generated, "ingress")

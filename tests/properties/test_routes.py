@@ -140,7 +140,7 @@ CHANGES = ("stop", "private", "gone", "provider")
 
 
 @given(seeds, st.sampled_from(CHANGES), st.sampled_from(PROVIDERS[1:]))
-def test_stale_routes_go(seed: int, change: str, provider: str) -> None:
+def test_stale_routes_are_pruned(seed: int, change: str, provider: str) -> None:
     """After any change only wanted objects are left: those that a fresh world would have."""
     before = run(worlds.generate(seed, graphs=True).objects, READY).world
     changed = [_changed(obj, change) if ref_of(obj)[:2] == ISVC else obj for obj in before]
@@ -185,7 +185,7 @@ def test_a_canary_gets_nothing_before_it_is_ready(seed: int) -> None:
 
 
 @given(seeds)
-def test_a_pass_mends_what_a_source_gets_wrong(seed: int) -> None:
+def test_visibility_pass_removes_local_hosts_from_public_gateways(seed: int) -> None:
     """A local host put at a public entry is kept from it, and told."""
     objects = worlds.generate(seed, graphs=True).objects
     reads = Reader(Snapshot.of(objects), READY, providers={})

@@ -103,7 +103,7 @@ async def test_a_service_is_served_without_kserve_and_a_restart_writes_nothing(c
     assert rewritten <= {"podautoscalers", "metrics"}  # their statuses report the measurements
 
 
-async def test_removed_fields_go_whoever_wrote_them(cluster):
+async def test_removed_fields_are_pruned_regardless_of_their_manager(cluster):
     server = cluster.server
     split = [
         {"revisionName": "hello-00001", "percent": 30, "tag": "old"},
@@ -213,7 +213,7 @@ async def test_nothing_is_written_while_knative_runs(cluster, caplog):
 
 
 @pytest.mark.parametrize("plural", ["leases", "configmaps"])
-async def test_nothing_is_written_from_what_cannot_be_read(cluster, plural):
+async def test_nothing_is_written_while_a_required_list_is_forbidden(cluster, plural):
     server = cluster.server
     server.forbidden.add(("list", plural))
     server.put(kservice())

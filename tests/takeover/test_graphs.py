@@ -28,7 +28,7 @@ RUNS = [
 
 
 @pytest.mark.parametrize("run", RUNS, ids=[run.case["name"] for run in RUNS])
-def test_what_kserve_made_stays_as_it_is(run: case_loader.CaseRun) -> None:
+def test_takeover_leaves_kserve_objects_unchanged(run: case_loader.CaseRun) -> None:
     given = comparison.parse_documents(run.case["input"])
     objects = [obj for obj in given if ref_of(obj)[:2] not in graph_stage.KINDS]
     owner = owner_of(objects[-1]).reference()

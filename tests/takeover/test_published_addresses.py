@@ -46,7 +46,7 @@ def test_an_inherited_host_is_removed_when_the_service_becomes_private(mode, pro
     assert not cluster.mentions(host)
 
 
-def test_an_inherited_host_goes_to_the_service_that_it_belongs_to():
+def test_inherited_host_is_released_to_its_rightful_owner():
     cluster = take_over("Knative", "istio")
     other = {**service("Knative"), "metadata": {**service("Knative")["metadata"]}}
     other["metadata"] |= {"name": "iris-v2", "uid": "other"}
@@ -68,7 +68,7 @@ def test_the_ports_of_an_existing_service_stay():
 
 
 @pytest.mark.parametrize("is_handed_over", [False, True])
-def test_what_kserve_does_at_the_handover_is_predicted(is_handed_over):
+def test_check_predicts_kserve_behavior_at_handover(is_handed_over):
     cluster = Simulation(service("Knative"), "istio", "kserve")
     if is_handed_over:
         cluster.configure(disableIstioVirtualHost=True)

@@ -126,7 +126,7 @@ def test_the_manager_that_set_the_controller_reference_is_the_predecessor(uid, i
     ],
     ids=("restart", "label", "pod field"),
 )
-def test_fields_of_other_managers_are_no_drift_and_survive_an_update(ref, template):
+def test_fields_of_other_managers_are_not_drift_and_survive_an_update(ref, template):
     cluster, stored = deploy_like_kserve(ref, {"nodeSelector": {"pool": "a"}})
     edited = edit_as("kubectl", stored, {"spec": {"template": template}})
     cluster.world = cluster.world.overlay([edited])
@@ -138,7 +138,7 @@ def test_fields_of_other_managers_are_no_drift_and_survive_an_update(ref, templa
     assert merge_patch(updated, template) == updated
 
 
-def test_a_status_update_of_a_deployment_is_no_revert():
+def test_deployment_status_update_does_not_count_as_a_revert():
     def deployment(version, generation):
         meta = {"name": "x", "resourceVersion": str(version), "generation": generation}
         return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": meta, "spec": {}}

@@ -34,7 +34,7 @@ def plain(status: Mapping[str, Any]) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
-def test_every_status_is_what_kserve_wrote(folder: Path) -> None:
+def test_statuses_match_those_recorded_from_kserve(folder: Path) -> None:
     world = Snapshot.of(item.obj for path in folder.glob("*.yaml") for item in documents(path))
     faults: list[str] = []
     judged = 0

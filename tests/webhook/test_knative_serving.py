@@ -128,6 +128,6 @@ async def test_config_maps_and_internal_kinds_are_validated(webhooks):
     assert "spec.mode: invalid value: Direct" in await get_denial(webhooks, other)
 
 
-async def test_an_invalid_service_account_is_denied_in_knatives_words(webhooks):
+async def test_invalid_service_account_is_denied_with_the_knative_message(webhooks):
     denial = await get_denial(webhooks, service(pod={"serviceAccountName": "a@b"}))
     assert "a@b: spec.template.spec.serviceAccountName\na lowercase RFC 1123 subdomain" in denial

@@ -243,7 +243,7 @@ def test_check_simulates_what_the_controller_manages(tmp_path):
     assert done.code == 1
 
 
-def test_check_says_what_the_user_may_not_find_out(tmp_path):
+def test_check_reports_missing_permission_to_inspect_the_controller(tmp_path):
     with ThreadedApiServer([MODEL]) as api:
         api.errors["deployments"] = 403
         done = run("check", "--kubeconfig", api.kubeconfig(tmp_path / "config"))

@@ -101,7 +101,7 @@ def test_the_chart_has_the_table() -> None:
 
 @each_provider
 @each_part
-def test_what_is_looked_at_is_what_may_be_read(provider: str, write: frozenset[Part]) -> None:
+def test_read_permissions_match_the_kinds_read(provider: str, write: frozenset[Part]) -> None:
     # Pods are watched only with the pod webhook. Without it, the lookup finds none.
     expected = set(looked_at(provider, write)) - {("", "Pod")}
     for verb in READ:
@@ -117,7 +117,7 @@ def _written(step: pipeline.ReconcileResult, write: frozenset[Part]) -> Iterator
 
 @each_provider
 @each_part
-def test_what_is_written_may_be_written(provider: str, write: frozenset[Part]) -> None:
+def test_every_write_is_permitted(provider: str, write: frozenset[Part]) -> None:
     given = granted(provider, write)
     made = [step.changes for step in steps(provider, write)]
     written = {ref[:2] for step in steps(provider, write) for ref in _written(step, write)}
@@ -129,7 +129,7 @@ def test_what_is_written_may_be_written(provider: str, write: frozenset[Part]) -
 
 
 @each_provider
-def test_what_may_be_written_is_of_the_provider_or_a_component(provider: str) -> None:
+def test_create_is_granted_only_for_routes_and_components(provider: str) -> None:
     kinds_of_routes = {("", "Service")} if provider == "envoy" else set(PROVIDERS[provider].kinds)
     assert with_verb("create", granted(provider, ROUTES)) == kinds_of_routes
     components = {
@@ -145,7 +145,7 @@ def test_a_dry_run_may_write_nothing(provider: str) -> None:
 
 
 @each_provider
-def test_no_provider_brings_rights_of_another(provider: str) -> None:
+def test_only_the_role_of_the_enabled_provider_is_granted(provider: str) -> None:
     names = [role.name for role in granted(provider, ROUTES) if role.name.startswith("provider-")]
     assert names == [f"provider-{provider.replace('_', '-')}"]
 
@@ -179,7 +179,7 @@ def test_configuration_is_watched_in_its_two_namespaces_only() -> None:
     assert places == ["config", "knative"]
 
 
-def test_what_is_watched_is_what_may_be_watched() -> None:
+def test_watch_permissions_match_the_kinds_watched() -> None:
     features = rbac.select_features(providers=["gateway_api", "envoy"], write=BOTH, knative=True)
     watched = {item.identity for item, _ in rbac.list_watched(ROLES, features)}
     assert watched == with_verb("watch", rbac.filter_roles(ROLES, features))

@@ -121,7 +121,7 @@ def test_the_schema_knows_the_parts() -> None:
     assert [*SCHEMA["properties"]["write"]["items"]["enum"], "serving"] == list(get_args(Part))
 
 
-def test_the_names_that_replicas_agree_on_are_those_of_the_rights() -> None:
+def test_certificate_secret_name_matches_the_rbac_rules() -> None:
     assert f"secretName: {rbac.CERTIFICATES}\n" in TEMPLATES
 
 

@@ -22,7 +22,7 @@ async def taken(queue: WorkQueue, count: int) -> list[str]:
     return names
 
 
-async def test_people_go_first_and_equals_in_their_order() -> None:
+async def test_items_are_ordered_by_priority_then_fifo() -> None:
     queue = WorkQueue()
     for name, urgency in (
         ("bulk", Priority.BULK),
@@ -47,7 +47,7 @@ async def test_an_object_is_there_once_by_its_most_urgent_reason() -> None:
         await asyncio.wait_for(queue.get(), 0.05)
 
 
-async def test_one_worker_has_an_object_and_what_came_meanwhile_comes_after() -> None:
+async def test_item_added_while_active_is_requeued_when_done() -> None:
     queue = WorkQueue()
     queue.add(ref("a"), Priority.EDIT)
     await taken(queue, 1)
@@ -80,7 +80,7 @@ async def test_a_failed_object_comes_by_itself() -> None:
     assert await taken(queue, 1) == ["a"]
 
 
-async def test_the_sooner_timer_counts_and_a_look_stops_it() -> None:
+async def test_earliest_timer_wins_and_processing_cancels_it() -> None:
     queue = WorkQueue()
     queue.add_after(ref("a"), 60.0)
     queue.add_after(ref("a"), 0.01)
@@ -95,7 +95,7 @@ async def test_the_sooner_timer_counts_and_a_look_stops_it() -> None:
     assert len(queue) == 0, "it was looked at since: the timer is void"
 
 
-async def test_what_is_gone_does_not_come_again() -> None:
+async def test_forget_and_close_cancel_timers() -> None:
     queue = WorkQueue()
     queue.add_after(ref("a"), 0.01)
     queue.forget(ref("a"))
@@ -105,7 +105,7 @@ async def test_what_is_gone_does_not_come_again() -> None:
     assert queue.idle
 
 
-async def test_nothing_is_remembered_of_what_went_while_it_was_looked_at() -> None:
+async def test_item_forgotten_while_active_has_no_cooldown() -> None:
     """It is new when it comes again: it does not rest from what another one of its name did."""
     queue = WorkQueue(cooldown=60.0)
     queue.add(ref("a"), Priority.CHANGE)
@@ -135,7 +135,7 @@ async def test_bulk_work_leaves_room_for_people() -> None:
     assert (await fourth)[0] == ref("bulk-2")
 
 
-async def test_bulk_work_makes_room_for_whoever_edits_and_takes_it_again(
+async def test_bulk_work_is_throttled_temporarily_after_an_edit(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("ingressctl.cluster.workqueue.THROTTLE_SECONDS", 0.2)
@@ -186,7 +186,7 @@ async def test_nothing_is_left_lying_however_few_are_woken() -> None:
         worker.cancel()
 
 
-async def test_a_worker_that_goes_hands_its_turn_on() -> None:
+async def test_cancelled_worker_passes_its_item_on() -> None:
     queue = WorkQueue()
     first, second = (asyncio.create_task(queue.get()) for _ in range(2))
     await asyncio.sleep(0)

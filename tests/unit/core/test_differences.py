@@ -34,19 +34,17 @@ def test_an_alias_switches_its_whole_row() -> None:
         ("F74", "IG-R17"),
     ],
 )
-def test_what_users_report_of_graphs_switches_the_difference_that_answers_it(
-    report: str, difference: str
-) -> None:
+def test_graph_report_ids_are_aliases_of_switches(report: str, difference: str) -> None:
     assert Compat.parse(f"kserve,+{report}").on == {difference}
 
 
 @pytest.mark.parametrize("text", ["", "best", "kserve,Q4", "kserve,+Q9999", "better,-", "kserve,*"])
-def test_refuses_what_it_does_not_know(text: str) -> None:
+def test_invalid_compat_value_is_rejected(text: str) -> None:
     with pytest.raises(UnknownSwitchError):
         Compat.parse(text)
 
 
-def test_what_always_holds_cannot_be_switched_off() -> None:
+def test_safety_rules_cannot_be_disabled() -> None:
     assert KSERVE.is_enabled("F110")
     assert Compat.parse("kserve,+F110").on == KSERVE.on
     with pytest.raises(UnknownSwitchError, match="cannot be switched off"):
@@ -72,7 +70,7 @@ def test_no_id_stands_in_two_rows() -> None:
     assert len(ids) == len(set(ids))
 
 
-def test_every_row_says_what_and_why() -> None:
+def test_every_switch_is_described_in_sentences() -> None:
     for row in differences.TABLE:
         for text in (row.reference, row.better, row.why):
             assert text.endswith("."), row.id

@@ -88,7 +88,7 @@ def test_legacy_spelling_of_the_network_map() -> None:
     )
 
 
-def test_faults_name_what_is_wrong() -> None:
+def test_errors_name_the_invalid_setting() -> None:
     with pytest.raises(naming.InvalidNameError, match="domain-template"):
         host(reads({"x.org": ""}, {"domain-template": "{{.Nmae}}.{{.Domain}}"}))
     with pytest.raises(naming.InvalidNameError, match="63"):

@@ -57,7 +57,7 @@ def test_the_older_service_keeps_the_host() -> None:
     assert "url" not in service(world, "b-c", "a")["status"]
 
 
-def test_who_serves_it_keeps_it_from_an_older_one() -> None:
+def test_serving_owner_keeps_its_host_against_an_older_service() -> None:
     """An older service that asks for the host later does not take it away."""
     world = run(config(), *two(OLD, NEW, status={"url": f"http://{HOST}"}))
     assert HOST in hosts(world, "b-c", "a")
@@ -69,7 +69,7 @@ def test_names_decide_where_nothing_else_does() -> None:
     assert HOST in hosts(world, "b-c", "a")
 
 
-def test_a_stopped_service_lets_the_host_go() -> None:
+def test_stopped_service_releases_its_host() -> None:
     first, second = two(OLD, NEW)
     first["metadata"]["annotations"]["serving.kserve.io/stop"] = "true"
     world = run(config(), first, second)
@@ -77,7 +77,7 @@ def test_a_stopped_service_lets_the_host_go() -> None:
     assert condition(service(world, "b-c", "a"))["status"] == "True"
 
 
-def test_the_shared_host_of_path_rules_belongs_to_nobody() -> None:
+def test_shared_host_of_path_rules_has_no_single_owner() -> None:
     template = "/serving/{{ .Namespace }}/{{ .Name }}"
     world = run(config(pathTemplate=template), knative("a"), knative("b"))
     for name in ("a", "b"):

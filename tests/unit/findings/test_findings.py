@@ -97,7 +97,7 @@ def test_help_names_settings_that_hold_together(gateway: str, both: bool) -> Non
         ({"routes", "workloads"}, "better,-Q46", "IC1111"),
     ],
 )
-def test_a_label_of_standard_mode_hides_a_knative_graph_where_its_service_is_ours(
+def test_standard_visibility_label_hides_a_knative_graph_only_with_managed_workloads(
     write: set[Part], compat: str, code: str
 ) -> None:
     """Knative reads the label of the Service: who does not write that hides nothing."""

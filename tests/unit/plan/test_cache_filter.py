@@ -34,7 +34,7 @@ def test_the_last_good_one_stays(text: str) -> None:
     assert [finding.code for finding in taken.refused]
 
 
-def test_without_a_good_one_it_is_what_there_is() -> None:
+def test_invalid_configuration_is_kept_if_there_is_no_valid_one() -> None:
     """So that each service says what is wrong."""
     bad = config(ingress("{{ .Name"))
     taken = cache_filter.filter_object(bad, None, Settings())

@@ -45,7 +45,7 @@ def test_clusters_of_external_targets_can_be_read_back(host: str, entry: str, po
     assert names.parse_upstream(upstream.name) == upstream
 
 
-def test_foreign_cluster_names_are_told_apart() -> None:
+def test_foreign_cluster_name_is_rejected() -> None:
     with pytest.raises(ValueError, match="not named"):
         names.parse_upstream("some_service")
 
@@ -63,7 +63,7 @@ def test_go_durations_are_understood(text: str, seconds: float) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "5", "s", "1s ", "-1s", "1d"])
-def test_what_is_no_duration_is_refused(text: str) -> None:
+def test_invalid_duration_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match="not a duration"):
         durations.parse_nanoseconds(text)
 
@@ -87,7 +87,7 @@ def shared(name: str, path: str, created: str = "") -> Route:
     return route_builders.route(name, group, created=created)
 
 
-def test_a_shared_host_serves_everybody_longest_path_first() -> None:
+def test_shared_host_orders_rules_by_longest_path() -> None:
     table = table_reader.read_resources(
         snapshot.build_resources([shared("a", "/x"), shared("b", "/x/y")])
     )
@@ -108,7 +108,7 @@ def test_a_host_that_is_refused_is_a_finding() -> None:
     assert "ns/old" in findings.format_message(finding)
 
 
-def test_certificates_are_told_to_be_left_out() -> None:
+def test_unsupported_certificates_are_reported() -> None:
     route = replace(
         route_builders.route("m", route_builders.group("m.org", route_builders.to("m"))),
         tls=(Tls(("m.org",), "s"),),
@@ -117,7 +117,7 @@ def test_certificates_are_told_to_be_left_out() -> None:
     assert [finding.code for finding in emission.findings] == ["IC4202"]
 
 
-def test_merged_objects_read_back_as_what_is_served() -> None:
+def test_merged_objects_read_back_as_the_served_table() -> None:
     routes = [
         route_builders.route(
             "m", route_builders.group(("m.org", "*.m.org"), route_builders.to("m", timeout="5s"))
@@ -217,7 +217,7 @@ def test_endpoints_that_are_not_ready_get_nothing() -> None:
         ({"name": "grpc", "port": 80, "appProtocol": "http"}, False),
     ],
 )
-def test_the_protocol_of_a_port_is_its_own_word(port: dict[str, Any], h2: bool) -> None:
+def test_port_protocol_is_derived_from_the_service_port(port: dict[str, Any], h2: bool) -> None:
     facts = EndpointSliceResolver.of(Snapshot.of([service_of("m", port)]))
     assert facts.h2(Service("ns", "m"), 80) is h2
 

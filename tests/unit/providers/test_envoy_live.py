@@ -112,7 +112,7 @@ def test_another_protocol_of_a_service_moves_its_routes() -> None:
     }
 
 
-def test_it_is_known_what_is_led_to() -> None:
+def test_routed_services_are_tracked() -> None:
     scene = Scene(service_of())
     assert scene.book.is_routed(M)
     owner = route_builders.owner("m").ref
@@ -140,7 +140,7 @@ def test_the_same_routes_are_the_same_bytes_in_any_order() -> None:
     assert one == other
 
 
-def test_a_name_among_endpoints_is_no_address() -> None:
+def test_fqdn_endpoints_are_ignored() -> None:
     """Envoy refuses all endpoints of the cluster with it."""
     named = {**slice_of("b", ("model.example.com", READY)), "addressType": "FQDN"}
     scene = Scene(service_of(), slice_of("a", ("10.0.0.1", READY)), named)

@@ -73,7 +73,7 @@ def go(url: str, *rules: dict[str, Any], **request: Any) -> Hop | NoRoute:
     return route_request(read(provider, gateway(), route(*rules)), EDGE, url, **request)
 
 
-def test_precedence_of_paths_whatever_the_order() -> None:
+def test_path_precedence_is_independent_of_rule_order() -> None:
     rules = (
         rule("root", prefix("/")),
         rule("short", prefix("/a")),
@@ -138,7 +138,7 @@ def test_istio_asks_no_expression_beside_a_rule_for_everything() -> None:
     assert answer.rule.retries == 2
 
 
-def test_ties_go_to_the_older_route_then_by_name_then_by_place() -> None:
+def test_ties_are_broken_by_age_then_name_then_rule_order() -> None:
     """F101"""
     older = route(rule("old"), name="z", created="2026-01-01")
     newer = route(rule("new"), name="a", created="2026-01-02")
@@ -218,7 +218,7 @@ def test_host_names_meet(listens: str, hostnames: tuple[str, ...], host: str, ta
         ({"hostname": "other.org"}, {}, "admits only other.org"),
     ],
 )
-def test_what_a_listener_refuses_is_said(
+def test_listener_rejection_has_a_reason(
     change: dict[str, Any], parent: dict[str, Any], why: str
 ) -> None:
     table = read(provider, gateway(listener(**change)), route(rule("m"), parent=parent))
@@ -259,7 +259,7 @@ def test_a_listener_of_the_same_namespace_and_by_name_and_port() -> None:
     assert get_destination(route_request(table, EDGE, "shop.example.com/", port=80)) == 404
 
 
-def test_the_same_host_at_another_listener_is_no_loss() -> None:
+def test_same_host_on_another_listener_is_not_a_conflict() -> None:
     listeners = (listener("http"), listener("https", port=443, protocol="HTTPS"))
     table = read(provider, gateway(*listeners), route(rule("m")))
     for scheme in ("http", "https"):
@@ -268,7 +268,7 @@ def test_the_same_host_at_another_listener_is_no_loss() -> None:
         assert answer.losers == ()
 
 
-def test_a_missing_gateway_takes_everything_and_is_told() -> None:
+def test_missing_gateway_admits_all_routes_with_a_finding() -> None:
     table = read(provider, route(rule("m")))
     assert get_destination(route_request(table, EDGE, "shop.example.com/")) == "m"
     assert [item.code for item in table.findings] == ["IC5002"]
@@ -399,7 +399,7 @@ def test_full_paths_headers_redirects_and_limits() -> None:
     assert answer.rule.filters == (Redirect("https"),)
 
 
-def test_what_is_not_evaluated_is_said() -> None:
+def test_unevaluated_features_are_noted() -> None:
     filters = [{"type": "RequestMirror", "requestMirror": {}}, {"type": "ExtensionRef"}]
     answer = go("shop.example.com/", rule("m", filters=filters, sessionPersistence={"type": "x"}))
     assert isinstance(answer, Hop)

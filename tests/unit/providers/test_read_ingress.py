@@ -125,7 +125,7 @@ def test_the_class_by_field_annotation_and_default() -> None:
     )
 
 
-def test_the_default_backend_takes_what_no_rule_takes() -> None:
+def test_default_backend_gets_unmatched_requests() -> None:
     table = read(provider, ingress(path("m", "/m"), default="rest"))
     assert get_destination(route_request(table, "nginx", "shop.example.com/m")) == "m"
     assert get_destination(route_request(table, "nginx", "shop.example.com/x")) == "rest"

@@ -120,7 +120,7 @@ def test_a_pattern_that_re2_refuses_loses_with_the_reason() -> None:
     assert [rule.name for rule, _ in table.pattern_faults()] == ["http[0]"]
 
 
-def test_what_a_rule_does_to_the_request() -> None:
+def test_rule_applies_rewrites_headers_and_timeout() -> None:
     rule = when(
         "m",
         {"uri": {"prefix": "/models/m/"}},
@@ -149,7 +149,7 @@ def test_host_by_header_and_path_by_expression() -> None:
     assert (answer.host, answer.path) == ("h", "/y")
 
 
-def test_retries_are_istios_unless_said() -> None:
+def test_retries_default_to_those_of_istio() -> None:
     for written, holds in ((None, 2), ({}, 0), ({"attempts": 0}, 0), ({"attempts": 5}, 5)):
         more = {} if written is None else {"retries": written}
         answer = go("shop.example.com/", to("m", **more))
@@ -195,7 +195,7 @@ def test_short_names_are_completed_only_without_dots() -> None:
     assert target("api.other") == (External("api.other"), 0, ["IC3306"])
 
 
-def test_delegates_and_faults_are_said_not_guessed() -> None:
+def test_delegates_and_fault_injection_are_noted_but_not_evaluated() -> None:
     table = read(
         provider, gateway(), service([{"delegate": {"name": "x"}}, to("m", fault={"abort": {}})])
     )
@@ -240,7 +240,7 @@ def test_one_host_of_several_objects_is_joined_by_age_with_everything_last() -> 
     assert get_destination(route_request(swapped, EDGE, "shop.example.com/test2")) == "new"
 
 
-def test_equal_age_goes_by_name_and_what_is_not_created_yet_comes_last() -> None:
+def test_ties_are_broken_by_name_and_uncreated_objects_come_last() -> None:
     same = [service([to(name)], name=name, namespace="shop") for name in ("b", "a")]
     assert (
         get_destination(route_request(read(provider, gateway(), *same), EDGE, "shop.example.com/"))
@@ -252,7 +252,7 @@ def test_equal_age_goes_by_name_and_what_is_not_created_yet_comes_last() -> None
     assert get_destination(route_request(table, EDGE, "shop.example.com/")) == "a"
 
 
-def test_what_follows_a_rule_for_everything_is_never_asked() -> None:
+def test_rules_after_a_catch_all_are_unreachable() -> None:
     first = service([to("all"), when("late", {"uri": {"prefix": "/a"}})], created="2026-01-01")
     second = service([when("b", {"uri": {"prefix": "/b"}})], name="w", created="2026-01-02")
     table = read(provider, gateway(), first, second)
@@ -307,7 +307,7 @@ def test_ports_protocols_and_redirects_of_servers() -> None:
     )
 
 
-def test_a_missing_gateway_takes_everything_and_is_told() -> None:
+def test_missing_gateway_admits_all_routes_with_a_finding() -> None:
     table = read(provider, service([to("m")], gateways=("public",), namespace="shop"))
     assert get_destination(route_request(table, "shop/public", "shop.example.com/")) == "m"
     assert [str(item.refs[0]) for item in table.findings] == ["Gateway shop/public"]
@@ -377,7 +377,7 @@ def test_a_match_for_another_port_than_the_listeners_is_dead() -> None:
     assert "is for port 8443 only" in reasons(go("shop.example.com/", rules[0]))
 
 
-def test_an_object_that_names_its_short_hosts_itself_loses_to_nobody() -> None:
+def test_explicit_short_hosts_do_not_conflict_with_their_own_object() -> None:
     name = "api.shop.svc.cluster.local"
     hosts = (name, "api.shop.svc", "api.shop")
     table = read(provider, service([to("mine")], hosts=hosts, gateways=("mesh",)))

@@ -68,14 +68,14 @@ def test_traefik_routes_explain_by_expression() -> None:
     assert backends(hop) == {"iris-explainer:80": None}
 
 
-def test_openshift_tells_that_explain_is_lost() -> None:
+def test_openshift_reports_unsupported_regex_matches() -> None:
     """A path expression cannot be said there; widening it would send predictions astray."""
     assert messages(SHIPPED["openshift"], routes.ROUTE) == [
         "provider openshift cannot express the matches of rule explain"
     ]
 
 
-def test_openshift_tells_that_an_exact_path_is_lost() -> None:
+def test_openshift_reports_unsupported_exact_paths() -> None:
     """Its paths are prefixes: an exact one would take its neighbours' requests too."""
     exact = (Match(PathMatch("exact", "/v1/models/iris:explain")),)
     rule = replace(routes.EXPLAIN, matches=exact)
@@ -107,7 +107,7 @@ def test_openshift_names_the_port_of_the_pods() -> None:
     assert ports == {9000}
 
 
-def test_traefik_tells_that_timeouts_are_lost() -> None:
+def test_traefik_reports_unsupported_timeouts() -> None:
     assert "provider traefik cannot express the timeout 30s of rule predict" in messages(
         SHIPPED["traefik"], routes.ROUTE
     )

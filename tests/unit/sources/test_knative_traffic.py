@@ -87,13 +87,13 @@ def test_default_and_tags_inside_and_outside() -> None:
     }
 
 
-def test_one_revision_gets_everything_whatever_it_says() -> None:
+def test_single_revision_gets_all_traffic() -> None:
     both = [{"latestRevision": True, "percent": 10}, {"revisionName": "m-00002", "percent": 90}]
     assert shares(groups(made(service(both)))["m.ns.x.org"]) == {"m-00002": 100}
     assert shares(groups(made(service()))["m.ns.x.org"]) == {"m-00002": 100}
 
 
-def test_what_is_served_wins_over_what_is_wanted_at_the_present_generation_only() -> None:
+def test_status_traffic_wins_over_the_spec_only_if_current() -> None:
     served = [{"revisionName": "m-00001", "percent": 100}]
     status = {"latestReadyRevisionName": "m-00002", "traffic": served, "observedGeneration": 2}
     assert shares(groups(made(service(CANARY, status=status)))["m.ns.x.org"]) == {"m-00001": 100}
@@ -170,7 +170,7 @@ def test_beside_a_pinned_revision_the_assumed_latest_is_the_next_one() -> None:
     assert shares(groups(assumed)["m.ns.x.org"]) == {"m-00005": 25, "m-00004": 75}
 
 
-def test_what_a_fresh_object_makes_is_assumed_ready_with_it() -> None:
+def test_children_of_a_new_object_are_assumed_ready() -> None:
     """An InferenceService that is only in a file is served down to its revision."""
     owner = {
         "apiVersion": "serving.kserve.io/v1beta1",

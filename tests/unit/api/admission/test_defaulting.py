@@ -37,7 +37,7 @@ def test_the_input_is_never_changed(obj: dict[str, Any], compat: Compat) -> None
 
 
 @given(builders.OBJECTS, builders.OBJECTS, builders.KINDS, builders.COMPATS)
-def test_arbitrary_json_is_no_exception(
+def test_defaulting_never_raises_on_arbitrary_json(
     obj: dict[str, Any], old: dict[str, Any], kind: Any, compat: Compat
 ) -> None:
     default({**obj, "kind": kind}, config=CONFIG, compat=compat, old=old)
@@ -48,7 +48,7 @@ def test_wrong_types_are_left_for_validation() -> None:
     assert default(service(spec, annotations=[1])) == service(spec, annotations=[1])
 
 
-def test_what_is_unknown_stays() -> None:
+def test_unknown_fields_are_preserved() -> None:
     spec = {"predictor": {"model": {**builders.MODEL, "later": [1]}, "further": {"a": None}}}
     stored = default(service(spec))["spec"]["predictor"]
     assert stored["model"]["later"] == [1]
@@ -135,7 +135,7 @@ class TestResources:
         ('{"AUTOmountServiceAccountToken": true}', None, None),
     ],
 )
-def test_the_token_is_withheld_only_when_said_so(
+def test_service_account_token_is_disabled_only_if_configured(
     security: str | None, better: bool | None, reference: bool | None
 ) -> None:
     """W4: for the reference an absent key says no."""
@@ -145,6 +145,6 @@ def test_the_token_is_withheld_only_when_said_so(
         assert predictor.get("automountServiceAccountToken") is wanted
 
 
-def test_a_broken_configuration_is_told() -> None:
+def test_invalid_configuration_raises() -> None:
     with pytest.raises(configmaps.ConfigError, match="unable to parse deploy config json"):
         default(service(), config={"deploy": "{"})

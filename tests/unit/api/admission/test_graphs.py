@@ -276,7 +276,7 @@ def test_a_loop_by_the_published_address() -> None:
     assert collect_errors(by_url, peers=(other,)) == {}, "its graphName is one of its own namespace"
 
 
-def test_what_is_stored_may_stay() -> None:
+def test_update_tolerates_existing_errors_but_rejects_new_ones() -> None:
     """A graph that the reference stored can still be labelled; a new fault is refused."""
     old = one(data="$response.predictions")
     new = copy.deepcopy(old)
@@ -358,7 +358,7 @@ def test_settings_that_change_nothing() -> None:
     assert warned(one(**empty), KSERVE) == {}
 
 
-def test_a_fallback_to_what_has_just_failed() -> None:
+def test_fallback_to_the_same_target_is_a_warning() -> None:
     assert set(warned(one(fallback={"serviceName": "a"}))) == {f"{ROOT}.fallback.serviceName"}
     assert warned(one(fallback={"serviceName": "b"})) == {}
     assert warned(one(path="/x", fallback={"serviceName": "a"})) == {}, "another call of it"
@@ -383,7 +383,7 @@ def resolved(kind: str = "Sequence", **step: Any) -> dict[str, Any]:
     return one(kind, **{"serviceUrl": "http://a/"} | step)
 
 
-def test_a_router_refuses_what_it_cannot_run() -> None:
+def test_router_rejects_graphs_it_cannot_run() -> None:
     assert started(graph({"a": resolved()["spec"]["nodes"]["root"]})) == [("spec.nodes", "IG-D39")]
     assert started(resolved("Splitter")) == [(f"{ROOT}.weight", "IG-D19")]
     assert started(resolved("Splitter", weight=0)) == [("spec.nodes.root.steps", "IG-D19")]
@@ -400,13 +400,13 @@ def test_a_router_refuses_what_it_cannot_run() -> None:
         ({"name": "nothing"}, ""),
     ],
 )
-def test_a_router_refuses_names_that_nobody_has_resolved(step: dict[str, Any], field: str) -> None:
+def test_router_rejects_unresolved_names(step: dict[str, Any], field: str) -> None:
     written = graph({"root": node("Sequence", step)})
     assert started(written) == [(f"{ROOT}{field}", "IG-D38")]
     assert started(written, KSERVE) == [], "every request is answered 500, as KServe's does"
 
 
-def test_a_router_runs_what_only_admission_refuses() -> None:
+def test_router_skips_admission_only_checks() -> None:
     assert started(resolved("Splitter", weight=7)) == [], "weights are shares of their sum"
     assert started(resolved(path="/x")) == [], "a resolved step has both"
     assert started(resolved(fallback={"serviceName": "b", "serviceUrl": "http://b/"})) == []
@@ -500,9 +500,7 @@ def _walk(nodes: dict[str, Any], name: str, way: tuple[str, ...]) -> None:
     ],
 )
 @pytest.mark.parametrize("compat", [BETTER, KSERVE])
-def test_a_number_that_go_has_no_room_for_is_refused(
-    field: str, most: int, kind: str, compat: Compat
-) -> None:
+def test_integer_overflow_is_rejected(field: str, most: int, kind: str, compat: Compat) -> None:
     """Go cannot decode such an object, be its CRD the minimal one."""
     path = f"spec.{field}"
     told = collect_errors(graph(**{field: most + 1}), compat=compat)

@@ -30,7 +30,7 @@ from tests.unit.api.admission.builders import (
 
 
 @given(builders.OBJECTS, builders.OBJECTS, builders.KINDS, builders.COMPATS)
-def test_arbitrary_json_is_no_exception(
+def test_validation_never_raises_on_arbitrary_json(
     new: dict[str, Any], old: dict[str, Any], kind: Any, compat: Compat
 ) -> None:
     for operation in ("create", "update", "delete"):
@@ -45,7 +45,7 @@ def test_arbitrary_json_is_no_exception(
 
 
 @given(builders.SERVICES | builders.corrupted_services(), builders.COMPATS)
-def test_admission_of_a_service_is_no_exception(obj: dict[str, Any], compat: Compat) -> None:
+def test_every_admission_error_has_a_path_and_a_remedy(obj: dict[str, Any], compat: Compat) -> None:
     admitted = admission.admit(
         obj, operation="create", config=builders.CONFIG, differs=compat.is_enabled
     )
@@ -63,7 +63,7 @@ def test_admission_of_a_service_is_no_exception(obj: dict[str, Any], compat: Com
         ("canaryTrafficPercent", 64),
     ],
 )
-def test_a_number_that_go_has_no_room_for_is_refused(field: str, bits: int) -> None:
+def test_integer_overflow_is_rejected(field: str, bits: int) -> None:
     """By admission, and by the view of the reconcile where one was stored all the same."""
     path, most = f"spec.predictor.{field}", 2 ** (bits - 1) - 1
     told = collect_errors(canary_service(**{field: most + 1}))
@@ -74,7 +74,7 @@ def test_a_number_that_go_has_no_room_for_is_refused(field: str, bits: int) -> N
     InferenceService(service({"predictor": {field: most}}))
 
 
-def test_every_fault_of_the_schema_is_told_at_once() -> None:
+def test_all_schema_errors_are_reported_together() -> None:
     obj = canary_service(canary("10"), minReplicas="two", model={"storageUri": 3})
     obj["metadata"]["labels"] = {"team": True}
     assert collect_errors(obj) == {
@@ -114,7 +114,7 @@ def test_every_fault_of_the_schema_is_told_at_once() -> None:
         ),
     ],
 )
-def test_wrong_types_are_told_in_the_words_of_the_api_server(
+def test_type_errors_match_the_api_server_messages(
     fields: dict[str, Any], path: str, wanted: str, found: str
 ) -> None:
     told = collect_errors(service({"predictor": {"model": MODEL, **fields}}))
@@ -125,7 +125,7 @@ def test_wrong_types_are_told_in_the_words_of_the_api_server(
     }
 
 
-def test_other_words_are_told_with_those_that_hold() -> None:
+def test_unsupported_value_error_lists_the_supported_values() -> None:
     told = collect_errors(service({"predictor": {"model": MODEL, "scaleMetric": "gpu"}}))
     assert told["spec.predictor.scaleMetric"].endswith(
         'Unsupported value: "gpu": supported values: "cpu", "memory", "concurrency", "rps"'
@@ -243,7 +243,7 @@ BY_KEDA = {scaling.CLASS_ANNOTATION: "keda"}
         (BY_KEDA, {"autoScaling": BY_CPU}, None),
     ],
 )
-def test_what_nothing_would_scale_by_is_refused(
+def test_scaling_fields_without_effect_are_rejected(
     annotations: dict[str, str], fields: dict[str, Any], wanted: str | None
 ) -> None:
     """W10, W11: KServe stores it, and cpu scales the service, or nothing does."""
@@ -271,11 +271,11 @@ class TestCanaries:
         told = collect_errors(canary_service(canary(10, name)))
         assert "predictor.name is required" in told["spec.canary[0].predictor.name"]
 
-    def test_two_names_are_told_by_the_second(self) -> None:
+    def test_duplicate_name_is_reported_on_the_second_entry(self) -> None:
         told = collect_errors(canary_service(canary(1), canary(2)))
         assert "is duplicated" in told["spec.canary[1].predictor.name"]
 
-    def test_what_would_scale_a_canary_is_refused_field_by_field(self) -> None:
+    def test_each_autoscaling_field_of_a_canary_is_rejected(self) -> None:
         scaled = canary(
             1, workerSpec={}, maxReplicas=1, scaleTarget=1, scaleMetric="cpu", autoScaling={}
         )
@@ -330,7 +330,7 @@ class TestTrafficPercent:
         assert list(collect_errors(self.percent(20, annotations=STANDARD), old=service())) == [path]
         assert list(collect_errors(self.percent(150), old=self.percent(50))) == [path]
 
-    def test_a_broken_configuration_is_no_exception(self) -> None:
+    def test_invalid_configuration_does_not_fail_validation(self) -> None:
         assert collect_errors(self.percent(20), config={"deploy": "{"}) == {}
 
 
@@ -351,7 +351,7 @@ class TestUpdates:
         promoted = service({"predictor": {"model": moved, "name": "v2"}})
         assert collect_errors(promoted, old=service()) == {}
 
-    def test_what_is_deleted_is_not_judged(self) -> None:
+    def test_terminating_object_is_not_validated(self) -> None:
         bad = service({"predictor": 3}, name="Iris")
         bad["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
         assert collect_errors(bad, old=bad) == {}
@@ -508,7 +508,7 @@ def test_no_container_sets_the_path_of_python() -> None:
     assert set(told) == {"spec.containers[0].env", "spec.workerSpec.containers[0].env"}
 
 
-def test_no_implementation_is_the_panic_of_the_reference() -> None:
+def test_missing_implementation_reproduces_the_kserve_panic() -> None:
     """Q51: through the whole of admission, where its defaulting comes first."""
     empty = service({"predictor": {"minReplicas": 1}})
     texts = {
@@ -553,7 +553,7 @@ class TestRuntimes:
             runtime("a", ONE, namespace="team-a"),
         ],
     )
-    def test_what_is_no_clash(self, other: dict[str, Any]) -> None:
+    def test_non_conflicting_runtimes_are_accepted(self, other: dict[str, Any]) -> None:
         assert collect_errors(runtime("b", ONE), peers=(other,)) == {}
 
     def test_one_format_has_one_priority(self) -> None:
@@ -590,7 +590,7 @@ class TestRuntimes:
         told = collect_errors(runtime("a", {**ONE, "priority": 0}))
         assert told[path].endswith(f"{path} in body should be greater than or equal to 1")
 
-    def test_sizes_are_no_variables(self) -> None:
+    def test_parallel_size_env_var_is_rejected(self) -> None:
         serving = {"name": "kserve-container", "env": [{"name": "TENSOR_PARALLEL_SIZE"}]}
         told = collect_errors(runtime("a", containers=[serving], workerSpec={}))
         assert list(told) == ["spec.containers[0].env"]

@@ -49,7 +49,7 @@ def test_the_first_of_a_key_that_stands_twice_counts(path: str) -> None:
     ],
     ids=range(8),
 )
-def test_what_is_no_json_is_told_apart_from_what_is_missing(text: str, document: bytes) -> None:
+def test_invalid_json_raises_instead_of_not_matching(text: str, document: bytes) -> None:
     with pytest.raises(gjson.InvalidJsonError):
         gjson.parse(text).exists(document)
     assert not gjson.is_json(document)
@@ -58,7 +58,7 @@ def test_what_is_no_json_is_told_apart_from_what_is_missing(text: str, document:
 @pytest.mark.parametrize(
     "text", ["k", "@this", '[@this].#(k!="x")', "@keys", "k|@tostr", '[@this].#(k%"J*rg")']
 )
-def test_texts_that_are_no_utf8_hide_nothing(text: str) -> None:
+def test_invalid_utf8_is_accepted_only_inside_strings(text: str) -> None:
     """As in gjson, for which all bytes above the control characters may stand in a text."""
     raw = b'{"J\xf6rg":"","k":"J\xf6rg"}'
     assert gjson.is_json(raw)
@@ -71,7 +71,7 @@ def test_texts_that_are_no_utf8_hide_nothing(text: str) -> None:
         assert not gjson.is_json(broken)
 
 
-def test_what_has_to_be_utf8_stays_as_it_is_if_it_is() -> None:
+def test_to_valid_utf8_replaces_only_invalid_bytes() -> None:
     good = '{"k":"Jörg"}'.encode()
     assert gjson.to_valid_utf8(good) is good
     assert gjson.to_valid_utf8(b'{"k":"J\xf6rg"}') == '{"k":"J\ufffdrg"}'.encode()
@@ -124,7 +124,7 @@ def test_a_document_with_many_brackets_that_is_not_deep_is_judged() -> None:
         ("a.#(t==1)", False, False),
     ],
 )
-def test_a_number_never_equals_a_word_when_types_count(
+def test_typed_comparison_never_equates_numbers_and_strings(
     text: str, *, typed: bool, untyped: bool
 ) -> None:
     document = '{"a":[{"x":0,"y":0.7,"s":"abc","t":true}]}'
@@ -159,14 +159,14 @@ def test_conditions_that_are_always_true_are_known(text: str, *, always: bool) -
 
 
 @pytest.mark.parametrize("text", ['a.#(b=="c"', "[a,b", '{"k":a', "#[x", 'a.#(b=="c)'])
-def test_what_is_never_closed_is_refused_and_has_a_meaning_on_request(text: str) -> None:
+def test_unclosed_bracket_is_rejected_unless_lenient(text: str) -> None:
     with pytest.raises(gjson.InvalidConditionError, match="never closed"):
         gjson.parse(text)
     assert isinstance(gjson.parse(text, lenient=True).exists(b'{"a":[1]}'), bool)
 
 
 @pytest.mark.parametrize("text", ["a" * 4001, ".".join("a" * 100), "[" * 100 + "a" + "]" * 100])
-def test_what_is_too_long_or_too_deep_is_refused_in_one_sentence(text: str) -> None:
+def test_oversized_condition_is_rejected_with_a_short_message(text: str) -> None:
     with pytest.raises(gjson.InvalidConditionError) as refused:
         gjson.parse(text, lenient=True)
     assert len(str(refused.value)) < 200

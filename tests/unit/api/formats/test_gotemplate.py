@@ -101,7 +101,7 @@ def test_finds_keys_that_a_map_lacks() -> None:
         "x" * (gotemplate.MAX_SOURCE + 1),
     ],
 )
-def test_cannot_fill_memory_or_run_for_ever(source: str) -> None:
+def test_memory_and_run_time_are_bounded(source: str) -> None:
     with pytest.raises(gotemplate.TemplateError):
         render(source)
 

@@ -42,9 +42,7 @@ def test_patterns_that_are_soon_decided_are_taken(pattern: str) -> None:
     ["X-(a|aa)+Id", "X-(a|A)*Id", "(ab?|b)*", "(a?){30}a{30}", "(-?[a-z0-9]*){5}Id", ".*.*.*.*x"],
 )
 @pytest.mark.parametrize("whole", [True, False])
-def test_patterns_that_a_name_could_be_tried_on_for_ever_are_refused(
-    pattern: str, whole: bool
-) -> None:
+def test_patterns_with_catastrophic_backtracking_are_rejected(pattern: str, whole: bool) -> None:
     assert "too many ways" in header_patterns.find_error(pattern, whole=whole)
     with pytest.raises(re2.PatternError):
         header_patterns.compile_pattern(pattern, whole=whole)

@@ -37,6 +37,6 @@ from ingressctl.api.formats import quantities
         (None, None),
     ],
 )
-def test_as_go_writes_it(given: Any, written: Any) -> None:
+def test_canonical_form_matches_kubernetes(given: Any, written: Any) -> None:
     assert quantities.canonicalize(given) == written
     assert quantities.canonicalize(written) == written

@@ -35,7 +35,7 @@ from ingressctl.api.formats import re2
         ("(?:[^/]+/)*x", "a/b/x", True),
     ],
 )
-def test_what_a_pattern_takes(pattern: str, text: str, takes: bool) -> None:
+def test_full_match(pattern: str, text: str, takes: bool) -> None:
     assert re2.full_match(pattern, text) is takes
 
 
@@ -44,7 +44,7 @@ def test_what_a_pattern_takes(pattern: str, text: str, takes: bool) -> None:
     ["(?=a)b", "(?!a)b", "(?<=a)b", "(?<!a)b", "(?>a)", r"(a)\1", "a*+", "a**", "(", "[a", ")",
      "a{2000}", r"\p{Nope}", r"\p{Alphabetic}", r"\pL\K", r"(a+)+\1", "(?P=x)", "(?#x)", "*"],
 )  # fmt: skip
-def test_what_re2_refuses_is_refused_with_a_reason(pattern: str) -> None:
+def test_syntax_unsupported_by_re2_is_rejected_with_a_reason(pattern: str) -> None:
     with pytest.raises(re2.PatternError, match=r"\w+ \w+"):
         re2.compile_pattern(pattern)
     assert re2.find_error(pattern)

@@ -35,7 +35,7 @@ LABELS = {"team": "a", "stage": "live", "example.com/tier": "1", "empty": ""}
         ("team in (a),stage=dead", False),
     ],
 )
-def test_who_is_meant(text: str, meant: bool) -> None:
+def test_selector_matches_labels(text: str, meant: bool) -> None:
     assert selectors.parse(text).selects(LABELS) == meant
 
 
@@ -43,6 +43,6 @@ def test_who_is_meant(text: str, meant: bool) -> None:
     "text",
     ["=a", "a=b=c", "a in b", "a in (b", "a,,b", "a,", ",", "a b", "a!", "!", "-a=b", "a in (b))"],
 )
-def test_what_is_no_selector(text: str) -> None:
+def test_invalid_selector_is_rejected(text: str) -> None:
     with pytest.raises(selectors.InvalidSelectorError):
         selectors.parse(text)

@@ -56,7 +56,7 @@ def notices(values: dict[str, str], **annotations: str) -> tuple[ConfigNotice, .
         ),
     ],
 )
-def test_errors_of_ingress_have_the_text_of_the_reference(ingress: Any, text: str) -> None:
+def test_ingress_errors_match_kserve_messages(ingress: Any, text: str) -> None:
     value = ingress if isinstance(ingress, str) else json.dumps(ingress)
     ((path, message),) = faults({"ingress": value})
     assert path == "ingress"
@@ -73,7 +73,7 @@ def test_ingress_rules_run_only_if_the_key_exists() -> None:
     assert configmaps.parse_ingress(None, gateway_optional=False).ingressDomain == "example.com"
 
 
-def test_every_wrong_type_is_told_at_once() -> None:
+def test_all_type_errors_are_reported_together() -> None:
     values = data(
         ingress={"disableIstioVirtualHost": "false", "additionalIngressDomains": "a.b"},
         inferenceService={"resource": {"cpuLimit": 1}},
@@ -119,7 +119,7 @@ def test_old_mode_names_are_translated(written: str, mode: str) -> None:
     assert configmaps.parse_default_mode(json.dumps({"defaultDeploymentMode": written})) == mode
 
 
-def test_a_broken_service_key_is_only_told() -> None:
+def test_invalid_service_key_is_a_notice_and_uses_the_default() -> None:
     """The reference logs it and goes on with the default."""
     for value in ("{", '{"serviceClusterIPNone": "true"}'):
         assert faults({"service": value}) == []
@@ -127,7 +127,7 @@ def test_a_broken_service_key_is_only_told() -> None:
         assert configmaps.parse_service(value).serviceClusterIPNone is False
 
 
-def test_keys_in_another_letter_case_hold_and_are_told() -> None:
+def test_keys_are_case_insensitive_with_a_notice() -> None:
     values = data(
         ingress={"IngressGateway": "a/b", "INGRESSDOMAIN": "x.org", "ingressDomain": "y.org"}
     )
@@ -157,7 +157,7 @@ def test_of_one_key_in_two_spellings_the_last_holds(names: tuple[str, ...], hold
     assert ConfigNotice("overridden", f"ingress.{other}", holds) in notices(values)
 
 
-def test_unknown_keys_are_told_with_the_nearest_known_one() -> None:
+def test_unknown_key_notice_suggests_the_nearest_key() -> None:
     values = data(
         ingres={},
         mine={},
@@ -176,7 +176,7 @@ def test_unknown_keys_are_told_with_the_nearest_known_one() -> None:
     )
 
 
-def test_parts_of_values_that_are_left_out_are_told() -> None:
+def test_dropped_parts_of_values_get_a_notice() -> None:
     """KServe takes the setting and drops them without a word (F112)."""
     domains = ["a.com", "*.foo.com", "http://bar.com", ""]
     template = "/s/{{ .Namespace }}/{{ .Name }}?x={{ .Name }}"
@@ -205,12 +205,12 @@ class TestExamples:
     OWN = 'ingress: |-\n  {"ingressDomain": "models.example.org"}\n'
     STOCK = f"# {config_checks.STOCK_HEADING}\n# not functional\n"
 
-    def test_a_value_that_nobody_shipped_is_told(self) -> None:
+    def test_edited_example_value_gets_a_notice(self) -> None:
         found = notices({"_example": self.OWN, **data(ingress=GATEWAY)})
         assert found == (ConfigNotice("example", "ingress.ingressDomain"),)
         assert notices({"_example": self.STOCK + self.OWN}) == found
 
-    def test_what_is_shipped_or_holds_is_not(self) -> None:
+    def test_stock_or_active_example_value_gets_no_notice(self) -> None:
         shipped = "ingress: |-\n  " + json.dumps(configmaps.KSERVE_DEFAULTS["ingress"])
         assert notices({"_example": shipped}) == ()
         held = data(ingress={**GATEWAY, "ingressDomain": "models.example.org"})
@@ -239,7 +239,7 @@ class TestExamples:
         )
 
     @pytest.mark.parametrize("text", ["", "a: [", "- a\n", "# only a comment\n", "1: 2\n"])
-    def test_other_texts_say_nothing(self, text: str) -> None:
+    def test_malformed_example_gets_no_notice(self, text: str) -> None:
         assert notices({"_example": text}) == ()
 
 
@@ -260,7 +260,7 @@ VALUES = st.recursive(
         VALUES.map(json.dumps) | st.sampled_from(["", "{", "a: b"]),
     )
 )
-def test_any_text_is_no_exception(values: dict[str, str]) -> None:
+def test_arbitrary_values_never_raise(values: dict[str, str]) -> None:
     for fault in config_checks.find_errors(values, gateway_optional=False):
         assert isinstance(fault, InvalidKey)
         assert fault.message

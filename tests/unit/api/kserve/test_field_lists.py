@@ -72,7 +72,7 @@ def test_one_type_of_each(quick: type[msgspec.Struct], full: type[BaseModel]) ->
         ), name
 
 
-def test_transformers_and_explainers_have_what_components_have() -> None:
+def test_transformer_and_explainer_have_the_component_fields() -> None:
     shared = set(model.Component.model_fields)
     assert set(model.Transformer.model_fields) == shared
     assert set(model.Explainer.model_fields) == shared | {"art"}

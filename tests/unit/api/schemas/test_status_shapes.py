@@ -24,7 +24,7 @@ STATUSES: list[Any] = [
 
 
 @pytest.mark.parametrize("status", STATUSES)
-def test_a_status_of_another_shape_is_made_anew(status: Any) -> None:
+def test_malformed_status_is_rebuilt(status: Any) -> None:
     """The reconcile comes to its end, and what it writes has the right shape."""
     obj = {
         "apiVersion": "serving.kserve.io/v1beta1",
@@ -40,7 +40,7 @@ def test_a_status_of_another_shape_is_made_anew(status: Any) -> None:
     assert all(isinstance(item, dict) for item in step.status["conditions"])
 
 
-def test_a_status_that_is_no_object_is_none() -> None:
+def test_non_object_status_is_dropped() -> None:
     obj = {
         "apiVersion": "serving.kserve.io/v1beta1",
         "kind": "InferenceService",

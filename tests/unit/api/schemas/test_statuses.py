@@ -27,7 +27,7 @@ def kept(status: Any, **head: str) -> Any:
     return statuses.sanitize({**SERVICE, **head, "status": status}).get("status", "gone")
 
 
-def test_what_can_be_read_is_the_same_object() -> None:
+def test_valid_status_is_not_copied() -> None:
     obj = {**SERVICE, "status": GOOD}
     assert statuses.sanitize(obj) is obj
     assert statuses.sanitize(SERVICE) is SERVICE
@@ -63,7 +63,7 @@ def test_a_status_that_is_none_is_not_there(status: Any) -> None:
         ),
     ],
 )
-def test_what_nothing_can_be_made_of_is_left_out_and_the_rest_stays(
+def test_only_malformed_status_fields_are_dropped(
     change: dict[str, Any], left: dict[str, Any]
 ) -> None:
     given = {**GOOD, **change}
@@ -91,6 +91,6 @@ ODD = st.recursive(
 
 
 @given(st.fixed_dictionaries({}, optional=dict.fromkeys(GOOD, ODD)))
-def test_what_is_left_is_read_whatever_was_there(status: dict[str, Any]) -> None:
+def test_sanitize_is_idempotent(status: dict[str, Any]) -> None:
     once = statuses.sanitize({**SERVICE, "status": status})
     assert statuses.sanitize(once) is once

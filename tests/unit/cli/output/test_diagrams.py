@@ -95,7 +95,7 @@ def test_a_graph_that_is_a_step_is_drawn_within() -> None:
     ]
 
 
-def test_a_node_that_is_not_there_is_told() -> None:
+def test_missing_node_is_shown_as_not_found() -> None:
     shown = picture(root=node("Sequence", {"nodeName": "nobody"}))
     assert [box.text for box in shown.boxes if box.shape == "missing"] == ["nobody\nnot found"]
 
@@ -111,7 +111,7 @@ def test_a_terminal_without_utf8_gets_ascii() -> None:
 
 
 @given(pictures())
-def test_the_tree_tells_every_box(shown: Diagram) -> None:
+def test_tree_shows_every_box(shown: Diagram) -> None:
     lines = list(tree.render(shown))
     for box in shown.boxes:
         assert any(box.text.replace("\n", " · ") in line for line in lines)
@@ -180,5 +180,5 @@ def test_mermaid_quotes_every_name(shown: Diagram) -> None:
 
 
 @pytest.mark.parametrize("form", [tree, dot, mermaid, svg])
-def test_a_graph_without_nodes_is_still_a_picture(form: Any) -> None:
+def test_graph_without_nodes_renders(form: Any) -> None:
     assert list(form.render(picture()))

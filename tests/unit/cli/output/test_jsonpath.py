@@ -65,6 +65,6 @@ def test_a_path_picks(template: str, text: str) -> None:
         ("{'open}", "unclosed"),
     ],
 )
-def test_what_cannot_be_read_is_told(template: str, says: str) -> None:
+def test_invalid_template_is_rejected(template: str, says: str) -> None:
     with pytest.raises(jsonpath.JsonPathError, match=says.replace("{", r"\{")):
         jsonpath.render(template, LIST)

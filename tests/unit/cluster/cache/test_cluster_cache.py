@@ -94,7 +94,7 @@ def deployment(name: str) -> dict[str, Any]:
     }
 
 
-async def test_nothing_is_woken_before_the_first_picture_is_whole() -> None:
+async def test_nothing_is_queued_before_the_initial_sync() -> None:
     seen = Seen()
     made_of = mirror(seen)
     made_of.put(versioned(builders.service("iris"), 1))
@@ -103,7 +103,7 @@ async def test_nothing_is_woken_before_the_first_picture_is_whole() -> None:
     assert seen.woken == [("iris", Priority.BULK)]
 
 
-async def test_exactly_those_are_woken_who_looked() -> None:
+async def test_change_queues_only_its_dependents() -> None:
     seen = Seen()
     made_of = await begun(seen)
     for number in range(3):
@@ -117,7 +117,7 @@ async def test_exactly_those_are_woken_who_looked() -> None:
     assert len(seen.woken) == 2
 
 
-async def test_an_edit_goes_before_a_status_and_both_before_bulk() -> None:
+async def test_spec_edits_outrank_status_changes_and_bulk_work() -> None:
     seen = Seen()
     iris = versioned(builders.service("iris"), 1)
     made_of = await begun(seen, iris)
@@ -144,7 +144,7 @@ async def test_stale_versions_change_nothing() -> None:
     assert seen.woken == []
 
 
-async def test_a_late_word_of_an_earlier_object_changes_nothing() -> None:
+async def test_stale_events_of_a_recreated_object_are_ignored() -> None:
     """It was deleted and made again by us: what a watch tells of the one before is past."""
     seen = Seen()
     again = versioned(deployment("d"), 12, uid="second")
@@ -156,7 +156,7 @@ async def test_a_late_word_of_an_earlier_object_changes_nothing() -> None:
     assert made_of.store.get(ref_of(again)) is None
 
 
-async def test_what_was_written_during_a_list_survives_it() -> None:
+async def test_object_written_during_a_list_is_kept() -> None:
     """The list is of version 20; what it lacks and we wrote at 25 is there."""
     made_of = await begun(
         Seen(), versioned(deployment("written"), 25), versioned(deployment("old"), 5)
@@ -197,7 +197,7 @@ async def test_a_broken_configuration_keeps_the_last_good_one() -> None:
     assert seen.configurations == [(True, 1), (True, 0)]
 
 
-async def test_a_broken_configuration_without_a_good_one_is_in_force_until_there_is_one() -> None:
+async def test_invalid_configuration_is_used_until_a_valid_one_exists() -> None:
     """Each version of it, so that owners tell what is wrong now; and nobody is told that a good
     one stays."""
     seen = Seen()
@@ -216,7 +216,7 @@ async def test_a_broken_configuration_without_a_good_one_is_in_force_until_there
     assert seen.kept == [False, False, True, True]
 
 
-async def test_a_deleted_configuration_stays_in_force_and_is_told_once() -> None:
+async def test_deleted_configuration_is_kept_and_reported_once() -> None:
     seen = Seen()
     good = versioned(builders.config(), 1)
     made_of = await begun(seen, good)
@@ -270,7 +270,7 @@ async def test_kinds_whose_list_is_not_whole() -> None:
         assert bool(made_of.incomplete) is gap, state
 
 
-async def test_a_kind_that_comes_or_goes_wakes_everything() -> None:
+async def test_crd_installation_or_removal_queues_every_owner() -> None:
     seen = Seen()
     made_of = mirror(seen)
     made_of.put(versioned(builders.service("iris"), 1))
@@ -304,7 +304,7 @@ def nested(levels: int) -> Any:
     return value
 
 
-async def test_an_object_that_nothing_can_be_made_of_harms_no_other() -> None:
+async def test_unstorable_object_does_not_affect_others() -> None:
     """300 levels are more than can be stored here; an API server takes them all the same."""
     seen = Seen()
     made_of = await begun(seen, versioned(builders.service("iris"), 1))
@@ -321,7 +321,7 @@ async def test_an_object_that_nothing_can_be_made_of_harms_no_other() -> None:
     assert seen.left_out == [("odd", True), ("odd", False)]
 
 
-async def test_a_claimant_that_fails_stops_nobody() -> None:
+async def test_failing_claimant_does_not_block_startup() -> None:
     seen = Seen()
 
     def fail(obj: Raw, reads: Any) -> tuple[Claim, ...]:

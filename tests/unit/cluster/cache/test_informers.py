@@ -144,7 +144,7 @@ async def test_a_cut_stream_is_taken_up_where_it_was(server: ApiServer, client: 
         assert server.counts["list", SERVICE.plural] == 1
 
 
-async def test_a_silent_stream_is_begun_anew(server: ApiServer, client: RestClient) -> None:
+async def test_idle_watch_is_restarted(server: ApiServer, client: RestClient) -> None:
     async with following(client) as heard:
         await watched(server)
         server.watches.stalled = True
@@ -170,7 +170,9 @@ async def test_an_expired_watch_leads_to_a_list(server: ApiServer, client: RestC
         await eventually("listed", lambda: heard.names == {"rose", "lily"})
 
 
-async def test_an_expired_page_begins_the_list_anew(server: ApiServer, client: RestClient) -> None:
+async def test_expired_continue_token_restarts_the_list(
+    server: ApiServer, client: RestClient
+) -> None:
     """Nothing is taken away by half a list."""
     server.page = 2
     server.put(*(builders.service(f"s-{number}") for number in range(5)))
@@ -193,9 +195,7 @@ async def test_an_expired_page_begins_the_list_anew(server: ApiServer, client: R
 
 
 @pytest.mark.parametrize("verb", ["list", "watch"])
-async def test_410_without_end_is_no_hot_loop(
-    server: ApiServer, client: RestClient, verb: str
-) -> None:
+async def test_repeated_410_backs_off(server: ApiServer, client: RestClient, verb: str) -> None:
     """The list works or not: there are pauses, and they grow."""
     server.faults.append(refusing(verb, 410, 10**6))
     async with following(client):
@@ -204,7 +204,7 @@ async def test_410_without_end_is_no_hot_loop(
 
 
 @pytest.mark.parametrize("code", [403, 404, 429, 500])
-async def test_a_watch_that_is_refused_without_end_is_no_hot_loop(
+async def test_repeated_watch_errors_back_off(
     server: ApiServer, client: RestClient, code: int
 ) -> None:
     server.faults.append(refusing("watch", code, 10**6))
@@ -237,7 +237,9 @@ async def test_a_crd_that_comes_later(client: RestClient, server: ApiServer) -> 
         assert heard.names == {"iris"}
 
 
-async def test_a_crd_that_goes_away_and_comes_back(server: ApiServer, client: RestClient) -> None:
+async def test_informer_recovers_when_its_crd_is_reinstalled(
+    server: ApiServer, client: RestClient
+) -> None:
     """What was known stays known while the kind is not served."""
     server.put(builders.service("iris"))
     async with following(client) as heard:
@@ -274,7 +276,7 @@ async def test_an_older_server_is_asked_for_its_own_version(
         assert found[0]["apiVersion"].endswith("/v1beta1")
 
 
-async def test_versions_that_nobody_knows_are_as_none(
+async def test_kind_with_only_unknown_versions_is_absent(
     server: ApiServer, client: RestClient
 ) -> None:
     server.versions[ROUTE.group] = ("v7",)
@@ -332,7 +334,7 @@ async def test_after_a_restore_the_list_is_believed_whole() -> None:
     assert removed == [("later", 100)], "as of what was known, for the object is of version 99"
 
 
-async def test_a_watch_that_always_fails_is_told_and_lists_take_its_place(
+async def test_failing_watch_is_reported_and_falls_back_to_lists(
     server: ApiServer, client: RestClient
 ) -> None:
     server.faults.append(lambda verb, _: web.Response(status=500) if verb == "watch" else None)

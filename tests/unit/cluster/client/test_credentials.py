@@ -34,7 +34,7 @@ def configured(kubeconfig: Path, user: dict[str, Any], cluster: dict[str, str]) 
     return KubeOptions(kubeconfig=str(kubeconfig))
 
 
-async def test_a_plug_in_that_fails_once_does_not_make_us_nobody(
+async def test_failed_exec_plugin_does_not_fall_back_to_anonymous(
     server: ApiServer, kubeconfig: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Nobody is answered with 403, after which credentials are not read again."""

@@ -44,7 +44,7 @@ async def test_rotated_credentials_are_read_again(
     assert {asked.user for asked in server.log} == {"secret", "new"}
 
 
-async def test_credentials_that_stay_refused_are_told(
+async def test_rejected_credentials_raise_without_a_reload_per_request(
     server: ApiServer, client: RestClient
 ) -> None:
     """And are not read again at every request."""
@@ -75,7 +75,7 @@ async def test_429_names_the_seconds(server: ApiServer, client: RestClient) -> N
     assert raised.value.retry_after == 7.0
 
 
-async def test_an_answer_that_is_no_status_is_told_by_its_phrase(
+async def test_non_status_error_body_uses_the_http_reason(
     server: ApiServer, client: RestClient
 ) -> None:
     server.faults.append(always(lambda: web.Response(status=502, text="<html>")))
@@ -85,7 +85,7 @@ async def test_an_answer_that_is_no_status_is_told_by_its_phrase(
 
 
 @pytest.mark.parametrize("text", ["[1]", "{", "", "nothing"])
-async def test_an_answer_that_is_no_object_is_none(
+async def test_non_object_response_is_a_transport_error(
     server: ApiServer, client: RestClient, text: str
 ) -> None:
     server.faults.append(always(lambda: web.Response(text=text)))
@@ -128,7 +128,7 @@ async def test_half_a_line_of_a_watch_is_left_out(tmp_path: Path) -> None:
     assert lines == [b'{"one": 1}', b'{"two": 2}']
 
 
-async def test_no_answer_in_time_is_told(server: ApiServer, kubeconfig: Path) -> None:
+async def test_request_timeout_is_a_transport_error(server: ApiServer, kubeconfig: Path) -> None:
     seen: list[int] = []
 
     def observe(verb: str, path: str, status: int) -> None:
@@ -144,7 +144,7 @@ async def test_no_answer_in_time_is_told(server: ApiServer, kubeconfig: Path) ->
     assert seen == [0, 200]
 
 
-async def test_nobody_listens(tmp_path: Path, server: ApiServer) -> None:
+async def test_refused_connection_is_a_transport_error(tmp_path: Path, server: ApiServer) -> None:
     kubeconfig = server.kubeconfig(tmp_path / "nowhere", url="http://127.0.0.1:1")
     async with RestClient(KubeOptions(kubeconfig=str(kubeconfig))) as client:
         with pytest.raises(TransportError, match=r"127\.0\.0\.1"):
@@ -190,7 +190,7 @@ async def _asked(
         await runner.cleanup()
 
 
-async def test_a_watch_whose_connection_went_between_two_lines_is_lost(
+async def test_watch_disconnected_between_events_is_a_transport_error(
     server: ApiServer, client: RestClient
 ) -> None:
     """The client library answers the next read of such a stream with an error of its own."""

@@ -94,7 +94,7 @@ async def test_the_owner_is_woken_when_the_gateway_knows_the_host(
 
 
 @pytest.mark.parametrize("status", [404, 503])
-async def test_what_a_model_answers_is_an_answer(
+async def test_error_status_from_the_model_passes_the_probe(
     gateway: Gateway, waiting: Waiting, status: int
 ) -> None:
     """A model without a page at the root says 404, through a gateway that knows it."""
@@ -104,7 +104,7 @@ async def test_what_a_model_answers_is_an_answer(
         await waiting.woken.wait()
 
 
-async def test_every_gateway_has_to_say_yes(gateway: Gateway, waiting: Waiting) -> None:
+async def test_every_gateway_must_pass_the_probe(gateway: Gateway, waiting: Waiting) -> None:
     gateway.status = 200
     waiting.watch(gateway.address, "127.0.0.1:1")
     await waiting.answered()
@@ -115,7 +115,7 @@ async def test_every_gateway_has_to_say_yes(gateway: Gateway, waiting: Waiting) 
     assert not waiting.woken.is_set()
 
 
-async def test_new_routes_are_asked_for_anew(gateway: Gateway, waiting: Waiting) -> None:
+async def test_changed_routes_reset_the_probe_result(gateway: Gateway, waiting: Waiting) -> None:
     """What a gateway said of older routes says nothing of them."""
     gateway.status = 200
     waiting.watch(gateway.address)

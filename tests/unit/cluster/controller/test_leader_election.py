@@ -121,7 +121,9 @@ async def test_a_server_that_is_silent_does_not_end_the_election(
         assert not one.task.done()
 
 
-async def test_a_lapse_that_nobody_saw_is_told(server: ApiServer, client: RestClient) -> None:
+async def test_late_renewal_reports_lost_and_regained_leadership(
+    server: ApiServer, client: RestClient
+) -> None:
     """A renewal that comes back late ends one time of leading and begins another: writes that
     were refused in between have to be made up for."""
     async with candidate(client, "a", LeaseTiming(duration=5.0, deadline=0.3, period=0.05)) as one:
@@ -163,7 +165,9 @@ async def test_refused_renewals_are_tried_again(
         await one.leads()
 
 
-async def test_somebody_elses_lease_is_not_renewed(server: ApiServer, client: RestClient) -> None:
+async def test_lease_of_another_holder_is_not_renewed(
+    server: ApiServer, client: RestClient
+) -> None:
     """Another identity in the lease, by whatever way: it falls silent at the next look."""
     async with candidate(client, "a") as one:
         await one.leads()

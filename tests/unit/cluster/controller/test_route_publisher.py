@@ -9,7 +9,7 @@ import pytest
 from ingressctl.cluster.controller.route_publisher import RoutePublisher
 
 
-async def test_without_a_carrier_a_mended_configuration_has_nobody_looked_at_again() -> None:
+async def test_fixed_configuration_requeues_nothing_without_an_xds_server() -> None:
     """Whom it concerns is woken by what he read; a second look at all others is for nothing."""
     looked: list[str] = []
     carrying = RoutePublisher(

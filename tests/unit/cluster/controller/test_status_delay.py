@@ -32,7 +32,7 @@ def test_one_waits_for_a_moment_and_is_forgotten() -> None:
     assert ref not in patience
 
 
-def test_the_last_of_many_has_the_patience_of_all_and_the_next_begins_anew() -> None:
+def test_delay_grows_with_the_batch_and_resets_afterwards() -> None:
     clock = Clock()
     patience, many = StatusDelay(clock), refs(200)
     assert all(patience.defer(ref) for ref in many)
@@ -45,7 +45,7 @@ def test_the_last_of_many_has_the_patience_of_all_and_the_next_begins_anew() -> 
     assert patience.get_remaining(many[1]) == MIN_SECONDS
 
 
-def test_nobody_waits_for_ever() -> None:
+def test_delay_is_capped() -> None:
     clock = Clock()
     patience, many = StatusDelay(clock), refs(int(2 * MAX_SECONDS / SECONDS_PER_OBJECT))
     assert all(patience.defer(ref) for ref in many)

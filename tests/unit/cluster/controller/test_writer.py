@@ -51,7 +51,7 @@ def plan(name: str, number: int) -> WritePlan:
     return WritePlan(stages=(tuple(Apply(ref=ref_of(body), body=body) for body in bodies),))
 
 
-async def test_bulk_work_leaves_seats_for_whoever_edits() -> None:
+async def test_bulk_writes_leave_capacity_for_edits() -> None:
     server, learned = Held(), []
     writer = PlanWriter(
         server,  # type: ignore[arg-type]

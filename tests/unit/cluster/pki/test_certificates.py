@@ -39,7 +39,7 @@ def trusted(data: Mapping[str, bytes], by: Mapping[str, bytes]) -> bool:
     return all(certificate(data, f"{role}.crt").issuer in issuers for role in ("server", "client"))
 
 
-def test_what_is_fresh_stays() -> None:
+def test_fresh_certificates_are_not_renewed() -> None:
     data = made()
     assert authority.renew_certificates(data, (HOST,), START) is None
     assert authority.renew_certificates(data, (HOST,), START + 5 * DAY) is None
@@ -60,7 +60,7 @@ def test_a_week_is_renewed_a_day_before_its_end() -> None:
 
 
 @pytest.mark.parametrize("key", ["ca.crt", "ca.key", "server.crt", "server.key", "client.key"])
-def test_what_is_broken_is_made_anew(key: str) -> None:
+def test_invalid_certificates_are_regenerated(key: str) -> None:
     """Half a Secret, or one that somebody edited, is no reason to end."""
     data = made()
     for broken in ({**data, key: b"no PEM"}, {k: v for k, v in data.items() if k != key}):

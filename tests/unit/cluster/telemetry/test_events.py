@@ -31,7 +31,7 @@ async def notes(server: ApiServer, client: RestClient, *told: tuple[Raw, Event])
     return stored()[:-1]
 
 
-async def test_an_event_is_told_again_only_after_another_of_its_topic(
+async def test_event_repeats_only_after_another_event_of_its_topic(
     server: ApiServer, client: RestClient
 ) -> None:
     up, down = (Event("Normal", "Turned", text, topic="Ready") for text in ("up", "down"))
@@ -39,9 +39,7 @@ async def test_an_event_is_told_again_only_after_another_of_its_topic(
     assert await notes(server, client, *told) == ["up", "failed", "down", "up"]
 
 
-async def test_an_object_that_is_made_again_gets_its_own_events(
-    server: ApiServer, client: RestClient
-) -> None:
+async def test_recreated_object_gets_its_own_events(server: ApiServer, client: RestClient) -> None:
     told = ((obj, FAILED) for obj in (IRIS, IRIS, builders.service("iris", uid="2")))
     assert await notes(server, client, *told) == ["failed", "failed"]
 

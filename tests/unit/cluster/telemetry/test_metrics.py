@@ -90,7 +90,7 @@ async def test_findings_are_counted_by_code_and_forgotten_with_their_object() ->
     assert samples(metrics.render().decode())["ingressctl_findings{code,level}"] == 1.0
 
 
-async def test_ready_says_why_it_is_not(unused_tcp_port_factory: object) -> None:
+async def test_readyz_reports_why_it_is_not_ready(unused_tcp_port_factory: object) -> None:
     health, scraped = (unused_tcp_port_factory() for _ in range(2))  # type: ignore[operator]
     reasons = ["the first lists are not complete"]
     probes = HealthServer(Metrics(), lambda: reasons)

@@ -36,7 +36,9 @@ def exceed(owned: dict, wanted: dict) -> bool:
         ({"replicas": 1}, True),
     ],
 )
-def test_what_is_owned_and_not_wanted(wanted: dict, more: bool) -> None:
+def test_owned_fields_missing_from_the_desired_object_are_detected(
+    wanted: dict, more: bool
+) -> None:
     assert exceed(OWNED, wanted) is more
 
 
@@ -53,7 +55,7 @@ def test_sets_are_compared_by_value() -> None:
 
 
 @pytest.mark.parametrize("manager", ["ingressctl-inferenceservice", "kubectl"])
-def test_only_what_we_applied_counts_also_in_a_digest(manager: str) -> None:
+def test_only_fields_applied_by_ingressctl_are_stale_even_after_compaction(manager: str) -> None:
     entry = {"manager": manager, "operation": "Apply", "fieldsV1": {"f:spec": OWNED}}
     stored = {"kind": "Deployment", "metadata": {"managedFields": [entry]}}
     wanted = {"spec": {"replicas": 1}}

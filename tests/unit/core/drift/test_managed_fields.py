@@ -44,7 +44,7 @@ def test_our_keys_are_those_of_our_controllers_and_of_kserve() -> None:
     assert managed_fields.get_owned_keys(obj(), "labels") == frozenset()
 
 
-def test_the_last_write_of_ours_counts_and_no_status() -> None:
+def test_last_write_time_ignores_other_managers_and_status() -> None:
     stored = obj(
         entry(OURS, time="2026-01-01T00:00:01Z"),
         entry("ingressctl-other", time="2026-01-01T00:00:02Z"),
@@ -57,7 +57,7 @@ def test_the_last_write_of_ours_counts_and_no_status() -> None:
     assert managed_fields.get_last_write_time(obj(entry("kubectl"))) is None
 
 
-def test_others_are_told_the_latest_first() -> None:
+def test_other_managers_are_listed_newest_first() -> None:
     stored = obj(
         entry("early", time="2026-01-01T00:00:01Z"),
         entry("late", time="2026-01-01T00:00:03Z"),

@@ -26,11 +26,11 @@ def pod(limits: Any, **more: Any) -> dict[str, Any]:
         ({"memory": "16Ei"}, {"memory": "9223372036854775807"}, True),
     ],
 )
-def test_quantities_are_compared_by_what_they_say(wanted: Any, stored: Any, same: bool) -> None:
+def test_quantities_are_compared_by_value(wanted: Any, stored: Any, same: bool) -> None:
     assert spec_comparison.is_subset(pod(wanted), pod(stored)) is same
 
 
-def test_a_text_that_looks_like_a_quantity_is_a_text() -> None:
+def test_strings_outside_resources_are_not_compared_as_quantities() -> None:
     assert not spec_comparison.is_subset(pod({}, args=["1000m"]), pod({}, args=["1"]))
     assert not spec_comparison.is_subset({"env": [{"value": "1000m"}]}, {"env": [{"value": "1"}]})
 
@@ -45,7 +45,7 @@ def test_the_size_of_a_volume_is_a_quantity() -> None:
     ("field", "left_out"),
     [("tty", True), ("readOnly", True), ("allowPrivilegeEscalation", False)],
 )
-def test_a_false_that_go_leaves_out_is_there_and_another_is_not(field: str, left_out: bool) -> None:
+def test_false_equals_absent_only_for_omitempty_fields(field: str, left_out: bool) -> None:
     """Fields that may be unset say something when they are false."""
     assert spec_comparison.is_subset({field: False}, {}) is left_out
     assert not spec_comparison.is_subset({field: False}, {field: True})

@@ -21,13 +21,13 @@ def filled() -> LazyObjectMap:
     return stored
 
 
-def test_an_object_is_decoded_once_in_a_look() -> None:
+def test_object_is_decoded_once_per_reconcile() -> None:
     stored = filled()
     assert stored[OWN] is stored[OWN]
     assert stored[OWN] == config_map(OWN)
 
 
-def test_only_what_each_look_asks_for_stays_decoded() -> None:
+def test_only_repeatedly_read_objects_stay_decoded() -> None:
     stored = filled()
     shared, own = stored[SHARED], stored[OWN]
     stored.evict_decoded()

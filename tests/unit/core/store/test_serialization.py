@@ -45,7 +45,7 @@ def check(packed: SerializedObject | None, obj: Raw) -> None:
 
 
 @pytest.mark.parametrize("plural", KINDS)
-def test_objects_of_a_real_cluster_need_no_closer_look(plural: str) -> None:
+def test_real_objects_take_the_fast_path(plural: str) -> None:
     assert stored(plural)
     for obj in stored(plural):
         check(pack(obj), obj)
@@ -53,7 +53,7 @@ def test_objects_of_a_real_cluster_need_no_closer_look(plural: str) -> None:
 
 
 @pytest.mark.parametrize("plural", KINDS)
-def test_whatever_is_odd_in_any_field_is_kept_alike_or_looked_at(plural: str) -> None:
+def test_fast_path_preserves_or_declines_malformed_fields(plural: str) -> None:
     obj, verdicts = copy.deepcopy(stored(plural)[-1]), set()
     for holder, key in list(places(obj)):
         before = holder[key]
@@ -88,12 +88,12 @@ def test_only_the_managed_fields_of_the_object_itself_are_cut_out() -> None:
     check(pack(obj), obj)
 
 
-def test_json_with_blanks_says_the_same() -> None:
+def test_indented_json_decodes_to_the_same_spec() -> None:
     obj = stored("deployments")[-1]
     assert pack(obj, json.dumps(obj, indent=1).encode()).decode()["spec"] == obj["spec"]
 
 
 @pytest.mark.parametrize("levels", [300, 3000])
-def test_what_could_not_be_written_again_is_looked_at(levels: int) -> None:
+def test_fast_path_declines_deeply_nested_json(levels: int) -> None:
     text = b'{"metadata":{"name":"a"},"more":' + b"[" * levels + b"]" * levels + b"}"
     assert ObjectScanner("v1", "Service").scan(text) is None

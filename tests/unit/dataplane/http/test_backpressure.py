@@ -43,7 +43,7 @@ def test_readers_are_read_while_there_is_room() -> None:
     assert backlog.postpone(Reader())
 
 
-def test_nobody_overtakes_those_who_are_not_read() -> None:
+def test_new_reader_queues_behind_paused_readers() -> None:
     backlog = Backlog()
     backlog.add(MAX_QUEUED_BYTES)
     postponed(backlog, 1)
@@ -51,7 +51,7 @@ def test_nobody_overtakes_those_who_are_not_read() -> None:
     assert backlog.postpone(Reader())
 
 
-def test_as_many_are_read_on_as_there_is_room_for_what_they_sent_last() -> None:
+def test_readers_resume_as_space_frees_up() -> None:
     backlog = Backlog()
     backlog.add(MAX_QUEUED_BYTES)
     readers = postponed(backlog, 9)
@@ -64,7 +64,7 @@ def test_as_many_are_read_on_as_there_is_room_for_what_they_sent_last() -> None:
     assert sum(reader.reads for reader in readers) == 3
 
 
-def test_who_has_nothing_to_send_keeps_nobody_from_being_read() -> None:
+def test_idle_readers_do_not_block_others() -> None:
     backlog = Backlog()
     backlog.add(MAX_QUEUED_BYTES)
     readers = postponed(backlog, 9)
@@ -75,7 +75,7 @@ def test_who_has_nothing_to_send_keeps_nobody_from_being_read() -> None:
     assert not backlog.postpone(Reader())
 
 
-def test_who_is_gone_is_passed_over() -> None:
+def test_disconnected_reader_is_skipped() -> None:
     backlog = Backlog()
     backlog.add(MAX_QUEUED_BYTES)
     readers = postponed(backlog, 3)
@@ -143,7 +143,7 @@ async def test_probes_do_not_wait_behind_bodies() -> None:
             assert await client.answer() == (200, b"")
 
 
-async def test_what_clients_have_sent_is_read_before_the_end() -> None:
+async def test_drain_serves_requests_of_paused_connections() -> None:
     """A connection that is not read looks idle, and its request must not be lost with it."""
     free = {target: asyncio.Event() for target in (b"/long", b"/short")}
 

@@ -65,7 +65,7 @@ def says(data: bytes) -> object:
     return script
 
 
-async def test_what_is_sent() -> None:
+async def test_request_wire_format() -> None:
     got: list[tuple[bytes, bytes]] = []
 
     async def script(reader: Reader, writer: Writer) -> None:
@@ -135,7 +135,7 @@ async def test_every_kind_of_body(said: bytes, status: int, body: bytes, stream:
         b"HTTP/1.1 200 OK\r\nContent-Length: 2000\r\n\r\n" + b"x" * 2000,
     ],
 )
-async def test_what_is_no_answer(said: bytes) -> None:
+async def test_malformed_response_is_unusable(said: bytes) -> None:
     async with serve_script(says(said)) as to, client(answer_bytes=1000) as caller:  # type: ignore[arg-type]
         assert (await failure(caller, to))[:2] == ("unusable", True)
         await none_open(caller)
@@ -151,7 +151,7 @@ async def test_what_is_no_answer(said: bytes) -> None:
         b"HTTP/1.1 100 Continue\r\n\r\n",
     ],
 )
-async def test_what_ends_early_is_lost_and_not_tried_again(said: bytes) -> None:
+async def test_truncated_response_is_not_retried(said: bytes) -> None:
     calls = 0
 
     async def script(reader: Reader, writer: Writer) -> None:
@@ -175,7 +175,7 @@ async def test_a_stream_that_ends_early_raises() -> None:
             await anext(answer.stream)
 
 
-async def test_nobody_listens() -> None:
+async def test_refused_connection_and_unknown_host_are_unreachable() -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
     async with client() as caller:
@@ -224,7 +224,7 @@ async def test_a_connection_that_is_to_be_closed_is_not_used_again() -> None:
             assert (await call(caller, to)).body == b"x"
 
 
-async def test_bytes_that_nobody_asked_for_end_the_connection() -> None:
+async def test_unsolicited_bytes_close_the_connection() -> None:
     """They would be taken for the answer to the next request."""
     go = asyncio.Event()
     connections = 0
@@ -342,7 +342,7 @@ async def left_as_the_answer_comes(
     return await asyncio.wait_for(others[0], 10)
 
 
-async def test_leaving_as_the_answer_comes_takes_nobody_elses_connection(
+async def test_cancellation_does_not_close_a_reused_connection(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The connection is free as soon as the answer is there, before whoever asked has read it."""
@@ -403,7 +403,7 @@ async def test_a_stream_comes_piece_by_piece_and_its_connection_is_used_again() 
     assert connections == 1
 
 
-async def test_a_stream_that_nobody_reads_stops_its_step() -> None:
+async def test_unread_stream_applies_backpressure() -> None:
     sent = 0
 
     async def script(reader: Reader, writer: Writer) -> None:

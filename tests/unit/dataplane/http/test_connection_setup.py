@@ -123,14 +123,14 @@ async def sidecar(status: bytes) -> AsyncIterator[int]:
         await asyncio.sleep(0.05)
 
 
-async def test_with_a_sidecar_https_goes_out_plain() -> None:
+async def test_https_is_sent_as_plaintext_with_a_sidecar() -> None:
     """F67: the sidecar encrypts; twice would be once too much."""
     async with sidecar(b"200 OK") as port, answering() as to, client(mesh_port=port) as caller:
         answers = await asyncio.gather(*(call(caller, to) for _ in range(5)))
         assert {answer.body for answer in answers} == {b"plain"}
 
 
-async def test_any_other_answer_is_no_sidecar_and_is_asked_again(certified: Path) -> None:
+async def test_unexpected_sidecar_response_is_not_cached(certified: Path) -> None:
     async with (
         sidecar(b"404 Not Found") as port,
         answering(certified) as to,
@@ -158,7 +158,7 @@ def test_the_port_of_a_plain_call(authority: bytes, port: int, expected: int) ->
     assert (plain.port, plain.tls, plain.authority) == (expected, False, authority)
 
 
-async def test_an_address_where_nobody_listens_is_passed_over(
+async def test_unreachable_address_is_skipped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def both(self: Resolver, host: str) -> list[str]:

@@ -70,7 +70,7 @@ def soon(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(worker_process, "POLL_SECONDS", 0.02)
 
 
-async def test_whatever_a_graph_breaks_the_next_one_is_served(
+async def test_reload_continues_after_an_invalid_graph(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     build = Built()

@@ -248,7 +248,7 @@ async def test_late_and_broken_answers() -> None:
         assert await task == ("lost", True, "the step closed the connection early")
 
 
-async def test_a_call_that_was_not_looked_at_is_sent_once_more() -> None:
+async def test_unprocessed_stream_is_retried_once() -> None:
     """Refused, or above the number that a step that goes away names."""
     seen = 0
 
@@ -337,14 +337,14 @@ async def test_a_step_that_takes_no_calls_is_connected_to_once(
         assert len(steps) == 1
 
 
-async def test_a_step_that_goes_at_once_is_not_tried_without_end() -> None:
+async def test_immediate_goaway_is_not_retried_forever() -> None:
     async with serving(small, Going) as (to, steps), client() as caller:
         assert (await failure(caller, to))[:2] == ("unreachable", False)
         assert len(steps) == 1
         await none_open(caller)
 
 
-async def test_a_step_that_says_nothing_keeps_no_connection(
+async def test_connection_to_a_silent_server_is_closed(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def silent(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -358,7 +358,7 @@ async def test_a_step_that_says_nothing_keeps_no_connection(
         await none_open(caller)
 
 
-async def test_what_is_thrown_away_is_given_back_to_the_window() -> None:
+async def test_discarded_response_restores_the_flow_control_window() -> None:
     def handle(step: Step, number: int, body: bytes) -> None:
         if body == b"large":
             step.answer(number, *[b"y" * 1000] * 40)
@@ -375,7 +375,7 @@ async def test_what_is_thrown_away_is_given_back_to_the_window() -> None:
         assert steps[0].h2.outbound_flow_control_window > whole / 4
 
 
-async def test_what_a_reader_did_not_take_is_given_back_to_the_window(
+async def test_unread_data_restores_the_flow_control_window(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Of a stream that ends while the reader is behind, and of one that is left then."""
@@ -394,7 +394,7 @@ async def test_what_a_reader_did_not_take_is_given_back_to_the_window(
         assert steps[0].h2.outbound_flow_control_window > 1 << 20
 
 
-async def test_the_answers_under_way_come_after_a_step_has_said_that_it_goes() -> None:
+async def test_in_flight_responses_arrive_after_goaway() -> None:
     """As each server does that is drained: the call of the last number is among them."""
 
     def handle(step: Step, number: int, body: bytes) -> None:

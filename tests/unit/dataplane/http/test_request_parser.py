@@ -95,7 +95,7 @@ def test_a_request_is_the_same_however_it_is_cut() -> None:
         CHUNKED + b"1;a=\nb\r\na\r\n0\r\n\r\n",
     ],
 )
-def test_what_two_readers_could_understand_differently_is_refused(data: bytes) -> None:
+def test_ambiguous_framing_is_rejected(data: bytes) -> None:
     assert refused(data) == 400
     pieces = [data[at : at + 1] for at in range(len(data))]
     assert refused(*pieces) == 400, "the same byte by byte"
@@ -118,7 +118,7 @@ def test_requests_before_a_bad_one_are_taken() -> None:
     assert isinstance(second, RejectedRequest)
 
 
-def test_what_follows_the_last_request_is_dropped() -> None:
+def test_data_after_connection_close_is_dropped() -> None:
     intake = fed(post(b"one", b"Connection: close") + post(b"two"), post(b"three"))
     (first,) = intake.arrived
     assert isinstance(first, ParsedRequest)
@@ -145,7 +145,7 @@ def test_a_head_may_be_as_large_as_for_kserve() -> None:
     assert refused(HEAD + b"a:\r\n" * 50_000 + b"\r\n") == 431
 
 
-def test_the_body_is_limited_by_what_is_said_and_by_what_comes() -> None:
+def test_body_limit_applies_to_declared_and_chunked_length() -> None:
     small = RequestLimits(body_bytes=10)
     assert taken(post(b"x" * 10), limits=small).request.body == b"x" * 10
     assert refused(HEAD + b"Content-Length: 11\r\n\r\n", limits=small) == 413

@@ -38,13 +38,13 @@ def test_the_first_to_come_runs_next() -> None:
     assert [comer.runs for comer in comers] == [True, True, True, False, False]
 
 
-def test_a_full_line_takes_nobody() -> None:
+def test_full_queue_rejects_requests() -> None:
     admission = RequestQueue(limit=1, queue=1)
     come(admission, 2)
     assert not admission.submit(Comer())
 
 
-def test_those_who_gave_up_take_no_place_and_no_memory() -> None:
+def test_abandoned_requests_free_their_slot_and_memory() -> None:
     admission = RequestQueue(limit=1, queue=10)
     (first,) = come(admission, 1)
     for _ in range(1000):
@@ -58,7 +58,7 @@ def test_those_who_gave_up_take_no_place_and_no_memory() -> None:
     assert (first.runs, last.runs, admission.waiting) == (True, True, 0)
 
 
-def test_the_limit_grows_while_the_loop_has_room_and_somebody_waits() -> None:
+def test_concurrency_limit_adapts_to_event_loop_lag() -> None:
     admission = RequestQueue(limit=4, max_limit=16, queue=100)
     comers = come(admission, 50)
     admission.adjust_limit(0.001)
@@ -103,7 +103,7 @@ def test_some_run_however_large_they_are() -> None:
     assert running(come(admission, 5, BODY_BUDGET_BYTES * 2)) == 2
 
 
-def test_whoever_waits_counts_until_the_turn_or_the_leave() -> None:
+def test_queued_bytes_are_released_on_start_or_disconnect() -> None:
     admission = RequestQueue(limit=1, queue=10)
     (first,), (waiting,), (leaving,) = (come(admission, 1, size) for size in (5, 7, 11))
     assert admission.backlog.queued_bytes == 18

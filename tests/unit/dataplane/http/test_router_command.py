@@ -36,7 +36,7 @@ async def refused(*flags: str, env: dict[str, str] | None = None) -> str:
     return talk.decode()
 
 
-async def test_a_graph_with_faults_is_refused_with_a_line_for_each() -> None:
+async def test_invalid_graph_is_rejected_with_one_line_per_error() -> None:
     broken = {
         "nodes": {
             "root": {
@@ -125,7 +125,7 @@ async def test_a_yaml_object_is_a_graph_too(tmp_path: Path) -> None:
             assert b'"/y"' in (await router.ask())[1]
 
 
-async def test_unknown_fields_are_told_of_and_served_without(tmp_path: Path) -> None:
+async def test_unknown_fields_are_logged_and_ignored(tmp_path: Path) -> None:
     file = tmp_path / "graph.json"
     spec = graph(1, timeout=3, timeuot="1s", minReplicas=1)
     file.write_text(json.dumps(spec))
@@ -144,7 +144,7 @@ async def test_unknown_fields_are_told_of_and_served_without(tmp_path: Path) -> 
     ]
 
 
-async def test_a_broken_propagate_headers_is_told_of() -> None:
+async def test_invalid_propagate_headers_is_reported() -> None:
     said = await refused(*graph_json(1), env={"PROPAGATE_HEADERS": '["x-a"'})
     assert said.count("error: PROPAGATE_HEADERS is not a JSON list") == said.count("help: ") == 1
     async with start_router(*graph_json(1), env={"PROPAGATE_HEADERS": '["(", "x-a"]'}) as router:
@@ -203,7 +203,7 @@ async def test_a_new_graph_is_live_without_a_lost_request(tmp_path: Path) -> Non
             assert b"new graph is invalid; keeping the current graph" in talk
 
 
-async def test_a_file_that_is_taken_away_is_told_of_once(tmp_path: Path) -> None:
+async def test_missing_graph_file_is_logged_once(tmp_path: Path) -> None:
     file = tmp_path / "graph.json"
     file.write_text(json.dumps(graph(1)))
     async with start_router("--graph-file", str(file)) as router:
@@ -219,7 +219,7 @@ async def test_a_file_that_is_taken_away_is_told_of_once(tmp_path: Path) -> None
     assert "error" not in levels
 
 
-async def test_a_fault_of_yaml_is_told_at_a_reload(tmp_path: Path) -> None:
+async def test_yaml_error_is_logged_on_reload(tmp_path: Path) -> None:
     file = tmp_path / "graph.yaml"
     file.write_text(json.dumps(graph(1)))
     async with start_router("--graph-file", str(file)) as router:
@@ -280,7 +280,7 @@ async def test_sigterm_loses_no_request() -> None:
     assert set(seen) == {200}
 
 
-async def test_what_runs_when_the_listener_closes_is_finished() -> None:
+async def test_in_flight_request_finishes_after_the_listener_closes() -> None:
     async with (
         serve_model(delay=1.5) as port,
         start_router(*graph_json(port), *drain(0.2)) as router,
@@ -323,7 +323,7 @@ async def test_several_processes_share_a_port_and_their_numbers() -> None:
 
 
 @pytest.mark.parametrize("then", ["is invalid", "is missing"])
-async def test_who_stands_in_serves_the_graph_of_the_others(tmp_path: Path, then: str) -> None:
+async def test_replacement_worker_serves_the_last_valid_graph(tmp_path: Path, then: str) -> None:
     """Not that of the start, though the file says nothing that can be served."""
     file = tmp_path / "graph.json"
     async with serve_model() as port:

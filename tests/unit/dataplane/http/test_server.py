@@ -93,7 +93,7 @@ async def test_a_large_refused_body_does_not_hide_the_reason() -> None:
         assert await client.rest() == b""
 
 
-async def test_the_engine_is_told_how_large_a_request_may_be() -> None:
+async def test_engine_receives_the_request_size_limit() -> None:
     engine = EchoEngine()
     async with run_server(engine, ServerSettings(RequestLimits(body_bytes=1000))) as (_, port):
         await send_and_read(port, post(b"one", b"Connection: close"))
@@ -202,7 +202,7 @@ async def test_the_routers_own_answers() -> None:
     assert len(engine.seen) == 1
 
 
-async def test_what_the_server_refuses_is_counted_and_probes_are_not() -> None:
+async def test_metrics_count_rejected_requests_but_not_probes() -> None:
     counts = RouterMetrics()
     settings = ServerSettings(limits=RequestLimits(body_bytes=8), timeouts=Timeouts(read=0.2))
     async with run_server(EchoEngine(), settings, observer=counts) as (_, port):
@@ -222,7 +222,7 @@ async def test_what_the_server_refuses_is_counted_and_probes_are_not() -> None:
     assert (sum(row.buckets), row.in_flight) == (1, 0), "only the graph takes time"
 
 
-async def test_who_leaves_in_a_request_is_counted_and_who_sent_nothing_is_not() -> None:
+async def test_metrics_count_aborted_requests_but_not_idle_connections() -> None:
     counts, sent = RouterMetrics(), post(b"123456789")
     async with run_server(EchoEngine(), observer=counts) as (server, port):
         for size in (0, 10, len(sent) - 1):
@@ -299,7 +299,7 @@ async def test_a_client_that_leaves_before_its_run_has_begun_leaves_nothing() ->
     assert told == ["begun", "0"]
 
 
-async def test_under_kserve_the_run_goes_on_when_the_client_leaves() -> None:
+async def test_client_disconnect_does_not_cancel_the_run_under_kserve() -> None:
     """IG-D7."""
     began, ended = asyncio.Event(), asyncio.Event()
 
@@ -480,7 +480,7 @@ async def test_a_client_that_does_not_read_stops_the_stream_and_is_cut_off() -> 
     assert sent * 100_000 < 50_000_000
 
 
-async def test_a_defect_is_answered_500_and_the_connection_goes_on() -> None:
+async def test_internal_error_returns_500_and_keeps_the_connection() -> None:
     async def run(request: Request) -> Response:
         raise ZeroDivisionError if request.body == b"bad" else DropConnectionError
 
@@ -519,7 +519,7 @@ async def test_under_kserve_a_late_answer_is_none() -> None:
     assert untils == [None]
 
 
-async def test_draining_answers_what_runs_and_ends_what_is_idle() -> None:
+async def test_drain_finishes_active_requests_and_closes_idle_connections() -> None:
     began, go = asyncio.Event(), asyncio.Event()
 
     async def run(request: Request) -> Response:
@@ -550,7 +550,7 @@ async def test_draining_answers_what_runs_and_ends_what_is_idle() -> None:
             await RawClient.to(port)
 
 
-async def test_what_does_not_end_in_time_is_cut_and_counted() -> None:
+async def test_drain_timeout_aborts_and_counts_requests() -> None:
     async def run(request: Request) -> Response:
         await asyncio.sleep(30)
         return Response(200, (), b"")

@@ -32,7 +32,7 @@ PIECES = st.sampled_from(
 
 
 @given(st.lists(PIECES, max_size=6).map("".join).map("http://".__add__))
-def test_what_admission_accepts_has_a_target(url: str) -> None:
+def test_url_parses_if_and_only_if_admission_accepts_it(url: str) -> None:
     if steps.find_url_error(url):
         with pytest.raises(targets.InvalidTargetError, match="its URL cannot be called: it"):
             targets.parse_target(url)
@@ -50,7 +50,7 @@ def test_what_admission_accepts_has_a_target(url: str) -> None:
         (f"http://{'ü' * 50}:8080/", f"xn--tda{'a' * 49}", 8080, None),
     ],
 )
-def test_the_host_is_told_as_dns_knows_it(
+def test_host_is_normalized_for_dns(
     url: str, host: str, port: int, authority: bytes | None
 ) -> None:
     target = targets.parse_target(url)
@@ -69,7 +69,7 @@ def test_the_host_is_told_as_dns_knows_it(
         "http://ann:[secret@h/",
     ],
 )
-def test_a_refused_url_does_not_tell_its_login(url: str) -> None:
+def test_url_errors_redact_credentials(url: str) -> None:
     (refused,) = steps.validate_url(url, "spec.x", "step 0")
     assert "ecre" not in refused.message
     assert "***@" in refused.message
@@ -83,7 +83,7 @@ def test_a_url_is_shown_without_its_login() -> None:
     assert urls.redact("http://h/v1/x@2") == "http://h/v1/x@2"
 
 
-def test_a_location_that_is_no_url_leads_nowhere() -> None:
+def test_invalid_redirect_location_is_rejected() -> None:
     assert targets.resolve_redirect("http://a/x", "/y") == "http://a/y"
     with pytest.raises(targets.InvalidTargetError, match="is not a URL"):
         targets.parse_target(targets.resolve_redirect("http://a/x", "http://[::1"))

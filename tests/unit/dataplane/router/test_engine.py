@@ -67,7 +67,7 @@ async def test_a_hard_step_without_an_answer_decides_the_status(
 
 
 @REFUSED
-async def test_a_soft_step_without_an_answer_lets_the_rest_go_on(
+async def test_sequence_continues_after_a_soft_step_fails(
     failed: UpstreamError, status: int
 ) -> None:
     upstream = FakeUpstream(a=failed, b=lambda called: orjson.loads(called.body))
@@ -89,7 +89,7 @@ async def test_a_redirect_reaches_the_client_with_its_location() -> None:
     assert b"location" not in dict(answer.headers)
 
 
-async def test_a_redirect_that_is_not_that_of_the_graph_sends_nobody_anywhere() -> None:
+async def test_redirect_of_an_inner_step_is_not_returned_to_the_client() -> None:
     """Its place is one within the cluster."""
     moved = error_response(302, {"moved": 1}, (b"location", b"http://b.ns.svc.cluster.local/"))
     merging = graph("Ensemble", step("a", name="a"), step("b", name="b"))
@@ -100,7 +100,7 @@ async def test_a_redirect_that_is_not_that_of_the_graph_sends_nobody_anywhere() 
 
 
 @pytest.mark.parametrize("condition", ["kind", "[@this].#(kind==1)"])
-async def test_a_body_nested_too_deeply_is_told_of_as_such(condition: str) -> None:
+async def test_deeply_nested_body_gets_a_specific_error(condition: str) -> None:
     deep = b'{"kind": %b}' % (b"[" * 10_000 + b"]" * 10_000)
     spec = graph("Switch", step("a", condition=condition))
     for body, why in ((deep, "nested deeper than 10000 levels"), (b'{"kind": [', "not JSON")):
@@ -119,7 +119,7 @@ LATIN = b'{"k": "J\xf6rg"}'
 
 @pytest.mark.parametrize("compat", ["better", "kserve"])
 @pytest.mark.parametrize("body", [LATIN, b'{"k": %b}' % (b"[" * 5000 + b"]" * 5000)], ids=len)
-async def test_what_go_takes_for_json_meets_conditions(body: bytes, compat: str) -> None:
+async def test_conditions_accept_any_json_that_go_accepts(body: bytes, compat: str) -> None:
     switch = graph("Switch", step("a", condition="k"))
     upstream = FakeUpstream(a=1)
     assert (await run_graph(switch, upstream, body, compat=compat)).status == 200
@@ -131,7 +131,7 @@ async def test_what_go_takes_for_json_meets_conditions(body: bytes, compat: str)
     assert (answer.status, answer.body, list(answer.headers)) == (200, body, [JSON])
 
 
-async def test_an_ensemble_of_a_member_that_is_no_utf8_is_json_for_everybody() -> None:
+async def test_ensemble_replaces_invalid_utf8() -> None:
     spec = graph("Ensemble", step("a", name="a"), step("b", name="b"))
     for compat in ("better", "kserve"):
         answer = await run_graph(spec, FakeUpstream(a=LATIN, b={}), compat=compat)
@@ -149,14 +149,14 @@ async def test_an_ensemble_of_a_member_that_is_no_utf8_is_json_for_everybody() -
     ],
     ids=range(5),
 )
-async def test_members_are_encoded_again_as_go_does(member: bytes, again: str) -> None:
+async def test_ensemble_reencodes_members_like_go(member: bytes, again: str) -> None:
     spec = graph("Ensemble", step("a", name="a"))
     answer = await run_graph(spec, FakeUpstream(a=member), compat="kserve")
     assert (answer.status, answer.body.decode()) == (200, f'{{"a":{again}}}')
 
 
 @pytest.mark.parametrize("number", [b"1e999", b"-1e999", b"1" * 400], ids=range(3))
-async def test_a_number_that_no_float_holds_is_none_to_go(number: bytes) -> None:
+async def test_float_overflow_fails_to_decode_under_kserve(number: bytes) -> None:
     merging = graph("Ensemble", step("a", name="a"))
     answer = await run_graph(merging, FakeUpstream(a=b'{"x": %b}' % number), compat="kserve")
     assert answer.status == 500
@@ -185,7 +185,7 @@ async def test_an_unmet_condition_ends_with_the_answer_and_status_before() -> No
     assert upstream.order == ["a", "a"]
 
 
-async def test_a_condition_on_what_is_no_json_fails_the_graph() -> None:
+async def test_condition_on_invalid_json_fails_the_graph() -> None:
     spec = graph("Sequence", step("a"), step("b", condition="kind"))
     assert (await run_graph(spec, FakeUpstream(a=b"plain", b=1))).status == 502
     assert (await run_graph(spec, FakeUpstream(a=b"plain", b=1), compat="kserve")).status == 500
@@ -235,7 +235,7 @@ async def test_a_mapped_body_keeps_its_type() -> None:
     assert upstream.calls[0].headers[b"content-type"] == kind[1]
 
 
-async def test_packed_bodies_are_unpacked_where_they_are_read_and_only_there() -> None:
+async def test_bodies_are_decompressed_only_when_inspected() -> None:
     packed = gzip.compress(b'{"kind":"x","predictions":[1]}')
     coding = (b"content-encoding", b"gzip")
     upstream = FakeUpstream(a=Response(200, [JSON, coding], packed), b=1)
@@ -267,7 +267,7 @@ def packed_object(size: int) -> bytes:
 
 
 @LOOKING
-async def test_a_packed_request_keeps_to_the_limit_of_requests(spec: dict[str, Any]) -> None:
+async def test_request_limit_applies_after_decompression(spec: dict[str, Any]) -> None:
     upstream = FakeUpstream(a=1)
     for size, status in ((1000, 200), (1001, 413)):
         given = request(packed_object(size), GZIP)
@@ -276,7 +276,7 @@ async def test_a_packed_request_keeps_to_the_limit_of_requests(spec: dict[str, A
 
 
 @LOOKING
-async def test_no_packed_request_becomes_larger_than_what_can_be_looked_into(
+async def test_decompressed_request_size_is_capped(
     spec: dict[str, Any],
 ) -> None:
     upstream = FakeUpstream(a=1)
@@ -298,7 +298,7 @@ async def test_no_packed_request_becomes_larger_than_what_can_be_looked_into(
     ],
     ids=["condition", "mapping", "switch", "ensemble"],
 )
-async def test_an_answer_that_becomes_too_large_is_the_fault_of_its_step(
+async def test_oversized_decompressed_response_returns_502(
     spec: dict[str, Any],
 ) -> None:
     for size, status in (
@@ -328,7 +328,7 @@ async def test_all_members_of_a_gzip_are_read_and_nothing_behind_them() -> None:
         assert (await run_graph(spec, FakeUpstream(a=1), body, GZIP)).status == status
 
 
-async def test_a_packed_answer_is_unpacked_for_a_client_that_does_not_take_it() -> None:
+async def test_response_is_decompressed_unless_the_client_accepts_gzip() -> None:
     packed = gzip.compress(b"1")
     upstream = FakeUpstream(a=Response(200, [JSON, (b"content-encoding", b"gzip")], packed))
     spec = graph("Sequence", step("a"))
@@ -360,9 +360,7 @@ async def test_a_packed_answer_is_unpacked_for_a_client_that_does_not_take_it() 
     ],
 )
 @pytest.mark.parametrize("streamed", [False, True])
-async def test_what_a_client_takes_is_read_and_not_searched(
-    accept: bytes, takes: bool, streamed: bool
-) -> None:
+async def test_accept_encoding_is_parsed(accept: bytes, takes: bool, streamed: bool) -> None:
     packed = gzip.compress(b"text")
     stream = FakeStream(*(bytes([byte]) for byte in packed)) if streamed else None
     given = Response(200, [JSON, GZIP], b"" if streamed else packed, stream)
@@ -415,7 +413,7 @@ async def test_a_coding_that_is_not_known_is_a_502_however_it_comes() -> None:
     assert pieces.closed
 
 
-async def test_a_packed_answer_of_nothing_is_nothing() -> None:
+async def test_empty_compressed_response_stays_empty() -> None:
     for given in (
         Response(204, [GZIP], b""),
         Response(204, [GZIP], b"", FakeStream()),
@@ -491,7 +489,7 @@ async def test_a_client_that_leaves_cancels_every_call() -> None:
     assert (upstream.open, upstream.order) == (0, ["a", "b"])
 
 
-async def test_a_splitter_shares_by_weight_whatever_the_sum() -> None:
+async def test_splitter_normalizes_weights() -> None:
     upstream = FakeUpstream(a="a", b="b", c="c")
     steps = [step("a", weight=1), step("b", weight=3), step("c", weight=0)]
     engine = build_engine(graph("Splitter", *steps), upstream, chance=random.Random(7).random)
@@ -520,12 +518,12 @@ async def test_a_splitter_always_finds_a_route(point: float) -> None:
     ],
     ids=["no steps", "no weight", "loop", "longer loop"],
 )
-async def test_where_the_reference_panics_there_is_no_answer(spec: dict[str, Any]) -> None:
+async def test_connection_is_dropped_where_kserve_panics(spec: dict[str, Any]) -> None:
     with pytest.raises(DropConnectionError):
         await run_graph(spec, FakeUpstream(a=1), compat="kserve")
 
 
-async def test_a_login_of_a_url_is_told_to_its_step_alone() -> None:
+async def test_url_credentials_are_sent_only_to_their_step() -> None:
     """As Go's client does; where the client's own is handed on, that one holds."""
     spec = graph("Sequence", step(serviceUrl="http://ann:s%40fe@a/x"), step("b"))
     steps = FakeUpstream(a=1, b=1)
@@ -582,7 +580,7 @@ async def test_the_last_hop_is_handed_on_unread() -> None:
         assert [called.stream for called in upstream.calls if called.host == "s"] == [True]
 
 
-async def test_what_is_read_or_followed_is_not_streamed() -> None:
+async def test_only_the_final_uninspected_response_is_streamed() -> None:
     upstream = FakeUpstream(a={"k": 1}, b=1)
     await run_graph(graph("Sequence", step("a"), step("b", condition="k")), upstream)
     await run_graph(graph("Ensemble", step("a")), upstream)
@@ -590,7 +588,7 @@ async def test_what_is_read_or_followed_is_not_streamed() -> None:
     assert [called.stream for called in upstream.calls] == [False, True, False, False]
 
 
-async def test_answers_of_the_graph_carry_what_graph_and_step_allow() -> None:
+async def test_response_headers_follow_the_graph_and_step_allowlists() -> None:
     answered = Response(
         200,
         [JSON, (b"x-cost", b"1"), (b"x-trace", b"t"), (b"set-cookie", b"s"), (b"server", b"u")],

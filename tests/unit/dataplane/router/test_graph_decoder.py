@@ -19,7 +19,7 @@ from ingressctl.dataplane.router.runtime import graph_loader
         ("a: " + "[" * 20_000, "nesting"),
     ],
 )
-def test_a_fault_of_yaml_is_told_with_file_and_line(text: str, words: str) -> None:
+def test_yaml_error_names_the_file_and_line(text: str, words: str) -> None:
     with pytest.raises(graph_loader.InvalidGraphError) as refusal:
         graph_loader.parse(text.encode(), BETTER, name="graph.yaml")
     ((cause, remedy),) = refusal.value.problems
@@ -29,7 +29,7 @@ def test_a_fault_of_yaml_is_told_with_file_and_line(text: str, words: str) -> No
     assert remedy
 
 
-def test_a_fault_of_json_is_told_with_file_and_line() -> None:
+def test_json_error_names_the_file_and_line() -> None:
     with pytest.raises(graph_loader.InvalidGraphError) as refusal:
         graph_loader.parse(b'{"nodes":\n{"root" 1}}', BETTER, name="graph.json")
     ((cause, _),) = refusal.value.problems
@@ -41,7 +41,7 @@ def test_a_fault_of_json_is_told_with_file_and_line() -> None:
         graph_loader.parse(deep, BETTER, name="graph.json")
 
 
-def test_a_wrong_type_is_told_with_its_path_and_the_right_form() -> None:
+def test_type_error_names_the_path_and_a_valid_form() -> None:
     text = b"nodes: {root: {routerType: Sequence, steps: [{serviceUrl: 'http://a/', retries: 2}]}}"
     with pytest.raises(graph_loader.InvalidGraphError) as refusal:
         graph_loader.parse(text + b"\ntimeout: 5s", BETTER, name="graph.yaml")

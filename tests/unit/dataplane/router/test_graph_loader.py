@@ -23,12 +23,12 @@ from ingressctl.dataplane.router.runtime import graph_loader
         % (b"f" * 5000),
     ],
 )
-def test_no_text_is_an_internal_fault(text: bytes) -> None:
+def test_malformed_input_raises_invalid_graph_error(text: bytes) -> None:
     with pytest.raises(graph_loader.InvalidGraphError):
         graph_loader.parse(text, BETTER, name="graph.yaml")
 
 
-def test_a_graph_that_no_schema_has_looked_at_is_run_under_kserve() -> None:
+def test_unknown_router_type_loads_only_under_kserve() -> None:
     """Behind KServe's minimal CRD any word is stored, and a router must not be kept from it."""
     text = b'{"nodes": {"root": {"routerType": "Chain", "steps": [{"serviceUrl": "http://a/"}]}}}'
     assert graph_loader.parse(text, KSERVE, name="graph").spec.nodes["root"].routerType == "Chain"

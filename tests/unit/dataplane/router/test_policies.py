@@ -69,7 +69,7 @@ def once(attempts: int = 1, **more: Any) -> dict[str, Any]:
     ],
 )
 @pytest.mark.parametrize("compat", ["better", "kserve,+IG-D10"])
-async def test_only_what_did_not_run_is_tried_again_or_what_the_author_lists(
+async def test_only_unsent_calls_and_listed_statuses_are_retried(
     script: list[Any], retries: Any, status: int, calls: int, compat: str
 ) -> None:
     upstream = FakeUpstream(a=list(script))
@@ -197,7 +197,7 @@ class _Async(FakeUpstream):
         return await self.serve(request(body))
 
 
-async def test_who_waits_too_long_for_a_place_gets_504_and_no_place_is_lost() -> None:
+async def test_queue_timeout_returns_504_without_leaking_a_slot() -> None:
     loop = asyncio.get_running_loop()
     engine = build_engine(graph("Sequence", step("a", concurrency=1)), FakeUpstream(a=(0.05, 1)))
     first = loop.create_task(engine.run(request()))
@@ -212,7 +212,7 @@ async def test_who_waits_too_long_for_a_place_gets_504_and_no_place_is_lost() ->
         assert (await engine.run(request())).status == 200
 
 
-async def test_a_stream_keeps_its_place_until_it_ends() -> None:
+async def test_stream_keeps_its_slot_until_it_ends() -> None:
     answered = [
         Response(200, [JSON], b"", FakeStream(b"x")),
         Response(200, [JSON], b"", FakeStream(b"y", b"z")),
@@ -232,7 +232,7 @@ async def test_a_stream_keeps_its_place_until_it_ends() -> None:
         assert parse_body(await engine.run(request())) == 1
 
 
-async def test_a_gate_serves_in_order_and_forgets_who_left() -> None:
+async def test_limiter_is_fifo_and_skips_cancelled_waiters() -> None:
     gate = ConcurrencyLimiter(1)
     assert await gate.acquire(None)
     loop = asyncio.get_running_loop()
@@ -249,7 +249,7 @@ async def test_a_gate_serves_in_order_and_forgets_who_left() -> None:
     assert (gate.free, gate.waiting) == (1, 0)
 
 
-async def test_who_is_let_in_while_leaving_gives_the_place_back() -> None:
+async def test_waiter_cancelled_on_admission_releases_its_slot() -> None:
     gate = ConcurrencyLimiter(1)
     assert await gate.acquire(None)
     waiting = asyncio.get_running_loop().create_task(gate.acquire(None))
@@ -260,7 +260,7 @@ async def test_who_is_let_in_while_leaving_gives_the_place_back() -> None:
     assert gate.free + (0 if waiting.cancelled() else 1) == 1
 
 
-async def test_steps_tell_how_each_call_ended() -> None:
+async def test_observer_receives_the_outcome_of_each_call() -> None:
     seen = Counted()
     spec = graph(
         "Sequence",

@@ -52,13 +52,13 @@ async def test_a_star_in_a_name_is_any_text() -> None:
     assert not {"proxy-authorization", "x-authorization-debug"} & set(headers)
 
 
-async def test_nothing_but_the_body_and_the_trace_goes_without_patterns() -> None:
+async def test_only_content_and_trace_headers_propagate_by_default() -> None:
     for propagate in (None, [], [""], [" "]):
         headers = await sent(propagate=propagate)
         assert set(headers) == {"content-type", "content-encoding", "x-request-id", "user-agent"}
 
 
-async def test_the_reference_takes_parts_of_names_and_an_empty_pattern_takes_all() -> None:
+async def test_kserve_patterns_match_substrings_and_empty_matches_all() -> None:
     headers = await sent(compat="kserve", propagate=["Auth", "x-b3-.*"])
     assert set(headers) == {
         *("authorization", "proxy-authorization", "x-authorization-debug"),
@@ -105,7 +105,7 @@ def test_a_json_list_that_is_none_is_refused(text: str) -> None:
     assert propagation.parse_env_patterns(text, Compat.parse("kserve")) == text.split(",")
 
 
-def test_patterns_that_do_not_compile_are_told_of() -> None:
+def test_invalid_patterns_are_reported() -> None:
     for compat in ("better", "kserve"):
         given = ["x-a", "", "x-(", "[Xx]-b"]
         found = list(propagation.find_invalid_patterns(given, Compat.parse(compat)))
@@ -154,7 +154,7 @@ async def test_each_call_is_a_span_of_its_own_in_the_client_s_trace() -> None:
     assert all(called.headers[b"tracestate"] == b"v=1" for called in upstream.calls)
 
 
-async def test_a_trace_is_made_only_when_that_is_asked_for() -> None:
+async def test_trace_is_started_only_when_enabled() -> None:
     spec = graph("Sequence", step("a"), step("a"))
     upstream = FakeUpstream(a=1)
     await run_graph(spec, upstream)

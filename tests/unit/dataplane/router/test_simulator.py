@@ -52,7 +52,7 @@ def calls(walk: SimulationResult) -> list[StepEvent]:
     return [event for event in walk.events if event.kind == "called"]
 
 
-def test_each_step_tells_what_it_got_and_gave() -> None:
+def test_each_call_records_its_request_and_response() -> None:
     nodes = {"root": node("Sequence", model("one"), model("two", data="$response"))}
     walk = walked(nodes, {"instances": [1, 2]})
     first, second = calls(walk)
@@ -65,13 +65,13 @@ def test_each_step_tells_what_it_got_and_gave() -> None:
     assert (walk.status, walk.body) == (200, second.response_body)
 
 
-def test_the_login_of_a_url_is_not_told() -> None:
+def test_url_credentials_are_redacted() -> None:
     (call,) = calls(walked({"root": node("Sequence", {"serviceUrl": "http://ann:pw@a/"})}, {}))
     assert call.text == "http://a/"
     assert dict(call.headers)["authorization"] == "***"
 
 
-def test_a_switch_tells_why() -> None:
+def test_switch_records_why_each_step_was_taken_or_skipped() -> None:
     nodes = {
         "root": node(
             "Switch", model("cat", condition="cats"), model("dog", condition="dogs"), model("rest")
@@ -85,7 +85,7 @@ def test_a_switch_tells_why() -> None:
     assert walked(nodes, {}).events[2].text == "no condition matched"
 
 
-def test_a_sequence_tells_what_its_end_leaves_out() -> None:
+def test_sequence_records_why_later_steps_were_skipped() -> None:
     def left_out(body: Any, *, hard: bool = True, **stubs: Stub) -> list[tuple[str, str]]:
         first = model("one", **({"dependency": "Hard"} if hard else {}))
         steps = (first, model("two", condition="predictions"), model("three"))
@@ -106,7 +106,7 @@ def test_the_point_of_a_splitter_is_chosen() -> None:
     assert calls(walked(nodes, {}, chance=0.31))[0].step == "b"
 
 
-def test_stubs_answer_as_they_are_told_by_any_of_their_names() -> None:
+def test_stubs_match_short_and_qualified_step_names() -> None:
     nodes = {"root": node("Sequence", model("one"))}
     for name in ("one", "root__one"):
         walk = walked(nodes, {}, **{name: Stub(418, b"{}")})
@@ -182,7 +182,7 @@ def test_graphs_that_call_each_other_come_to_an_end() -> None:
     assert set(simulator.iter_all_aliases(graph("graph", nodes), lambda _: graph("graph", nodes)))
 
 
-def test_what_the_reference_leaves_without_an_answer_has_no_status() -> None:
+def test_dropped_connection_under_kserve_has_status_0() -> None:
     walk = walked({"root": node("Sequence")}, {}, compat="kserve")
     assert (walk.status, walk.body, walk.events) == (0, b"", ())
 
@@ -202,7 +202,7 @@ def test_graphs_of_graphs_are_walked_through_so_many_times() -> None:
     assert walks == simulator.MAX_GRAPH_CALLS
 
 
-def test_a_graph_within_says_first_what_its_router_says_itself() -> None:
+def test_nested_graph_applies_its_own_request_limit() -> None:
     small = SimulatedGraph(
         "small", inferencegraphs.parse_spec({"nodes": INNER, "maxRequestBytes": 3}), None
     )
@@ -211,6 +211,6 @@ def test_a_graph_within_says_first_what_its_router_says_itself() -> None:
     assert (calls(walk)[0].status, calls(walk)[0].nested) == (413, ())
 
 
-def test_what_is_known_to_stand_there_answers() -> None:
+def test_known_target_overrides_the_default_stub() -> None:
     nodes = {"root": node("Sequence", model("two"))}
     assert walked(nodes, {}, inner={"two": Stub(0)}).status == 502

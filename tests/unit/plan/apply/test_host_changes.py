@@ -59,13 +59,13 @@ FORMER = route("iris", "iris-predictor", OLD)
 
 
 @pytest.mark.parametrize("provider", ["gateway_api", "istio", "ingress", "envoy"])
-def test_the_old_host_is_served_while_the_status_tells_it(provider: str) -> None:
+def test_old_host_is_served_while_it_is_in_the_status(provider: str) -> None:
     assert hostnames(served(), FORMER, provider=provider) == [NEW, OLD]
     assert hostnames(served(**status(NEW)), FORMER, provider=provider) == [NEW]
 
 
 @pytest.mark.parametrize("others", [(), (route("iris", "x", f"x-{OLD}", "team-a.old.test"),)])
-def test_nobody_gets_a_host_by_writing_it_into_the_status(others: tuple[Raw, ...]) -> None:
+def test_status_url_alone_does_not_claim_a_host(others: tuple[Raw, ...]) -> None:
     """It was never routed, nor is what only looks like it."""
     assert hostnames(served(), *others, provider="gateway_api") == [NEW]
     foreign = {**FORMER, "metadata": {**FORMER["metadata"], "ownerReferences": []}}
@@ -94,7 +94,7 @@ def test_a_shared_or_private_host_is_never_added(told: str) -> None:
     assert hostnames(served(**{**status(OLD), "url": told})) == [NEW]
 
 
-def test_kserve_lets_go_of_the_old_host_at_once() -> None:
+def test_old_host_is_dropped_immediately_under_kserve() -> None:
     assert hostnames(served(), compat="kserve") == [NEW]
 
 
@@ -117,7 +117,7 @@ def urls(plan: WritePlan) -> set[str]:
     return {plan.status["url"], plan.status["components"]["predictor"]["url"]}
 
 
-def test_the_new_url_is_told_when_gateways_follow() -> None:
+def test_status_url_changes_after_the_settle_delay() -> None:
     """At once only where they take no time; the look that tells it is due by itself."""
     told = {"http://iris-team-a.old.test"}
     plan = planned(served(), FORMER)
@@ -154,7 +154,7 @@ def promoted() -> tuple[Raw, ...]:
     )
 
 
-def test_what_routes_that_stay_lead_to_stays() -> None:
+def test_backends_of_retained_routes_are_not_deleted() -> None:
     """The new predictor is not available, so routes still lead to the old one (Q36)."""
     unavailable = {"conditions": [{"type": "Available", "status": "False"}]}
     plan = planned(*promoted(), builders.owned("Deployment", "iris-next-predictor", unavailable))
@@ -165,7 +165,7 @@ def test_what_routes_that_stay_lead_to_stays() -> None:
     }
 
 
-def test_it_goes_when_no_route_leads_to_it_any_more() -> None:
+def test_backend_is_deleted_once_no_route_targets_it() -> None:
     objects = promoted()
     rolled = deployment("iris-next-predictor", objects[0])
     assert planned(*objects, rolled).waiting

@@ -122,7 +122,7 @@ def deleted(plan: WritePlan) -> list[str]:
     return [delete.ref.name for delete in plan.deletes]
 
 
-def test_what_traffic_leads_to_comes_before_the_routes() -> None:
+def test_backends_are_created_before_routes() -> None:
     deployment, service, route = obj("Deployment", "d"), obj("Service", "s"), obj("HTTPRoute", "r")
     plan = planned(
         step(
@@ -134,7 +134,7 @@ def test_what_traffic_leads_to_comes_before_the_routes() -> None:
     assert names(plan) == [{"d"}, {"s"}, {"r"}]
 
 
-def test_an_edit_of_what_is_there_is_one_group_of_writes() -> None:
+def test_updates_are_written_in_one_stage() -> None:
     """Nobody waits for objects that exist: an edit reaches its routes in one step."""
     deployment, service, route = obj("Deployment", "d"), obj("Service", "s"), obj("HTTPRoute", "r")
     there = [deployment, service, route]
@@ -152,7 +152,7 @@ def test_children_that_wait_for_each_other_are_written_all_the_same() -> None:
     assert names(plan) == [{"one", "two"}]
 
 
-def test_what_is_not_ours_to_write_is_not_written() -> None:
+def test_write_setting_limits_the_plan() -> None:
     deployment, route = obj("Deployment", "d"), obj("HTTPRoute", "r")
     given = step(children=[child(deployment)], routes=[route], created=[deployment, route])
     assert names(planned(given, settings=Settings(write=frozenset({"routes"})))) == [{"r"}]
@@ -174,7 +174,7 @@ def test_nothing_is_to_be_done_where_nothing_differs() -> None:
     assert plan.requeue_after is None
 
 
-def test_a_route_goes_at_once_and_its_target_when_the_gateways_have_let_go() -> None:
+def test_route_is_deleted_at_once_and_its_backend_after_the_settle_delay() -> None:
     route, target = obj("HTTPRoute", "old"), obj("Deployment", "target")
     kept = obj("HTTPRoute", "r", written=NOW - timedelta(seconds=2))
     given = step(routes=[kept], deleted=[route, target], status={})
@@ -196,7 +196,7 @@ def test_a_route_goes_at_once_and_its_target_when_the_gateways_have_let_go() -> 
     assert later.requeue_after is None
 
 
-def test_a_route_of_another_provider_stays_until_gateways_follow_what_takes_its_place() -> None:
+def test_old_provider_route_stays_until_its_replacement_settles() -> None:
     """A switch of providers leaves no host without a route; a host that goes is gone at once."""
     new = obj("HTTPRoute", "r", written=NOW - timedelta(seconds=2))
     spec = {"hosts": ["r.example.com", "r.a.svc.cluster.local"]}
@@ -210,7 +210,7 @@ def test_a_route_of_another_provider_stays_until_gateways_follow_what_takes_its_
     assert (deleted(after), after.waiting) == (["r"], ())
 
 
-def test_what_waits_for_the_end_of_a_route_waits_from_that_moment() -> None:
+def test_backend_delay_starts_when_its_route_is_deleted() -> None:
     """The status said long since that something waits: that was the route itself."""
     new = obj("HTTPRoute", "r", written=NOW - timedelta(seconds=60))
     old = {**obj("VirtualService", "r"), "spec": {"hosts": ["r.example.com"]}}
@@ -236,7 +236,7 @@ def test_what_waits_for_the_end_of_a_route_waits_from_that_moment() -> None:
     [{"annotations": {PAUSED: "true"}}, {"deletionTimestamp": "2026-01-01T11:00:00Z"}],
     ids=["paused", "held by a finalizer"],
 )
-def test_a_route_that_cannot_go_keeps_what_it_leads_to_and_nothing_else(stays: Any) -> None:
+def test_undeletable_route_retains_only_its_backends(stays: Any) -> None:
     spec = {"rules": [{"backendRefs": [{"name": "target"}]}]}
     route = {**obj("HTTPRoute", "old", **stays), "spec": spec}
     route["metadata"]["ownerReferences"] = [owner_of(OWNER).reference()]
@@ -253,7 +253,7 @@ def test_a_target_waits_for_the_route_that_is_written_now() -> None:
     assert (deleted(plan), plan.requeue_after) == ([], 5.0)
 
 
-def test_a_target_waits_for_a_proxy_of_ours_that_holds_it() -> None:
+def test_backend_in_use_by_envoy_is_not_deleted() -> None:
     target = obj("Deployment", "target")
     given = step(deleted=[target])
     held = ApplyContext(held=frozenset({("team-a", "target")}))
@@ -264,7 +264,7 @@ def test_a_target_waits_for_a_proxy_of_ours_that_holds_it() -> None:
     assert (deleted(plan), plan.requeue_after) == ([], 1.0)
 
 
-def test_settled_is_told_after_it_has_been_waited_for() -> None:
+def test_settled_condition_is_set_once_the_wait_is_over() -> None:
     waited = conditions.set_informational(
         {}, planner.SETTLED, "False", reason="WaitingForGateway", message="x"
     )
@@ -294,7 +294,7 @@ def test_while_a_list_is_not_whole_nothing_is_deleted(what: Any) -> None:
     assert len(deleted(planned(given, route, target, bearings=other))) == 2
 
 
-def test_a_paused_owner_is_left_alone_and_told() -> None:
+def test_paused_owner_gets_a_finding_and_no_writes() -> None:
     route = obj("HTTPRoute", "r")
     owner = builders.service("iris", uid="u1", annotations={PAUSED: "true"})
     plan = planned(step(routes=[route], created=[route], status=READY), owner=owner)
@@ -332,7 +332,7 @@ def test_the_first_ready_waits_until_gateways_follow() -> None:
     assert [event.reason for event in settled.events] == ["InferenceServiceReady", "Odd"]
 
 
-def test_a_status_passes_that_tells_only_of_gateways_which_have_not_read_the_routes() -> None:
+def test_status_is_transient_if_only_gateway_acceptance_is_pending() -> None:
     """Nothing else of it is new, and nothing is deleted or waits for that."""
     route, backend = obj("HTTPRoute", "r"), obj("Deployment", "d")
     ingress = {"type": "IngressReady", "status": "False", "reason": "ParentStatusNotAvailable"}
@@ -376,13 +376,13 @@ def hiding(*deleted_: Raw, lookups: tuple[Lookup, ...] = ()) -> ReconcileResult:
     return replace(given, outcome=replace(given.outcome, keep=PrunePolicy(remove_public=True)))
 
 
-def test_what_is_private_goes_before_anything_is_written() -> None:
+def test_public_route_of_a_private_service_is_deleted_first() -> None:
     public = {**obj("HTTPRoute", "r"), "spec": {"hostnames": ["r.example.com"]}}
     (delete,) = planned(hiding(public), public).deletes
     assert delete.first
 
 
-def test_what_is_private_goes_also_while_a_list_is_not_whole() -> None:
+def test_public_route_of_a_private_service_is_deleted_despite_incomplete_lists() -> None:
     """Lists say what is wanted besides; that this is not wanted is known without them."""
     public = {**obj("HTTPRoute", "r"), "spec": {"hostnames": ["r.example.com"]}}
     local = {**obj("HTTPRoute", "l"), "spec": {"hostnames": ["r.a.svc.cluster.local"]}}
@@ -392,7 +392,7 @@ def test_what_is_private_goes_also_while_a_list_is_not_whole() -> None:
     assert deleted(plan) == ["r"]
 
 
-def test_nothing_is_made_where_somebody_elses_may_stand_unseen() -> None:
+def test_kind_with_an_incomplete_list_is_not_created() -> None:
     service, route = obj("Service", "s"), obj("HTTPRoute", "r")
     given = step(children=[child(service)], routes=[route], created=[service, route])
     blind = ApplyContext(settle=5.0, incomplete=frozenset({("", "Service", None)}))
@@ -408,7 +408,7 @@ def test_nothing_is_made_where_somebody_elses_may_stand_unseen() -> None:
         ("team-b", None, True, False),
     ],
 )
-def test_a_list_that_is_not_whole_in_one_namespace_hinders_only_who_looks_there(
+def test_incomplete_list_blocks_only_readers_of_its_namespace(
     gap: str, asked: str | None, *, makes: bool, deletes: bool
 ) -> None:
     new, old = obj("Service", "new"), obj("Service", "old")

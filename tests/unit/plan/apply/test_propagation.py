@@ -107,7 +107,7 @@ def test_an_address_may_come_from_the_gateways_status(address: str, wanted: str)
         (NO, 0.0, True),
     ],
 )
-def test_what_a_gateway_says_comes_before_time(
+def test_probe_result_overrides_the_settle_delay(
     probed: ProbeResult | None, quiet: float, waits: bool
 ) -> None:
     assert waiting(SERVICE, ApplyContext(settle=5.0, probed=probed), quiet) == waits
@@ -124,7 +124,7 @@ def test_our_own_proxies_are_believed_alone() -> None:
     assert waiting(SERVICE, bearings, 5.0)
 
 
-def test_who_is_ready_stays_ready() -> None:
+def test_ready_service_stays_ready() -> None:
     ready = {**SERVICE, "status": {"conditions": [{"type": "IngressReady", "status": "True"}]}}
     assert not waiting(ready, ApplyContext(settle=5.0, probed=NO), 5.0)
 
@@ -135,7 +135,7 @@ def waiting(obj: Raw, bearings: ApplyContext, quiet: float, *, routed: bool = Fa
     )
 
 
-def test_the_condition_names_who_was_asked_and_what_came_back() -> None:
+def test_condition_names_the_probed_gateway_and_its_response() -> None:
     question = GatewayProbe(GATEWAY, "10.0.0.1:80", "iris.team-a.example.com")
     bearings = ApplyContext(
         settle=5.0, probed=gateway_probes.classify_response(question, 404, by_model=False)
@@ -166,7 +166,9 @@ def test_an_edit_does_not_turn_ready_off_while_the_gateway_reads_it() -> None:
 
 
 @pytest.mark.parametrize(("stored", "quiet"), [("True", 0.0), ("False", 3.0), ("Unknown", 3.0)])
-def test_a_late_gateway_is_told_and_the_first_ready_is_earned(stored: str, quiet: float) -> None:
+def test_ready_is_not_kept_if_the_gateway_is_late_or_it_was_never_ready(
+    stored: str, quiet: float
+) -> None:
     obj, step = outdated(stored=stored)
     assert not propagation.should_stay_ready(obj, step, quiet)
 

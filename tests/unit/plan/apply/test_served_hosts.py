@@ -62,12 +62,12 @@ def test_a_host_inside_the_cluster_has_short_forms() -> None:
     assert hosts(obj) == {"a.ns.svc.cluster.local", "a.ns.svc", "a.ns"}
 
 
-def test_claims_count_of_whoever_was_served() -> None:
+def test_claims_count_only_for_services_with_a_url() -> None:
     assert hosts(service("a", "http://a.b", claims="a.b a.c")) == {"a.b", "a.c"}
     assert hosts(service("a", claims="a.b a.c")) == set()
 
 
-def test_a_host_that_somebody_else_has_by_now_does_not() -> None:
+def test_host_claimed_by_another_service_is_excluded() -> None:
     other = service("b", claims="a.b c.d", created="0")
     assert hosts(service("a", "http://a.b", claims="a.b c.d x.y"), other) == {"x.y"}
     later = service("b", claims="a.b", created="2")
@@ -76,5 +76,5 @@ def test_a_host_that_somebody_else_has_by_now_does_not() -> None:
 
 
 @pytest.mark.parametrize("status", [None, {}, {"url": 7}, {"url": "http://[x"}, {"url": "/path"}])
-def test_a_status_without_a_url_tells_none(status: object) -> None:
+def test_status_without_a_valid_url_yields_no_hosts(status: object) -> None:
     assert hosts({**service("a", claims="a.b"), "status": status}) == set()

@@ -42,7 +42,7 @@ def fought(contests: StatusConflictTracker) -> list[bool]:
     return written
 
 
-def test_a_status_that_is_turned_back_again_and_again_is_left_alone_and_told() -> None:
+def test_repeatedly_reverted_status_backs_off_with_a_finding() -> None:
     contests = StatusConflictTracker()
     assert fought(contests) == [True] * MAX_REWRITES + [False]
     (found,) = contests.get_findings(ref_of(THEIRS))
@@ -54,14 +54,14 @@ def test_a_status_that_is_turned_back_again_and_again_is_left_alone_and_told() -
     assert contests.get_findings(ref_of(THEIRS)) == ()
 
 
-def test_news_is_told_all_the_same() -> None:
+def test_changed_status_is_written_during_backoff() -> None:
     contests = StatusConflictTracker()
     fought(contests)
     assert contests.should_write(THEIRS, {**OURS, "url": "http://rose"}, WINDOW_SECONDS)
     assert contests.get_findings(ref_of(THEIRS)) == ()
 
 
-def test_a_status_that_flaps_by_itself_is_no_fight() -> None:
+def test_flapping_status_is_not_a_conflict() -> None:
     """Pods come and go: each time something else is told."""
     contests = StatusConflictTracker()
     for turn in range(MAX_REWRITES * 4):
@@ -70,14 +70,14 @@ def test_a_status_that_flaps_by_itself_is_no_fight() -> None:
         contests.record_write(owner(**now))
 
 
-def test_slow_changes_by_others_are_no_fight() -> None:
+def test_infrequent_reverts_are_not_a_conflict() -> None:
     contests = StatusConflictTracker()
     for turn in range(MAX_REWRITES * 3):
         assert contests.should_write(THEIRS, OURS, turn * WINDOW_SECONDS)
         contests.record_write(owner(**OURS))
 
 
-def test_what_a_server_prunes_is_sent_once() -> None:
+def test_status_pruned_by_the_server_is_written_once() -> None:
     contests = StatusConflictTracker()
     wanted = {**OURS, "own": 1}
     assert contests.should_write(owner(), wanted, 0.0)
@@ -88,7 +88,7 @@ def test_what_a_server_prunes_is_sent_once() -> None:
     assert contests.should_write(owner(**OURS), wanted, 10.0)
 
 
-def test_one_that_is_made_again_under_the_name_has_a_status_of_its_own() -> None:
+def test_recreated_object_has_no_conflict_history() -> None:
     """Nobody changed anything back: it is another object."""
     contests = StatusConflictTracker()
     for turn in range(3 * MAX_REWRITES):

@@ -49,7 +49,7 @@ def codes(contests: ConflictTracker, what: Apply) -> list[str]:
     return [finding.code for finding in contests.get_findings(what.ref)]
 
 
-def test_what_the_server_stores_otherwise_is_trimmed_once_and_then_let_be() -> None:
+def test_persistent_difference_is_trimmed_once_then_reported() -> None:
     """The same body is not sent to the same version a third time."""
     contests = ConflictTracker()
     what = apply(stored(1, port=80, extra=1), port=80)
@@ -82,7 +82,7 @@ def test_a_fight_is_given_up_after_three_rewrites_within_a_minute() -> None:
     assert contests.decide(apply(stored(version, port=99), port=80), OWNER, later) == "apply"
 
 
-def test_a_fight_is_over_when_something_else_is_wanted() -> None:
+def test_new_desired_state_ends_the_conflict() -> None:
     """An edit by a person reaches an object that was left to somebody else."""
     contests = ConflictTracker()
     for turn in range(MAX_REWRITES + 1):
@@ -93,7 +93,7 @@ def test_a_fight_is_over_when_something_else_is_wanted() -> None:
     assert contests.decide(apply(stored(50, port=99), port=81), OWNER, 10.0) == "apply"
 
 
-def test_slow_changes_by_others_are_no_fight() -> None:
+def test_infrequent_reverts_are_not_a_conflict() -> None:
     contests = ConflictTracker()
     for turn in range(MAX_REWRITES * 3):
         what = apply(stored(2 * turn + 1, port=99), port=80)
@@ -101,7 +101,7 @@ def test_slow_changes_by_others_are_no_fight() -> None:
         contests.record_write(what.ref, stored(2 * turn + 2, port=80), "apply")
 
 
-def test_another_body_begins_anew() -> None:
+def test_repeated_edits_are_not_a_conflict() -> None:
     """A person edits the service again and again: that is work, not a fight."""
     contests = ConflictTracker()
     for turn in range(MAX_REWRITES * 3):
@@ -112,7 +112,7 @@ def test_another_body_begins_anew() -> None:
     assert contests.decide(what, OWNER, 100.0) == "apply"
 
 
-def test_what_is_left_over_is_taken_out_and_nothing_else() -> None:
+def test_cleanup_patch_removes_only_stale_fields() -> None:
     now = stored(1, port=80, extra={"a": 1, "b": 2}, rules=[1, 2], kept="x")
     now["metadata"]["labels"] = {"mine": "1", "old": "1"}
     whole = stored(1, port=80, extra={"a": 1}, rules=[1], kept="x")
@@ -126,7 +126,7 @@ def test_what_is_left_over_is_taken_out_and_nothing_else() -> None:
     assert build_cleanup_patch(Apply(ref_of(now), now, "u", now, now)) == {}
 
 
-def test_when_an_owner_goes_what_was_his_is_forgotten() -> None:
+def test_deleting_an_owner_clears_its_conflicts() -> None:
     """A cluster in which services come and go for years is remembered as it is now."""
     contests = ConflictTracker()
     what = apply(stored(1, port=80), port=81)
@@ -139,7 +139,7 @@ def test_when_an_owner_goes_what_was_his_is_forgotten() -> None:
     assert contests.decide(what, OWNER, 10.0) == "apply"
 
 
-def test_what_somebody_deletes_again_and_again_comes_back_soon() -> None:
+def test_repeatedly_deleted_object_is_recreated_with_a_short_backoff() -> None:
     """A person tries whether it heals; another controller prunes: neither may cost ten minutes
     without a route, nor make it be written all the time."""
     contests = ConflictTracker()

@@ -47,7 +47,7 @@ def test_the_deepest_object_that_is_not_ready_is_the_first_cause() -> None:
     assert remedy == "  help: kubectl -n a describe pod m-two-predictor-1-x"
 
 
-def test_what_is_below_a_ready_object_does_no_harm() -> None:
+def test_ready_object_has_no_cause_despite_failing_children() -> None:
     objects = owner_chains.build_stuck_canary()
     objects[0]["status"] = ready("True")
     told = describe(objects[0], *objects[1:])
@@ -73,7 +73,7 @@ def test_ingress_not_configured_leads_down_to_the_ingress() -> None:
     assert remedy == "  help: check that the KIngress controller is running and read its logs"
 
 
-def test_the_chain_leads_up_to_what_a_person_wrote() -> None:
+def test_owner_chain_leads_to_the_root_object() -> None:
     """Who wrote this VirtualService (question 10)."""
     isvc = owner_chains.service(**ready("True"))
     vs = build_object("networking.istio.io/v1", "VirtualService", "m", owner=isvc,
@@ -133,7 +133,7 @@ def test_owners_in_a_circle_end() -> None:
     assert owner_chain.list_owners(one, world) == (ref_of(two), ref_of(one))
 
 
-def test_wanted_and_served_stand_side_by_side() -> None:
+def test_split_shows_desired_and_served_shares() -> None:
     """The route has the weights of before; the canary's Deployment failed."""
     objects = owner_chains.build_stuck_canary()
     refs = [{"name": "m-predictor", "port": 80, "weight": 100}]
@@ -160,7 +160,7 @@ def test_wanted_and_served_stand_side_by_side() -> None:
     assert [share.served for share in refused.splits[0].shares] == [None, None]
 
 
-def test_a_traffic_table_is_read_as_wanted_and_served() -> None:
+def test_knative_traffic_shows_desired_and_served_shares() -> None:
     ksvc = build_object(
         KNATIVE, "Service", "s",
         spec={"traffic": [
@@ -191,7 +191,7 @@ def test_a_traffic_table_is_read_as_wanted_and_served() -> None:
     assert "  http://next-s.x.org (#next)" in shown
 
 
-def test_a_paused_object_says_so() -> None:
+def test_paused_annotation_is_shown() -> None:
     isvc = owner_chains.service(**ready("True"))
     isvc["metadata"]["annotations"]["ingressctl.dev/paused"] = "true"
     assert "Paused:      ingressctl.dev/paused: true" in text(describe(isvc))
@@ -216,7 +216,7 @@ def test_a_foreign_object_in_the_way_is_the_cause() -> None:
     assert "delete the existing object" in told.cause.help
 
 
-def test_what_nobody_has_made_is_in_the_chain() -> None:
+def test_missing_children_appear_in_the_tree() -> None:
     isvc = owner_chains.service(**ready("Unknown"))
     told = describe(isvc, owner_chains.RUNTIME)
     lacking = {node.ref.name for node in told.node.walk() if node.obj is None}
@@ -250,12 +250,14 @@ def test_what_nobody_has_made_is_in_the_chain() -> None:
         ),
     ],
 )  # fmt: skip
-def test_what_objects_say(kind: str, status: dict[str, Any], state: ready_state.ReadyState) -> None:
+def test_ready_state_is_derived_from_the_status(
+    kind: str, status: dict[str, Any], state: ready_state.ReadyState
+) -> None:
     group = "apps/v1" if kind == "Deployment" else "v1"
     assert ready_state.get_state(build_object(group, kind, "x", status=status)) == state
 
 
-def test_a_status_of_an_earlier_generation_says_nothing_of_this_one() -> None:
+def test_status_of_an_earlier_generation_is_outdated() -> None:
     obj = owner_chains.service(**ready("True"), observedGeneration=1)
     obj["metadata"]["generation"] = 2
     assert (
@@ -267,7 +269,7 @@ def test_a_status_of_an_earlier_generation_says_nothing_of_this_one() -> None:
     )
 
 
-def test_a_summary_without_reason_speaks_by_what_it_sums_up() -> None:
+def test_ready_without_a_reason_uses_the_failing_condition() -> None:
     status = {
         "conditions": [
             {"type": "Ready", "status": "False"},

@@ -51,7 +51,7 @@ def test_a_backend_is_a_row_with_its_share() -> None:
     assert {row.gateways for row in found} == {("b/gate",)}
 
 
-def test_a_rule_without_backend_says_what_it_answers() -> None:
+def test_redirect_rule_shows_its_status_code() -> None:
     (row,) = rows(virtual_service(redirect={"authority": "y.org", "redirectCode": 308}))
     assert (row.backend, row.percent) == ("redirect:308", "<none>")
 
@@ -95,7 +95,7 @@ def test_a_route_that_no_gateway_takes_is_a_row_and_not_ready() -> None:
         ("vs.gateway.networking.k8s.io", []),
     ],
 )
-def test_words_for_kinds(word: str, kinds: list[str]) -> None:
+def test_kind_aliases_are_resolved(word: str, kinds: list[str]) -> None:
     assert [item.kind for item in kind_names.resolve(word)] == kinds
 
 

@@ -126,7 +126,7 @@ def test_routes_of_a_kind_that_is_not_served_are_over() -> None:
     assert "httproutes.gateway.networking.k8s.io" in says(outlook)
 
 
-def test_a_host_that_somebody_holds_is_over() -> None:
+def test_host_in_use_is_terminal() -> None:
     isvc = owner_chains.service(
         conditions=[
             {"type": "Ready", "status": "False", "reason": "HostInUse", "message": "of x"},
@@ -163,12 +163,12 @@ def test_a_runtime_may_still_come() -> None:
         ("condition=x.io/Done=Unknown", WaitCondition("x.io/Done", "Unknown")),
     ],
 )
-def test_wishes(text: str, wish: WaitCondition) -> None:
+def test_wait_condition_is_parsed(text: str, wish: WaitCondition) -> None:
     assert wait_conditions.parse(text) == wish
 
 
 @pytest.mark.parametrize("text", ["", "Ready", "delete", "condition=", "condition=A=Maybe"])
-def test_no_wishes(text: str) -> None:
+def test_invalid_wait_condition_is_rejected(text: str) -> None:
     with pytest.raises(wait_conditions.WaitConditionError):
         wait_conditions.parse(text)
 

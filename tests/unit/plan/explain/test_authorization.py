@@ -151,7 +151,7 @@ def test_tokens_and_denials() -> None:
     assert at_backend(policy("team-a", action="DENY", rules=[barred])) == ["IC3325"]
 
 
-def test_the_finding_names_what_is_asked_for_and_who_is_refused() -> None:
+def test_finding_names_the_required_header_and_the_denied_callers() -> None:
     given = policy("team-a", action="ALLOW", rules=[OWNER])
     found: list[Finding] = list(
         authorization.check_backend("team-a", request(), knative=True, reads=reads(given))

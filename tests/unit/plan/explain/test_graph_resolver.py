@@ -51,7 +51,7 @@ def test_a_revision_leads_to_the_graph_of_its_name() -> None:
     assert graph_resolver.find_by_service(Service("b", "g"), world) is None
 
 
-def test_what_is_not_ready_is_called_by_its_name() -> None:
+def test_unready_service_resolves_to_its_cluster_local_name() -> None:
     world = Snapshot.of([graph("g", {"serviceName": "x"}, {"serviceUrl": "http://out/p"})])
     obj = world.get(Ref(*IG, "a", "g"))
     assert obj is not None

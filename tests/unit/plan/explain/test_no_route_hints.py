@@ -60,7 +60,7 @@ def test_a_service_that_waits_is_named_with_its_reason() -> None:
     assert not any("no route" in text for text in hints("x-team-a.example.com", waiting))
 
 
-def test_a_stopped_service_is_told_so_and_no_assumption_is_advised() -> None:
+def test_stopped_service_hint_names_the_annotation() -> None:
     condition = {"type": "PredictorReady", "status": "False", "reason": "Stopped"}
     stopped = standard(status={"conditions": [condition]})
     stopped["metadata"]["annotations"] = {
@@ -102,7 +102,7 @@ def ask(host: str, via: str, *objects: Raw) -> Explanation:
     return tracer.explain(Request("GET", host, "/"), world, Settings(), via=via)
 
 
-def test_an_entry_that_nobody_has_is_refused_with_those_that_are_known() -> None:
+def test_unknown_gateway_error_lists_the_known_gateways() -> None:
     theirs = virtual_service("shop", "shop", "shop.example.com")
     with pytest.raises(tracer.UnknownEntry, match=f"'nope'; known gateways: .*{PUBLIC}"):
         ask("shop.example.com", "nope", theirs)

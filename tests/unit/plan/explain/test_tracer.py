@@ -108,7 +108,7 @@ def codes(explanation: Explanation) -> set[str]:
     return {finding.code for finding in explanation.findings}
 
 
-def test_knative_mode_goes_on_through_the_local_gateway_to_revisions() -> None:
+def test_knative_mode_is_traced_through_the_local_gateway_to_revisions() -> None:
     found = ask(settled(CONFIG, GATEWAYS, IRIS), "iris.team-a.example.com")
     assert [attempt.entry for attempt in found.attempts] == [
         "knative-serving/knative-ingress-gateway"
@@ -139,7 +139,7 @@ def test_tag_hosts_lead_to_their_revision() -> None:
     assert ends(found) == {"iris-predictor-00001.team-a.svc.cluster.local:80": 1.0}
 
 
-def test_what_net_istio_wrote_itself_is_not_guessed_again() -> None:
+def test_existing_net_istio_routes_are_not_simulated() -> None:
     written = """
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -153,7 +153,7 @@ spec:
     assert ends(found) == {"seen.team-a.svc.cluster.local:80": 1.0}
 
 
-def test_without_knative_services_the_way_ends_at_the_local_gateway_and_says_so() -> None:
+def test_trace_ends_at_the_local_gateway_without_knative_services() -> None:
     alone = IRIS.split("---", maxsplit=1)[0]
     found = ask(settled(CONFIG, GATEWAYS, alone), "iris.team-a.example.com")
     assert ends(found) == {"knative-local-gateway.istio-system.svc.cluster.local:80": 1.0}
@@ -209,7 +209,7 @@ def test_a_named_entry_is_the_only_one() -> None:
         ask(world, "iris.team-a.example.com", via="ingress nginx")
 
 
-def test_gateways_that_share_a_table_are_told_once() -> None:
+def test_gateways_that_share_a_table_are_listed_together() -> None:
     second = GATEWAYS.split("---", maxsplit=1)[0].replace("knative-ingress-gateway", "another")
     found = ask(settled(CONFIG, GATEWAYS, second, IRIS), "iris.team-a.example.com")
     assert [(attempt.entry, attempt.also) for attempt in found.attempts] == [
@@ -220,7 +220,7 @@ def test_gateways_that_share_a_table_are_told_once() -> None:
     )
 
 
-def test_a_missing_gateway_is_told() -> None:
+def test_missing_gateway_is_reported() -> None:
     found = ask(settled(CONFIG, IRIS), "iris.team-a.example.com")
     assert "IC5002" in codes(found)
     assert len(ends(found)) == 2
@@ -247,7 +247,7 @@ def test_a_circle_is_an_end_with_a_finding() -> None:
     assert [leaf.status for leaf in iter_leaves(found.attempts[0])] == [503]
 
 
-def test_hidden_retries_and_impatient_gateways_are_told() -> None:
+def test_implicit_retries_and_short_gateway_timeouts_are_reported() -> None:
     """F5, F29"""
     impatient = """
 apiVersion: networking.istio.io/v1
@@ -272,7 +272,7 @@ spec:
     assert "up to 2 times" in texts["IC3311"]
 
 
-def test_a_backend_that_is_not_there_is_told_where_services_are_known() -> None:
+def test_missing_backend_is_reported_only_if_services_are_known() -> None:
     route = """
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -334,7 +334,7 @@ def test_json_holds_the_same_and_is_plain() -> None:
     assert attempt["losers"]
 
 
-def test_envoy_has_no_objects_and_is_explained_from_what_it_serves() -> None:
+def test_envoy_routes_are_explained_like_istio_routes() -> None:
     """Every public answer of Envoy's own routes is that of Istio's, revisions included."""
     for seed in range(8):
         generated = worlds.generate(seed)
@@ -390,7 +390,7 @@ def _routes(done: engine.Simulation) -> list[Any]:
     ],
 )
 @pytest.mark.parametrize("kind", ["istio", "gateway_api"])
-def test_a_gateway_takes_what_its_listeners_are_for(
+def test_request_must_match_a_gateway_listener(
     kind: str, listener: str, asked: dict[str, Any], reason: str
 ) -> None:
     found = ask(Snapshot.of(objects(SHOPS[kind] % listener)), "shop.example.com", "/", **asked)
@@ -459,7 +459,7 @@ spec:
     assert "404: no rule of host inner.edge.svc" in tracer.render_text(found)
 
 
-def test_a_host_that_only_the_mesh_has_is_told_with_the_refusal_of_the_gateway() -> None:
+def test_mesh_only_host_shows_why_the_gateway_rejects_it() -> None:
     shop = SHOPS["istio"].replace("hosts: ['*']", "hosts: ['*.other.org']")
     found = ask(Snapshot.of(objects(shop % "80, protocol: HTTP")), "shop.example.com", "/")
     assert found.private

@@ -115,14 +115,14 @@ def test_a_key_that_stands_twice_is_a_notice_and_the_last_one_holds() -> None:
         ("# only a comment\n---\n", 0, "", "contains no objects"),
     ],
 )
-def test_each_fault_has_line_path_and_remedy(text: str, line: int, path: str, says: str) -> None:
+def test_each_error_has_a_line_path_and_remedy(text: str, line: int, path: str, says: str) -> None:
     (fault,) = loader.parse(text.encode(), "f.yaml").errors
     assert (fault.origin.line, fault.path) == (line, path)
     assert says in fault.text
     assert fault.remedy
 
 
-def test_every_fault_of_a_file_is_told_at_once() -> None:
+def test_all_errors_of_a_file_are_reported_together() -> None:
     """Documents are read one by one when the whole does not parse."""
     text = "a: [\n---\n" + SERVICE.format(name="ok") + "---\nkind: X\n---\n}\n"
     parsed = loader.parse(text.encode(), "f.yaml")
@@ -132,7 +132,7 @@ def test_every_fault_of_a_file_is_told_at_once() -> None:
 
 
 @pytest.mark.parametrize("data", [b"\0\1\2", b"\xff\xfe\x00a", b"PK\x03\x04\0"])
-def test_what_is_not_text_is_one_fault(data: bytes) -> None:
+def test_binary_input_is_one_error(data: bytes) -> None:
     (fault,) = loader.parse(data, "f").errors
     assert "binary" in fault.text or "UTF-8" in fault.text
 

@@ -107,7 +107,7 @@ def test_bookkeeping_of_the_base_stays_and_the_file_speaks_for_the_rest() -> Non
     }
 
 
-def test_a_configuration_moves_the_routes_of_services_that_nobody_wrote() -> None:
+def test_configuration_change_lists_the_affected_services() -> None:
     """They stand below the ConfigMap that moves them."""
     (model,) = read("model.yaml")
     world = directory_base.add_generated_routes(
@@ -150,7 +150,7 @@ def test_order_of_input_and_base_changes_nothing() -> None:
     assert first == again
 
 
-def test_a_difference_is_named_only_for_what_it_causes() -> None:
+def test_switch_is_attributed_only_to_changes_it_causes() -> None:
     """Under better a stale host goes (Q4); the raised canary beside it has no id."""
     (model,) = read("model.yaml")
     world = base("model.yaml")
@@ -173,7 +173,9 @@ def test_a_difference_is_named_only_for_what_it_causes() -> None:
 
 @pytest.mark.parametrize("seed", range(12))
 @pytest.mark.parametrize("compat", ["kserve", "better"])
-def test_what_is_assumed_ready_needs_no_second_look(seed: int, compat: str) -> None:
+def test_skipping_passes_for_assumed_readiness_gives_the_same_result(
+    seed: int, compat: str
+) -> None:
     """The cascade leaves it out; with every pass made in full the world is the same."""
     objects = [_bare(obj) for obj in worlds.generate(seed, graphs=True).objects]
     world = Snapshot.of(objects)
@@ -205,7 +207,7 @@ def _bare(obj: Raw) -> Raw:
         ("config-domain.x.y=1", "does not contain a JSON object"),
     ],
 )
-def test_a_set_that_cannot_be_is_told(text: str, says: str) -> None:
+def test_invalid_set_override_is_rejected(text: str, says: str) -> None:
     held = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
@@ -248,7 +250,7 @@ def test_a_setting_without_config_map_leaves_the_other_shipped_values(setting: s
     assert routes[0] == routes[1]
 
 
-def test_an_unknown_field_is_told_where_it_was_written() -> None:
+def test_unknown_field_is_reported_at_its_original_path() -> None:
     """Admission moves `sklearn` to `model`; the person wrote the former."""
     (document,) = read("model.yaml")[:1]
     misspelt = edited(document, predictor={"sklearn": {"storageURI": "s3://m"}})
@@ -309,7 +311,7 @@ def running(*objects: Raw) -> Snapshot:
     )
 
 
-def test_a_graph_that_waited_for_a_service_is_made_with_it() -> None:
+def test_waiting_graph_is_created_with_its_service() -> None:
     """And no difference from KServe is blamed for what the service brings."""
     world = running(*(item.obj for item in written(GRAPH)))
     alone, both = whole(world, written(SERVICE)), whole(world, written(SERVICE, GRAPH))
@@ -318,7 +320,7 @@ def test_a_graph_that_waited_for_a_service_is_made_with_it() -> None:
         assert (router.action, router.differences) == ("created", ())
 
 
-def test_what_a_changed_service_does_to_its_graphs_is_shown() -> None:
+def test_service_change_shows_its_effect_on_graphs() -> None:
     world = running(*(item.obj for item in written(SERVICE, GRAPH)))
     seen = whole(world, written(SERVICE.replace("value: v1", "value: v2")))
     assert ROUTER in {change.ref[1::2] for change in seen.iter_changes()}

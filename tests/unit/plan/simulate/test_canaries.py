@@ -81,7 +81,7 @@ def test_a_canary_that_dies_during_a_rollout_loses_its_weight(dead: str) -> None
     assert promoting().hold(dead, unavailable_status(0)).keys() == {STABLE, V2, V3} - {dead}
 
 
-def test_a_leaving_canary_gets_what_those_of_the_spec_leave() -> None:
+def test_leaving_canary_gets_the_unassigned_share() -> None:
     assert promoting().apply(predictor("v2"), v3=70) == {V2: 30, V3: 70}
 
 
@@ -94,7 +94,7 @@ def test_a_failed_pass_does_not_forget_a_leaving_canary() -> None:
 
 
 @pytest.mark.parametrize(("name", "new", "old"), [(None, STABLE, V2), ("v2", V2, STABLE)])
-def test_what_only_drains_gets_no_traffic_back(name: str | None, new: str, old: str) -> None:
+def test_draining_predictor_never_regains_traffic(name: str | None, new: str, old: str) -> None:
     cluster = Cluster("envoy")
     cluster.apply(v2=50)
     cluster.bearings = ApplyContext(held=frozenset({("team-a", old)}))
@@ -150,7 +150,7 @@ def test_no_route_leads_to_a_predictor_that_has_never_been_ready() -> None:
     assert cluster.hold(V3, {}) == {V3: 80, V2: 20}
 
 
-def test_an_abort_waits_for_a_small_stable_to_grow_but_not_for_ever() -> None:
+def test_abort_waits_for_the_stable_to_scale_up_until_a_timeout() -> None:
     cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
     cluster.apply(stable, v2=90)
     cluster.held[STABLE] = unavailable_status(1)
@@ -227,7 +227,7 @@ def test_a_note_that_cannot_be_read_is_none() -> None:
 @pytest.mark.parametrize(
     "junk", ["x", [None], {"a": 1}, [{"name": 3}], [{"name": "a", "trafficPercent": "x"}]], ids=str
 )
-def test_statuses_of_canaries_that_cannot_be_read_are_made_anew(junk: object) -> None:
+def test_malformed_canary_statuses_are_rebuilt(junk: object) -> None:
     cluster = Cluster()
     cluster.apply()
     cluster.objects[IRIS]["status"]["canaryStatuses"] = junk
@@ -279,7 +279,7 @@ def test_a_promotion_by_name_ends_although_the_former_has_the_last_gpu() -> None
 
 
 @pytest.mark.parametrize("notes", [{}, {"serving.kserve.io/stop": "true"}], ids=["zero", "stopped"])
-def test_nobody_waits_for_a_predictor_that_is_to_have_no_pods(notes: Raw) -> None:
+def test_predictor_scaled_to_zero_is_not_waited_for(notes: Raw) -> None:
     cluster = Cluster(notes={"serving.kserve.io/autoscalerClass": "external"})
     cluster.apply(v2=100)
     cluster.get("Deployment", STABLE)["spec"]["replicas"] = 1 if notes else 0
@@ -287,7 +287,7 @@ def test_nobody_waits_for_a_predictor_that_is_to_have_no_pods(notes: Raw) -> Non
     assert not cluster.get("Deployment", V2)
 
 
-def test_an_abort_ends_where_the_predictor_is_never_stored_as_it_is_wanted() -> None:
+def test_abort_times_out_if_the_predictor_update_is_rejected() -> None:
     cluster = Cluster()
     cluster.apply(v2=50)
     cluster.get("Deployment", STABLE)["spec"]["template"]["spec"]["containers"][0]["image"] = "m/v1"
@@ -338,7 +338,7 @@ def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() 
     assert cluster.run() == {STABLE: 30, V2: 50, V3: 20}
 
 
-def test_describe_shows_what_a_leaving_canary_gets() -> None:
+def test_describe_shows_the_share_of_a_leaving_canary() -> None:
     cluster = promoting()
     world = Snapshot.of(cluster.objects.values())
     told = inspector.describe(

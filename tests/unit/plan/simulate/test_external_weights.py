@@ -56,7 +56,7 @@ def merged(wanted: Raw, stored: Raw | None, owner: Raw = OWNER) -> Raw:
     ).objects[0]
 
 
-def test_the_stored_weights_stay_and_all_else_is_ours() -> None:
+def test_only_stored_weights_are_preserved() -> None:
     found = merged(route(("a", 90), ("b", 10)), route(("b", 45), ("a", 55), timeout="1s"))
     assert found == route(("a", 55), ("b", 45))
     assert merged(virtual(("a", 90), ("b", 10)), virtual(("a", 20), ("b", 80))) == virtual(
@@ -69,12 +69,12 @@ def test_a_weight_that_is_not_there_is_taken_out() -> None:
 
 
 @pytest.mark.parametrize("stored", [None, route(("a", 50), ("c", 50)), route(("a", 100)), route()])
-def test_other_backends_get_the_wanted_weights(stored: Raw | None) -> None:
+def test_changed_backends_reset_the_weights(stored: Raw | None) -> None:
     """There is nothing that somebody could have steered."""
     wanted = route(("a", 90), ("b", 10))
     assert merged(wanted, stored) == wanted
 
 
-def test_without_the_annotation_nothing_is_looked_at() -> None:
+def test_stored_weights_are_ignored_without_the_annotation() -> None:
     wanted = route(("a", 90), ("b", 10))
     assert merged(wanted, route(("a", 1), ("b", 99)), builders.service("iris")) is wanted

@@ -60,7 +60,7 @@ def conditions(done: engine.Simulation, ref: Ref) -> dict[str, tuple[str, str]]:
     return {item["type"]: (item["status"], item.get("reason", "")) for item in status["conditions"]}
 
 
-def test_the_older_service_keeps_the_host_and_no_router_is_made_beside_it() -> None:
+def test_older_service_keeps_the_host_and_no_router_is_created() -> None:
     done, found = run(model(created=OLD), pipe(created=NEW))
     assert told(found) == [(GRAPH, SERVICE)]
     assert conditions(done, GRAPH)["RouteReady"] == ("False", "HostInUse")
@@ -69,7 +69,7 @@ def test_the_older_service_keeps_the_host_and_no_router_is_made_beside_it() -> N
     assert done.world.get(ROUTER) is None
 
 
-def test_the_older_graph_keeps_the_host_and_the_service_says_so() -> None:
+def test_older_graph_keeps_the_host_and_the_service_reports_the_conflict() -> None:
     done, found = run(model(created=NEW), pipe(created=OLD))
     assert told(found) == [(SERVICE, GRAPH)]
     assert conditions(done, SERVICE)["IngressReady"] == ("False", "HostInUse")
@@ -110,7 +110,7 @@ def test_a_private_graph_wants_no_host_but_the_same_service() -> None:
         ((model(created=OLD), pipe(created=NEW)), "better,-Q15"),
     ],
 )
-def test_nothing_is_told_of_other_hosts_or_where_nobody_owns_one(
+def test_no_conflict_for_distinct_hosts_or_without_host_ownership(
     objects: tuple[Raw, ...], compat: str
 ) -> None:
     _, found = run(*objects, compat=compat)

@@ -81,7 +81,7 @@ def test_a_changed_template_gets_the_next_revision(stored: tuple[Raw, ...]) -> N
     assert shares(done) == {revision(2): 0.1, revision(1): 0.9}
 
 
-def test_numbers_go_on_after_the_highest_that_any_status_names() -> None:
+def test_revision_numbers_continue_after_the_highest_in_the_status() -> None:
     known = {**FIRST, "latestCreatedRevision": revision(7)}
     done = after(service("gs://m/2", 10, **known), running())
     assert shares(done) == {revision(8): 0.1, revision(1): 0.9}
@@ -103,7 +103,7 @@ def test_nothing_is_taken_for_granted_where_readiness_is_observed() -> None:
     assert shares(done) == {revision(1): 1.0}
 
 
-def test_the_service_of_somebody_else_stays() -> None:
+def test_foreign_knative_service_is_not_changed() -> None:
     theirs = running()
     del theirs["metadata"]["ownerReferences"]
     assert shares(after(service("gs://m/2", 10, **FIRST), theirs)) == {revision(1): 1.0}
@@ -114,7 +114,7 @@ def told(done: engine.Simulation, settings: Settings) -> Mapping[str, Finding]:
     return {item.code: item for item in found}
 
 
-def test_a_changed_split_is_told_with_both_shares() -> None:
+def test_split_change_finding_shows_old_and_new_shares() -> None:
     done = after(service("gs://m/2", 10, **FIRST), running(), settings=Settings())
     message = table.format_message(told(done, Settings())["IC3220"])
     assert f"from 100 % latest ({revision(1)}) to 10 % latest, 90 % {revision(1)}" in message
@@ -128,12 +128,14 @@ def test_a_changed_split_is_told_with_both_shares() -> None:
     ],
     ids=["no split", "the object itself is shown"],
 )
-def test_a_split_is_not_told_twice_or_in_vain(written: Raw, settings: Settings) -> None:
+def test_split_finding_is_omitted_if_unchanged_or_redundant(
+    written: Raw, settings: Settings
+) -> None:
     done = after(written, running(), settings=settings)
     assert "IC3220" not in told(done, settings)
 
 
-def test_a_share_before_the_first_rollout_is_told() -> None:
+def test_canary_percent_before_the_first_rollout_is_reported() -> None:
     fresh = service(percent=10)
     settings = Settings(fresh=frozenset({ref_of(fresh)}))
     assert "IC3221" in told(after(fresh, settings=settings), settings)

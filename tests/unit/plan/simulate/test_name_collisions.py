@@ -76,7 +76,7 @@ def test_a_canary_and_the_predictor_of_another_service_clash() -> None:
     assert holder(done, ("", "Service"), "a-v2-predictor") == "a-v2"
 
 
-def test_names_that_only_look_alike_do_not() -> None:
+def test_similar_names_do_not_collide() -> None:
     done, found = run(standard("a", spec=BEHIND), standard("a-transformer-2"), standard("a-v2"))
     assert not found
     assert holder(done, HTTP_ROUTE, "a-transformer") == "a"

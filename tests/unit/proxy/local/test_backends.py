@@ -29,7 +29,7 @@ def test_without_a_namespace_it_is_for_any() -> None:
     "text",
     ["", "m", "m=", "m=1.2.3.4", "m=1.2.3.4:x", "=1.2.3.4:80", "m=1.2.3.4:0", "m=1.2.3.4:99999"],
 )
-def test_what_is_no_backend_is_refused_with_its_text(text: str) -> None:
+def test_invalid_backend_is_rejected(text: str) -> None:
     with pytest.raises(
         InvalidBackendError, match=r"SERVICE\[.NAMESPACE\]=HOST:PORT|between 1 and 65535"
     ):
@@ -41,7 +41,7 @@ def test_a_host_without_address_is_refused() -> None:
         backends.parse("m=no-such-host.invalid:80")
 
 
-def test_what_is_told_goes_before_the_files() -> None:
+def test_backend_flag_overrides_endpoints_in_files() -> None:
     told = backends.parse("m.ns=127.0.0.1:9000")
     facts = LocalFacts(EndpointSliceResolver.of(Snapshot.of(())), (told,))
     assert facts.addresses(Service("ns", "m"), 80) == (Address("127.0.0.1", 9000),)

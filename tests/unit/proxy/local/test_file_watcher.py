@@ -57,7 +57,7 @@ def test_links_that_lead_back_come_to_an_end(folder: Path) -> None:
     assert file_watcher.compute_signature([folder], recursive=True)
 
 
-async def test_what_changes_before_following_begins_is_a_change(tmp_path: Path) -> None:
+async def test_change_between_read_and_watch_is_detected(tmp_path: Path) -> None:
     """Files are read first and followed afterwards: nothing falls between the two."""
     path = tmp_path / "a.yaml"
     path.write_text("one")

@@ -57,7 +57,7 @@ def lost(*objects: dict[str, Any]) -> tuple[str, ...]:
     return up.describe_losses(up.load_routes())
 
 
-def test_what_the_configured_provider_would_lose_is_told_behind_its_name() -> None:
+def test_features_lost_by_the_configured_provider_are_listed() -> None:
     first, *others = lost(service(timeout=30), configuration())
     assert first == ("serving with Envoy; the configured provider ingress would lose:")
     assert any("cannot express" in line and "timeout 30s" in line for line in others)
@@ -66,5 +66,5 @@ def test_what_the_configured_provider_would_lose_is_told_behind_its_name() -> No
 @pytest.mark.parametrize(
     "chosen", [{"enableGatewayApi": True}, {"provider": {"Standard": "envoy"}}]
 )
-def test_a_provider_that_loses_nothing_is_not_talked_about(chosen: dict[str, Any]) -> None:
+def test_lossless_provider_prints_no_notice(chosen: dict[str, Any]) -> None:
     assert lost(service(timeout=30), configuration(**chosen)) == ()

@@ -24,7 +24,7 @@ def tables(inheritance: InheritedRoutes) -> set[str]:
     return found
 
 
-def test_the_hosts_of_whoever_is_not_known_are_left_until_it_is() -> None:
+def test_routes_of_an_unreconciled_owner_are_retained_until_it_reconciles() -> None:
     for keep in (UNKNOWN, IN_PART):
         made = InheritedRoutes()
         made.record(ONE, keep, ["a"])
@@ -38,7 +38,7 @@ def test_the_hosts_of_whoever_is_not_known_are_left_until_it_is() -> None:
         assert not tables(made)
 
 
-def test_what_two_owners_had_is_let_go_of_after_the_second() -> None:
+def test_shared_host_is_released_with_its_last_owner() -> None:
     made = InheritedRoutes()
     made.record(ONE, UNKNOWN, ["a", "b"])
     made.record(OTHER, UNKNOWN, ["b"])
@@ -49,14 +49,14 @@ def test_what_two_owners_had_is_let_go_of_after_the_second() -> None:
     assert {name for _, name in made.pop_released()} == {"public/b", "local/b"}
 
 
-def test_what_is_left_again_in_one_go_is_not_let_go_of() -> None:
+def test_host_that_is_retained_again_is_not_released() -> None:
     made = InheritedRoutes()
     made.record(ONE, UNKNOWN, ["a"])
     made.record(ONE, IN_PART, ["a"])
     assert not made.has_released
 
 
-def test_nothing_public_is_left_for_whoever_asks_to_be_hidden() -> None:
+def test_cluster_local_owner_retains_no_public_tables() -> None:
     made = InheritedRoutes()
     made.record(ONE, PrunePolicy(everything=True, remove_public=True), ["a"])
     assert tables(made) == {"local/a"}
@@ -66,7 +66,7 @@ def test_nothing_public_is_left_for_whoever_asks_to_be_hidden() -> None:
     assert tables(made) == {"local/b"}
 
 
-def test_a_table_that_was_made_here_is_never_left() -> None:
+def test_published_table_is_not_inherited() -> None:
     made = InheritedRoutes()
     made.record(ONE, UNKNOWN, ["a"])
     made.mark_published("public/a")
@@ -88,7 +88,7 @@ def test_left_tables_lead_to_services_of_their_namespaces_and_outside() -> None:
     assert not any(map(made.may_target, targets))
 
 
-def test_whoever_has_no_host_leaves_nothing() -> None:
+def test_owner_without_hosts_retains_nothing() -> None:
     made = InheritedRoutes()
     made.record(ONE, UNKNOWN, [])
     assert not made

@@ -36,14 +36,14 @@ def watched() -> Watched:
     return made
 
 
-def test_a_change_is_taken_when_everybody_says_so(watched: Watched) -> None:
+def test_change_is_acked_when_every_peer_acks_it(watched: Watched) -> None:
     assert not watched.ask(one=NOTHING, other=frozenset({TABLE}))
     assert watched.elsewhere.first_unacked == 1
     assert watched.ask(one=NOTHING, other=NOTHING)
     assert watched.elsewhere.first_unacked is None
 
 
-def test_an_answer_about_what_has_changed_since_does_not_count(watched: Watched) -> None:
+def test_response_about_a_superseded_version_is_ignored(watched: Watched) -> None:
     """The number stays that of the first change that is not taken."""
     asked = watched.elsewhere.build_query()
     watched.elsewhere.record([TABLE._replace(version="2")], 7)
@@ -52,7 +52,7 @@ def test_an_answer_about_what_has_changed_since_does_not_count(watched: Watched)
     assert watched.ask(one=NOTHING)
 
 
-def test_whoever_cannot_be_asked_is_given_time(watched: Watched) -> None:
+def test_unreachable_peer_is_waited_for_until_a_timeout(watched: Watched) -> None:
     """A replica that never answered (an older one, a network policy), or no name at all."""
     for answers in ({"one": None}, {}):
         watched.elsewhere.record([TABLE], 1)
@@ -86,14 +86,14 @@ def test_a_cluster_that_is_there_again_is_not_waited_for() -> None:
     assert watched.elsewhere.first_unacked == 4
 
 
-def test_replicas_that_render_otherwise_do_not_hold_up_for_ever(watched: Watched) -> None:
+def test_version_skew_between_replicas_times_out(watched: Watched) -> None:
     """While the controller itself is rolled out, they never agree."""
     lacking = frozenset({TABLE})
     assert not watched.ask(VERSION_SKEW_SECONDS - 1, one=lacking)
     assert watched.ask(2, one=lacking)
 
 
-def test_what_changes_again_and_again_is_not_waited_for_longer(watched: Watched) -> None:
+def test_repeated_changes_do_not_extend_the_timeout(watched: Watched) -> None:
     """Endpoints may, and replicas of two versions never agree on them."""
     for version in ("2", "3", "4"):
         state = TABLE._replace(version=version)
@@ -102,7 +102,7 @@ def test_what_changes_again_and_again_is_not_waited_for_longer(watched: Watched)
         assert ended == (version == "4")
 
 
-def test_an_answer_does_not_count_for_what_was_made_again_since(watched: Watched) -> None:
+def test_response_about_a_recreated_resource_is_ignored(watched: Watched) -> None:
     """There, gone and there again within one question."""
     asked = watched.elsewhere.build_query()
     watched.now += 0.1

@@ -104,7 +104,7 @@ def test_a_change_of_routes_alone_is_sent_at_once() -> None:
     assert [response.type_url for response in dialogue.answers()] == [names.ROUTES]
 
 
-def test_what_nothing_leads_to_goes_last() -> None:
+def test_routes_are_removed_before_their_clusters() -> None:
     dialogue = started()
     keys = [(kind, "a") for kind in (names.CLUSTER, names.ENDPOINTS, names.SCOPE, names.ROUTES)]
     dialogue.change(*keys, body=None)
@@ -122,7 +122,7 @@ def test_a_cluster_stays_while_the_routes_away_from_it_are_not_acknowledged() ->
     assert [response.removed_resources for response in dialogue.answers()] == [["a"]]
 
 
-def test_a_refused_cluster_holds_back_what_leads_to_it() -> None:
+def test_nacked_cluster_holds_back_its_routes() -> None:
     """The last good routes go on; the next change is tried again."""
     dialogue = started()
     dialogue.change((names.CLUSTER, "b"), (names.ENDPOINTS, "b"), (names.ROUTES, "a"))
@@ -136,7 +136,7 @@ def test_a_refused_cluster_holds_back_what_leads_to_it() -> None:
     assert (names.ROUTES, ["a"], []) in dialogue.settle()
 
 
-def test_a_name_that_does_not_exist_is_said_to_be_absent() -> None:
+def test_unknown_resource_is_reported_as_removed() -> None:
     dialogue = started()
     dialogue.ask(names.ROUTES, "nobody")
     assert dialogue.settle() == [(names.ROUTES, [], ["nobody"])]
@@ -155,7 +155,7 @@ def test_after_a_reconnect_only_news_are_sent() -> None:
     assert dialogue.settle() == [(names.CLUSTER, ["a"], [])]
 
 
-def test_what_is_left_to_a_returning_envoy_is_not_taken_away() -> None:
+def test_inherited_resources_are_not_removed_from_a_reconnecting_envoy() -> None:
     """Neither by a wildcard nor by name; a body of that name that there is here counts."""
     told: list[tuple[str, ...]] = []
     dialogue = Dialogue(here=names.SCOPE)
@@ -188,7 +188,7 @@ def test_great_numbers_come_in_several_messages() -> None:
     assert [len(present) for _, present, _ in dialogue.settle()] == [BATCH_SIZE, 1]
 
 
-def test_nothing_is_sent_that_nobody_asked_for() -> None:
+def test_unsubscribed_resources_are_not_sent() -> None:
     dialogue = started()
     dialogue.change((names.ROUTES, "other"), (names.ENDPOINTS, "other"))
     assert dialogue.settle() == []
@@ -222,7 +222,7 @@ def test_after_a_reconnect_named_resources_are_not_sent_again_either() -> None:
     assert dialogue.session.first_unacked is None
 
 
-def test_what_went_while_an_envoy_was_away_goes_from_it_too() -> None:
+def test_resources_deleted_while_disconnected_are_removed_on_reconnect() -> None:
     dialogue = started()
     have = {"a": dialogue.store.versions[names.SCOPE, "a"], "old": "of another process"}
     dialogue.session = DeltaSession(dialogue.store, dialogue.refused.append)
@@ -244,7 +244,7 @@ def test_it_is_known_which_changes_were_taken() -> None:
     assert dialogue.session.first_unacked is None
 
 
-def test_what_an_envoy_has_is_known_by_its_version() -> None:
+def test_acked_versions_are_tracked() -> None:
     """From the acknowledgement on; of what it never asked for it lacks nothing."""
     dialogue = started()
     old = dialogue.store.get_version(names.ROUTES, "a")
@@ -259,7 +259,7 @@ def test_what_an_envoy_has_is_known_by_its_version() -> None:
     assert not dialogue.lacks(fresh._replace(name="b"))
 
 
-def test_what_an_envoy_has_to_lose_is_gone_when_it_says_so() -> None:
+def test_removal_completes_when_acked() -> None:
     dialogue = started()
     dialogue.change((names.SCOPE, "a"), body=None)
     gone = dialogue.store.get_version(names.SCOPE, "a")
@@ -298,7 +298,7 @@ def test_a_new_scope_is_taken_when_its_table_is() -> None:
     assert dialogue.session.first_unacked is None
 
 
-def test_what_was_refused_is_not_taken_until_it_is_another() -> None:
+def test_nack_lasts_until_the_resource_changes() -> None:
     dialogue = started()
     dialogue.store.revision = 3
     dialogue.change((names.ROUTES, "a"))
@@ -310,7 +310,7 @@ def test_what_was_refused_is_not_taken_until_it_is_another() -> None:
     assert not dialogue.session.has_nacked(3)
 
 
-def test_what_was_refused_holds_up_its_own_change_alone() -> None:
+def test_nack_blocks_only_its_own_revision() -> None:
     """Or one bad object would keep everybody else's first Ready away."""
     dialogue = started()
     dialogue.store.revision = 3

@@ -56,7 +56,7 @@ def test_a_decision_is_bounded_applied_and_explained(cluster):
     assert get_mode(outcome) == "Serve"
 
 
-def test_a_revision_whose_pods_do_not_start_says_what_it_waits_for(cluster):
+def test_revision_without_ready_pods_reports_the_progress_deadline(cluster):
     cluster.set_activity("Unknown", age=120)
     cluster.set_ready_pods(0)
     cluster.decide(0)

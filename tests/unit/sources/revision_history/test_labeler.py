@@ -31,7 +31,7 @@ def test_the_old_revision_is_active_until_the_route_is_ready(cluster):
         ("True", "model-00002", RESERVE),
     ],
 )
-def test_a_failed_route_releases_only_what_the_gateways_have_released(
+def test_failed_route_keeps_revisions_active_until_the_kingress_drops_them(
     cluster, ready, backend, expected
 ):
     cluster.put(KSERVICE, template=template("app:2"))

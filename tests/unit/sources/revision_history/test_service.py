@@ -111,7 +111,7 @@ def test_the_latest_ready_revision_moves_back_only_if_it_is_deleted(cluster):
         ({"securityContext": {"runAsUser": 0}}, 2),
     ],
 )
-def test_only_a_change_that_go_can_see_creates_a_revision(cluster, pod, count):
+def test_only_a_semantic_template_change_creates_a_revision(cluster, pod, count):
     cluster.put(KSERVICE, template=template(**pod))
     cluster.settle()
     assert len(cluster.list_names(REVISION)) == count

@@ -58,7 +58,7 @@ FAULTS: dict[str, Raw] = {
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_graph_that_becomes_private_loses_its_route_whatever_fails(fault: str) -> None:
+def test_graph_that_becomes_private_loses_its_route_despite_errors(fault: str) -> None:
     cluster = build_ready_cluster()
     cluster.put(FAULTS[fault], graph(labels=PRIVATE, status=cluster.get(GRAPH)["status"]))
     cluster.look()
@@ -67,14 +67,14 @@ def test_a_graph_that_becomes_private_loses_its_route_whatever_fails(fault: str)
 
 
 @pytest.mark.parametrize("fault", FAULTS)
-def test_a_public_graph_keeps_its_route_whatever_fails(fault: str) -> None:
+def test_public_graph_keeps_its_route_despite_errors(fault: str) -> None:
     cluster = build_ready_cluster()
     cluster.put(FAULTS[fault])
     cluster.look()
     assert cluster.get(ROUTE) is not None
 
 
-def test_a_private_graph_that_waits_tells_no_address_outside() -> None:
+def test_waiting_private_graph_has_no_public_url() -> None:
     cluster = build_ready_cluster()
     status = cluster.get(GRAPH)["status"]
     cluster.put(graph({"serviceName": "nobody"}, labels=PRIVATE, status=status))
@@ -119,7 +119,7 @@ def test_in_knative_mode_the_label_of_standard_mode_hides_too(
 
 
 @pytest.mark.parametrize("address", ["ftp://iris.team-a.svc", "nothing", "http://"])
-def test_an_address_that_cannot_be_called_is_told(address: str) -> None:
+def test_unusable_service_address_is_reported(address: str) -> None:
     cluster = Cluster.of(config(), service(address=address), graph({"serviceName": "iris"}))
     cluster.look()
     assert cluster.condition("ServicesResolved")[:2] == ("False", "AddressUnusable")
@@ -141,7 +141,7 @@ def test_a_service_that_cannot_be_read_is_waited_for(changed: dict[str, Any]) ->
     assert cluster.condition("ServicesResolved")[:2] == ("False", "ServiceUnreadable")
 
 
-def test_somebody_elses_deployment_says_nothing_of_the_router() -> None:
+def test_foreign_deployment_does_not_make_the_router_ready() -> None:
     cluster = build_ready_cluster()
     foreign = {**cluster.get(DEPLOYMENT)}
     foreign["metadata"] = {**foreign["metadata"], "ownerReferences": []}
@@ -160,7 +160,7 @@ def test_an_alias_of_the_graphs_name_is_not_taken_for_a_router() -> None:
     assert SERVICE not in step.outcome.deletes
 
 
-def test_the_url_of_a_host_that_is_lost_goes() -> None:
+def test_url_is_removed_when_the_host_is_lost() -> None:
     cluster = build_ready_cluster()
     assert cluster.url()
     older: dict[str, Any] = dict(service("pipe"))

@@ -53,7 +53,7 @@ def test_it_becomes_ready_step_by_step() -> None:
     assert again.outcome.events == ()
 
 
-def test_what_is_not_available_is_not_ready_and_keeps_its_url() -> None:
+def test_unavailable_router_is_not_ready_but_keeps_its_url() -> None:
     cluster = build_ready_cluster()
     cluster.available("False", "MinimumReplicasUnavailable")
     step = cluster.look()
@@ -152,7 +152,7 @@ def test_the_router_gets_the_compat_of_a_mounted_graph() -> None:
     assert router["args"][2:] == ["--compat", "better,-IG-D9"]
 
 
-def test_the_other_modes_objects_go() -> None:
+def test_objects_of_the_previous_mode_are_deleted() -> None:
     """A graph that KServe switched from one mode to the other."""
     knative = Cluster.of(config(), graph(annotations=builders.KNATIVE))
     knative.look()
@@ -226,7 +226,7 @@ def test_an_autoscaler_that_was_filled_in_is_left_alone() -> None:
     assert cluster.get(HPA)["spec"]["maxReplicas"] == 1
 
 
-def test_somebody_elses_objects_stay_and_are_told() -> None:
+def test_foreign_objects_are_kept_and_reported() -> None:
     foreign = {
         "apiVersion": "v1",
         "kind": "Service",
@@ -239,7 +239,7 @@ def test_somebody_elses_objects_stay_and_are_told() -> None:
     assert cluster.condition("Ready")[:2] == ("False", "ObjectNotOwned")
 
 
-def test_beside_kserve_only_the_route_is_ours() -> None:
+def test_only_the_route_is_written_beside_kserve() -> None:
     """The status is that of KServe's controller, which would write it again for ever."""
     there = build_ready_cluster()
     told = {"conditions": [{"type": "Ready", "status": "True"}], "url": "http://x"}
@@ -251,7 +251,7 @@ def test_beside_kserve_only_the_route_is_ours() -> None:
     assert step.status is None
 
 
-def test_a_stored_argument_that_says_the_same_stays_as_it_is() -> None:
+def test_equivalent_graph_argument_is_not_rewritten() -> None:
     """KServe writes the fields of an affinity in another order than the user."""
     affinity = {"nodeAffinity": {}, "podAffinity": {}}
     cluster = build_ready_cluster(config(), graph(affinity=affinity))

@@ -43,7 +43,7 @@ def test_a_service_that_changes_is_resolved_again() -> None:
     assert steps(cluster)[0]["serviceUrl"] == "http://moved.team-a.svc/v2/models/iris/infer"
 
 
-def test_a_graph_waits_for_its_services_and_says_for_which() -> None:
+def test_graph_waits_for_its_services_and_names_them() -> None:
     cluster = Cluster.of(config(), graph({"serviceName": "iris"}))
     first, second = cluster.look(), cluster.look()
     status, reason, message = cluster.condition("ServicesResolved")
@@ -172,7 +172,7 @@ def test_grpc_is_refused() -> None:
     assert cluster.condition("ServicesResolved")[1] == "ProtocolNotSupported"
 
 
-def test_a_configuration_that_cannot_be_used_is_told() -> None:
+def test_invalid_configuration_is_reported_in_the_status() -> None:
     cluster = build_ready_cluster()
     cluster.put(config({"cpuLimit": "lots"}))
     cluster.look()
@@ -183,7 +183,7 @@ def test_a_configuration_that_cannot_be_used_is_told() -> None:
     assert cluster.condition("Ready")[0] == "True"
 
 
-def test_an_initial_scale_that_is_not_taken_is_told_once() -> None:
+def test_ignored_initial_scale_emits_one_event() -> None:
     knative = {
         "serving.kserve.io/deploymentMode": "Knative",
         "autoscaling.knative.dev/initial-scale": "0",
@@ -196,7 +196,7 @@ def test_an_initial_scale_that_is_not_taken_is_told_once() -> None:
     assert "autoscaling.knative.dev/initial-scale" not in template["metadata"]["annotations"]
 
 
-def test_without_knative_a_graph_of_its_mode_says_so() -> None:
+def test_knative_mode_is_rejected_without_knative() -> None:
     absent = frozenset({("serving.knative.dev", "Service")})
     cluster = Cluster.of(config(), graph(annotations={}), absent=absent)
     cluster.look()
@@ -220,7 +220,7 @@ def test_without_knative_the_error_names_the_graph_and_the_event_is_kserves() ->
     assert event.message.endswith("when Knative Services are not available")
 
 
-def test_a_graph_that_nothing_can_be_read_of_is_a_fault() -> None:
+def test_malformed_graph_is_an_error() -> None:
     broken = graph() | {"spec": {"nodes": {"root": {"routerType": "Sequence", "steps": 7}}}}
     step = Cluster.of(config(), broken).look()
     assert [finding.code for finding in step.findings] == ["IC1301"]

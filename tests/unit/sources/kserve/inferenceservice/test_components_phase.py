@@ -29,13 +29,13 @@ def test_a_service_comes_before_its_deployment_and_that_before_its_autoscaler() 
     assert autoscaler.after == (deployment.ref,)
 
 
-def test_deployments_are_made_only_where_they_are_ours_to_write() -> None:
+def test_deployments_are_declared_only_with_managed_workloads() -> None:
     ours = builders.settings(write=frozenset({"routes"}))
     outcome = builders.reconcile(builders.service(PREDICTOR), RUNTIME, chosen=ours)
     assert wanted(outcome) == ["Service team-a/iris-predictor"]
 
 
-def test_no_runtime_leaves_everything_and_says_why() -> None:
+def test_missing_runtime_changes_nothing_and_sets_a_condition() -> None:
     """R16: the condition tells; nothing of the service is touched."""
     step = builders.step(builders.service(PREDICTOR), builders.owned("Service", "iris-predictor"))
     assert step.changes.is_empty
@@ -74,7 +74,7 @@ def test_a_canary_of_another_format_chooses_for_itself() -> None:
     assert outcome.status["clusterServingRuntimeName"] == "rt"
 
 
-def test_removed_components_go_with_all_that_was_theirs() -> None:
+def test_removed_component_loses_its_objects_and_status() -> None:
     """Q29 and W29; without them both stay."""
     conditions = [{"type": "TransformerReady", "status": "True", "severity": "Info"}]
     status = {"components": {"transformer": {"url": "http://t"}}, "conditions": conditions}
@@ -189,7 +189,7 @@ def test_a_custom_predictor_has_no_runtime_in_its_status() -> None:
     assert kserve["clusterServingRuntimeName"] == "rt"
 
 
-def test_what_is_asked_of_knative_mode_is_not_asked_of_others() -> None:
+def test_modelmesh_skips_the_requirements_of_knative_mode() -> None:
     """ModelMesh needs no config-autoscaler and has no RoutesReady (kserve-ingress.md 3)."""
     mesh = builders.reconcile(
         builders.service(

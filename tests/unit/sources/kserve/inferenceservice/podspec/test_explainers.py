@@ -57,5 +57,5 @@ def test_the_configuration_names_the_image(art: dict[str, Any], image: str) -> N
     assert explainer("better", config, **art)["image"] == image
 
 
-def test_without_a_word_about_it_the_image_is_the_one_that_kserve_ships() -> None:
+def test_image_defaults_to_that_of_kserve() -> None:
     assert explainer()["image"] == "kserve/art-explainer:latest"

@@ -171,7 +171,7 @@ def test_shipped_runtimes_are_taken_only_where_files_are_assumed_ready(
     assert bool(runtime_selection.list_candidates(PLAIN, SERVICE, reads)) is found
 
 
-def test_every_list_that_was_read_is_recorded_for_everybody() -> None:
+def test_cached_selection_records_lookups_for_every_reader() -> None:
     """A runtime made later must wake services that shared a derived choice."""
     first = builders.reads([builders.runtime("a", builders.SKLEARN)])
     second = Reader(first.world, first.settings, providers={})
@@ -182,7 +182,7 @@ def test_every_list_that_was_read_is_recorded_for_everybody() -> None:
     assert kinds == {runtime_selection.NAMESPACED, runtime_selection.CLUSTER}
 
 
-def test_namespaces_share_the_parsed_runtimes_of_the_cluster_and_hear_of_edits() -> None:
+def test_cluster_runtimes_are_parsed_once_and_edits_requeue_all_namespaces() -> None:
     picture, settings = ObjectStore(builders.settings()), builders.settings()
     services = (SERVICE, SERVICE._replace(namespace="team-b"))
 

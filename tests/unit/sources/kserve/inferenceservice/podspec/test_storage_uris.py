@@ -38,7 +38,7 @@ def storage_container(*formats: dict[str, str], **fields: Any) -> Raw:
         ({"storage": {"path": "x"}}, "must provide only one of storageUri and storage.path"),
     ],
 )
-def test_a_location_that_nobody_can_fetch_ends_the_pass(
+def test_unsupported_storage_uri_fails_the_reconcile(
     model: dict[str, Any], text: str, mode: str, compat: str
 ) -> None:
     chosen = builders.settings(compat)
@@ -52,7 +52,7 @@ def test_a_location_that_nobody_can_fetch_ends_the_pass(
     "uri",
     ["hf://o/m", "oci+native://r/m", "https://a.blob.core.windows.net/c/m", "/mnt/m", "m", ""],
 )
-def test_what_kserve_fetches_needs_no_container(uri: str) -> None:
+def test_built_in_uri_schemes_need_no_storage_container(uri: str) -> None:
     outcome = builders.reconcile(predictor(storageUri=uri), RUNTIME)
     assert not outcome.errors
     assert outcome.children
@@ -72,7 +72,7 @@ def test_what_kserve_fetches_needs_no_container(uri: str) -> None:
         ),
     ],
 )
-def test_a_storage_container_fetches_what_it_supports(container: Raw, fetches: bool) -> None:
+def test_storage_container_enables_its_uri_formats(container: Raw, fetches: bool) -> None:
     outcome = builders.reconcile(predictor(storageUri="my://model"), RUNTIME, container)
     assert bool(outcome.errors) is not fetches
 

@@ -60,7 +60,7 @@ def test_the_url_follows_knatives_own_names() -> None:
     assert url == "http://iris-predictor-team-a.models.org"
 
 
-def test_what_a_status_says_holds() -> None:
+def test_observed_status_overrides_assumed_readiness() -> None:
     """Somebody saw that the predictor is not ready: that is no absence of a word."""
     told = builders.reconcile(with_condition("False"), chosen=READY)
     assert builders.condition(told, "PredictorReady")["status"] == "False"
@@ -80,7 +80,7 @@ def test_nothing_is_assumed_of_a_cluster() -> None:
     assert builders.condition(theirs, "PredictorReady")["status"] == "True"
 
 
-def test_an_existing_service_that_is_not_ours_to_write_wins() -> None:
+def test_routes_use_the_ports_of_an_unmanaged_service() -> None:
     """Routes follow the ports that are there."""
     obj = with_condition("True")
     ports = [{"name": "http1", "port": 8081}, {"name": "grpc", "port": 9000}]

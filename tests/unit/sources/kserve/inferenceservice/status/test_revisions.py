@@ -72,7 +72,7 @@ def test_percent_on_the_very_first_rollout_has_no_effect() -> None:
     assert knative.component["traffic"][0]["percent"] == 100
 
 
-def test_no_rollback_while_a_newer_revision_is_made() -> None:
+def test_no_rollback_while_a_newer_revision_is_pending() -> None:
     stored = {"latestRolledoutRevision": "r2", "previousRolledoutRevision": "r1"}
     status = {
         "latestCreatedRevisionName": "r3",

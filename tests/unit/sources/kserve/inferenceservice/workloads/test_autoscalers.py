@@ -50,7 +50,7 @@ def test_an_autoscaler_that_an_api_server_filled_in_is_left_alone() -> None:
         ("keda", "none", "ScaledObject", False),
     ],
 )
-def test_the_autoscaler_of_another_class_goes(
+def test_changing_the_class_deletes_the_old_autoscaler(
     before: str, after: str, gone: str, of_kserve: bool
 ) -> None:
     """W28: KServe leaves some of them."""
@@ -60,7 +60,7 @@ def test_the_autoscaler_of_another_class_goes(
     assert kserve.changes.deleted == ((OF_PREDICTOR[gone],) if of_kserve else ())
 
 
-def test_the_autoscaler_of_a_removed_canary_goes() -> None:
+def test_autoscaler_of_a_removed_canary_is_deleted() -> None:
     """W17: KServe leaves it."""
     runtime = builders.runtime("rt", builders.SKLEARN)
     predictor = {"model": builders.model()}

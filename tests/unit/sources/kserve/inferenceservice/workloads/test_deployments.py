@@ -33,7 +33,7 @@ def rolling_update(outcome: Outcome) -> dict[str, Any]:
     return found
 
 
-def test_the_configuration_says_how_pods_are_replaced() -> None:
+def test_rollout_strategy_comes_from_the_configuration() -> None:
     """Only where Standard is the default mode; what it leaves out stays."""
     assert rolling_update(rolled(maxSurge="100%")) == {"maxSurge": "100%", "maxUnavailable": "25%"}
     other = rolled(mode="Knative", maxSurge="100%")
@@ -83,7 +83,7 @@ def replicas(outcome: Outcome, name: str) -> int | None:
     return found
 
 
-def test_what_keda_cannot_scale_has_the_replicas_it_asks_for() -> None:
+def test_keda_without_metrics_uses_min_replicas() -> None:
     """W11: as KServe the pass ends here, with Service and Deployment made and no route."""
     obj = builders.service({"predictor": {**CUSTOM, "minReplicas": 3}}, annotations=KEDA)
     assert replicas(builders.reconcile(obj), "iris-predictor") == 3
@@ -108,7 +108,7 @@ def test_a_canary_beside_keda_has_fixed_replicas() -> None:
 
 
 @pytest.mark.parametrize("strategy", [{"type": "Recreate"}, {"rollingUpdate": {"maxSurge": 1}}])
-def test_the_component_says_it_before_the_configuration(strategy: dict[str, Any]) -> None:
+def test_component_strategy_overrides_the_configuration(strategy: dict[str, Any]) -> None:
     obj = builders.service({"predictor": {**CUSTOM, "deploymentStrategy": strategy}})
     deployment = builders.child(builders.reconcile(obj), "apps/Deployment", "iris-predictor")
     assert deployment["spec"]["strategy"] == strategy

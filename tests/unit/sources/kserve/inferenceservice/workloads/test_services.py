@@ -56,7 +56,7 @@ def test_the_first_port_is_80_and_the_others_keep_their_number(
     assert shown(custom(container(*ports))) == expected
 
 
-def test_kserve_gives_port_80_to_the_first_port_whatever_it_speaks() -> None:
+def test_kserve_maps_port_80_to_the_first_port_of_any_protocol() -> None:
     ports = ({"containerPort": 9000, "name": "grpc"}, {"containerPort": 8080, "name": "http1"})
     expected = [("grpc", 80, 9000, H2C), ("http1", 8080, 8080, None)]
     assert shown(custom(container(*ports)), "kserve") == expected
@@ -77,7 +77,7 @@ def test_an_agent_takes_the_first_port_alone() -> None:
     assert shown(obj) == [("http1", 80, 9081, None), ("h2c", 9000, 9000, H2C)]
 
 
-def test_names_are_made_up_where_the_api_server_wants_them() -> None:
+def test_unnamed_ports_get_generated_names() -> None:
     """R7: only a lone port may be without a name."""
     obj = custom(container({"containerPort": 8085}, {"containerPort": 9000, "name": "grpc"}))
     assert [port[0] for port in shown(obj)] == ["port-8085", "grpc"]

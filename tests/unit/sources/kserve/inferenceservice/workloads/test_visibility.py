@@ -26,7 +26,9 @@ from tests.unit.sources.kserve.inferenceservice import builders
         ("stage", "better", False),
     ],
 )
-def test_knative_is_told_by_its_own_label(label: str, compat: str, private: bool) -> None:
+def test_knative_service_gets_the_knative_visibility_label(
+    label: str, compat: str, private: bool
+) -> None:
     """It gives each of its Services a host of its own, and a public one without that label."""
     service = builders.service(
         {"predictor": {"model": builders.model()}}, labels={label: CLUSTER_LOCAL}
@@ -42,7 +44,7 @@ def test_knative_is_told_by_its_own_label(label: str, compat: str, private: bool
 @pytest.mark.parametrize("label", [KNATIVE_VISIBILITY, KSERVE_VISIBILITY])
 @pytest.mark.parametrize(("compat", "hidden"), [("better", True), ("kserve", False)])
 @pytest.mark.parametrize("broken", [{"predictor": 7}, {"predictor": {"minReplicas": 2**31}}])
-def test_what_cannot_be_read_is_hidden_all_the_same(
+def test_invalid_private_service_loses_its_public_routes(
     label: str, compat: str, hidden: bool, broken: dict[str, Any]
 ) -> None:
     """Q7: an edit that asks to be private and has a fault leaves nothing public."""

@@ -74,7 +74,9 @@ class Envoy:
     def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
         """Build a route table from xDS resources in protobuf JSON."""
         configurations = _import_lazily("config_dump").parse_route_configurations(objects)
-        table: Table = _import_lazily("table_reader").read_route_configurations(configurations)
+        table: Table = _import_lazily("routing.table_reader").read_route_configurations(
+            configurations
+        )
         return table
 
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:

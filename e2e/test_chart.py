@@ -133,7 +133,7 @@ def test_the_own_configuration_is_one_that_can_be_used() -> None:
     assert router.image == controller["image"]
 
 
-def test_a_pod_that_may_more_would_be_refused(cluster: Bed) -> None:
+def test_pod_security_rejects_a_pod_without_a_seccomp_profile(cluster: Bed) -> None:
     """So the test above would tell if pods were not restricted."""
     deployment = charts.find_object(charts.render({}), "Deployment", "ingressctl")
     del deployment["spec"]["template"]["spec"]["securityContext"]["seccompProfile"]

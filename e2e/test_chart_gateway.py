@@ -189,7 +189,7 @@ async def test_it_is_ready_once_the_controller_has_served_it(
         assert (await ask(place, "/stats"))[0] == 404
 
 
-async def test_a_controller_of_another_authority_is_not_listened_to(
+async def test_gateway_rejects_a_controller_with_an_untrusted_certificate(
     place: Place, tmp_path: Path
 ) -> None:
     """Nor does it become ready: no port is open before the first configuration."""

@@ -48,7 +48,9 @@ def test_a_pod_reaches_itself_by_its_service(bed: Bed, pods: PodRuntime) -> None
     assert pods.fetch("default", name, "http://lonely/")["pod"] == name
 
 
-def test_other_kinds_of_names(bed: Bed, pods: PodRuntime, client: str) -> None:
+def test_headless_and_external_name_services_resolve(
+    bed: Bed, pods: PodRuntime, client: str
+) -> None:
     """A headless Service gives the pod's own address and port; an ExternalName is an alias."""
     _deploy(bed, "far", namespace="other")
     headless = {"clusterIP": "None", "selector": {"app": "far"}, "ports": [{"port": 8080}]}

@@ -61,7 +61,7 @@ def test_unknown_router_type_runs_only_under_kserve() -> None:
     )
 
 
-def test_an_empty_variable_is_one_without_a_value() -> None:
+def test_empty_env_value_equals_an_absent_one() -> None:
     """An API server does not store an empty value."""
 
     def pod(**value: str) -> dict[str, Any]:

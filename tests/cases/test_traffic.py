@@ -59,12 +59,14 @@ def judge(request: dict[str, Any], expect: dict[str, Any], **more: Any) -> list[
         (SPLIT, {"share": {G: 0}}, {"share": {G: [0.1, 1]}}),
     ],
 )
-def test_every_key(request_: dict[str, Any], right: dict[str, Any], wrong: dict[str, Any]) -> None:
+def test_each_expectation_key_is_checked(
+    request_: dict[str, Any], right: dict[str, Any], wrong: dict[str, Any]
+) -> None:
     assert judge(request_, right) == []
     assert judge(request_, wrong)
 
 
-def test_one_backend_does_not_hold_for_a_split() -> None:
+def test_single_backend_expectation_fails_for_a_split() -> None:
     assert len(judge(SPLIT, {"backend": A})) == 1
 
 

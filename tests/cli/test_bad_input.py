@@ -122,7 +122,7 @@ def test_a_folder_without_manifests_names_the_flag_for_subfolders(tmp_path: Path
     assert run("preview", "-R", "-f", tmp_path, "--against", "none").code == 1
 
 
-def test_a_folder_of_empty_files_is_not_one_without_manifests(tmp_path: Path) -> None:
+def test_directory_of_empty_files_gets_a_specific_error(tmp_path: Path) -> None:
     """As a dump is whose kubectl failed."""
     write(tmp_path / "cluster.yaml", "")
     refused(
@@ -465,7 +465,7 @@ def test_full_disk_is_reported_as_a_system_error(monkeypatch: pytest.MonkeyPatch
 
 
 @pytest.mark.parametrize("closed", ["stdout", "stderr"])
-def test_a_wrapper_that_closes_a_stream_changes_no_verdict(
+def test_closed_standard_stream_does_not_change_the_exit_code(
     monkeypatch: pytest.MonkeyPatch, closed: str
 ) -> None:
     monkeypatch.setattr(sys, closed, None)

@@ -69,7 +69,7 @@ def test_a_kind_that_may_not_be_listed_is_named(api: ThreadedApiServer, tmp_path
     ],
     ids=lambda words: words[0],
 )
-def test_every_command_names_the_right_that_it_lacks(
+def test_every_command_names_missing_permissions(
     words: tuple[str | Path, ...], api: ThreadedApiServer, tmp_path: Path
 ) -> None:
     """Verb, resource and namespace, not to be muted; and there is an answer all the same."""

@@ -70,7 +70,7 @@ def test_kind_without_a_crd_is_reported(api: ThreadedApiServer, tmp_path: Path) 
 
 
 @pytest.mark.parametrize("form", ["json", "yaml"])
-def test_forms_for_programs_hold_all(form: str, api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_structured_output_is_complete(form: str, api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += owner_chains.build_stuck_canary()
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     done = run("describe", "isvc/m", "--kubeconfig", config, "-o", form)
@@ -82,7 +82,7 @@ def test_forms_for_programs_hold_all(form: str, api: ThreadedApiServer, tmp_path
     assert isinstance(value["findings"], list)
 
 
-def test_the_code_is_that_of_the_findings(tmp_path: Path) -> None:
+def test_exit_code_follows_the_findings(tmp_path: Path) -> None:
     """As in `explain`: 1 in every form, or 0 with --exit-zero."""
     foreign = tmp_path / "foreign.yaml"
     foreign.write_text(

@@ -48,7 +48,7 @@ def test_a_refused_object_is_two_even_with_exit_zero(tmp_path: Path, form: str) 
 
 
 @pytest.mark.parametrize("form", PREVIEW)
-def test_no_difference_but_a_finding_at_the_bar_is_one(held: Path, form: str) -> None:
+def test_preview_without_changes_honors_fail_on(held: Path, form: str) -> None:
     words = ("preview", "-f", MODEL, "--against", held, "-o", form, *LOSSY)
     assert run(*words).code == 0
     assert run(*words, "--fail-on", "warning").code == 1
@@ -57,7 +57,7 @@ def test_no_difference_but_a_finding_at_the_bar_is_one(held: Path, form: str) ->
 
 
 @pytest.mark.parametrize("form", ["text", "json"])
-def test_check_fails_by_the_bar(form: str) -> None:
+def test_check_honors_fail_on(form: str) -> None:
     words = ("check", "-f", MODEL, "--against", "none", "-o", form, *LOSSY)
     assert run(*words).code == 0
     assert run(*words, "--fail-on", "warning").code == 1
@@ -65,7 +65,7 @@ def test_check_fails_by_the_bar(form: str) -> None:
 
 
 @pytest.mark.parametrize("form", ["yaml", "json"])
-def test_render_is_zero_and_a_comparison_that_differs_one(form: str) -> None:
+def test_render_exits_1_only_if_a_comparison_differs(form: str) -> None:
     words = ("render", "-f", MODEL, "--against", BASE, "-o", form)
     assert run(*words).code == 0
     assert run(*words, "--compare", "gateway_api,ingress").code == 1
@@ -92,7 +92,7 @@ def test_addresses_and_rooted_names_can_be_asked(url: str) -> None:
     assert run("explain", url, "-f", MODEL, "--against", BASE).code == 0
 
 
-def test_a_refused_object_is_two_but_for_check_a_finding(tmp_path: Path) -> None:
+def test_invalid_object_exits_2_except_in_check(tmp_path: Path) -> None:
     bad = tmp_path / "m.yaml"
     bad.write_text(MODEL.read_text().replace("trafficPercent: 10", "trafficPercent: 1000"))
     words = ("-f", bad, "--against", BASE)
@@ -109,7 +109,7 @@ def test_check_of_nothing_is_two(words: tuple[str, ...]) -> None:
     assert "no input specified" in done.err
 
 
-def test_check_of_a_folder_alone_is_an_answer(held: Path) -> None:
+def test_check_accepts_a_base_without_files(held: Path) -> None:
     assert run("check", "--against", held).code == 0
 
 
@@ -150,7 +150,7 @@ def test_a_name_that_is_near_is_suggested(words: tuple[str | Path, ...], meant: 
 
 
 @pytest.mark.parametrize("words", [("foo",), ("preview", "--foo"), ("up", "--provider", "x")])
-def test_a_name_that_is_far_is_not(words: tuple[str, ...]) -> None:
+def test_dissimilar_name_gets_no_suggestion(words: tuple[str, ...]) -> None:
     done = run(*words)
     assert done.code == 2
     assert "mean" not in done.err
@@ -298,7 +298,7 @@ def test_a_template_that_fails_is_two(tmp_path: Path, command: str) -> None:
     assert "similar hosts" not in done.out
 
 
-def test_of_a_repeatable_flag_a_variable_has_one_value_a_line(tmp_path: Path) -> None:
+def test_variable_of_a_repeatable_flag_takes_one_value_per_line(tmp_path: Path) -> None:
     """Headers and the names of files have spaces in them."""
     spaced = tmp_path / "my model.yaml"
     spaced.write_bytes(MODEL.read_bytes())

@@ -98,7 +98,7 @@ def test_service_without_a_route_gets_a_notice() -> None:
     assert "has no route" not in told
 
 
-def test_labels_choose() -> None:
+def test_label_selector_filters_objects() -> None:
     words = ("get", "isvc", "--against", TAKEOVER, "-o", "name", "-l")
     assert run(*words, "team=crm").out.split() == ["inferenceservice.serving.kserve.io/churn-xgb"]
     assert "churn-xgb" not in run(*words, "team!=crm").out

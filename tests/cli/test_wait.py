@@ -65,7 +65,7 @@ def test_a_service_that_becomes_ready_ends_with_0(api: ThreadedApiServer, tmp_pa
     assert "allowWatchBookmarks=true" in asked
 
 
-def test_one_that_is_ready_is_not_followed(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_ready_object_is_not_watched(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += [READY, owner_chains.RUNTIME]
     assert wait(api, tmp_path, "isvc/m").code == 0
     assert not [path for _, path, _ in api.requests if "watch" in path]
@@ -84,7 +84,7 @@ def test_zero_timeout_checks_once_without_watching(api: ThreadedApiServer, tmp_p
     assert not [path for _, path, _ in api.requests if "watch" in path]
 
 
-def test_repeats_of_a_reason_are_one_mark(api: ThreadedApiServer, tmp_path: Path) -> None:
+def test_repeated_reasons_are_collapsed(api: ThreadedApiServer, tmp_path: Path) -> None:
     """Reasons that change are lines of their own."""
     objects = starting()
     api.manifests += objects
@@ -115,9 +115,7 @@ def test_repeats_of_a_reason_are_one_mark(api: ThreadedApiServer, tmp_path: Path
         pytest.param([], id="the stream ends"),
     ],
 )
-def test_a_watch_that_breaks_is_taken_up_again(
-    first: list[Any], api: ThreadedApiServer, tmp_path: Path
-) -> None:
+def test_broken_watch_is_resumed(first: list[Any], api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += starting()
     api.watch_scripts["inferenceservices"] = [first, [event(READY), HOLD]]
     assert wait(api, tmp_path, "isvc/m").code == 0
@@ -257,9 +255,7 @@ def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
     assert says in done.err
 
 
-def test_a_kind_that_its_group_lacks_is_not_followed(
-    api: ThreadedApiServer, tmp_path: Path
-) -> None:
+def test_kind_missing_from_its_group_is_not_watched(api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += starting()
     api.errors["inferencegraphs"] = 404
     api.watch_scripts["inferenceservices"] = [[event(READY), HOLD]]

@@ -89,9 +89,7 @@ async def test_xds_starts_after_every_owner_is_reconciled(
     assert {ref.name for ref, routes in at_first.items() if routes} == set(names)
 
 
-async def test_with_no_service_at_all_they_are_answered_as_well(
-    server: ApiServer, kubeconfig: Path
-) -> None:
+async def test_xds_starts_without_any_service(server: ApiServer, kubeconfig: Path) -> None:
     listener = Listener()
     async with running_replica(kubeconfig, envoy(), listener):
         await eventually("complete", lambda: listener.at_first is not None)

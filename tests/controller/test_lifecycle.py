@@ -114,7 +114,9 @@ async def test_startup_recreates_all_routes_before_writing_statuses(
         assert all(ready(server, name) for name in names)
 
 
-async def test_a_fight_over_a_status_ends(server: ApiServer, kubeconfig: Path) -> None:
+async def test_status_conflict_with_another_controller_ends(
+    server: ApiServer, kubeconfig: Path
+) -> None:
     """Another controller turns Ready back whenever it is told; the routes stay as they are."""
     async with fake_controllers.run(server), running_replica(kubeconfig):
         server.put(builders.service("iris"))

@@ -80,7 +80,7 @@ async def test_routes_stay_until_the_service_is_private(
     assert "please report this bug" not in caplog.text
 
 
-async def test_a_defect_keeps_nothing_public_either(
+async def test_private_service_loses_its_route_despite_an_internal_error(
     server: ApiServer, kubeconfig: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     server.put(builders.service("iris"))

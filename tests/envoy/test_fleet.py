@@ -131,7 +131,7 @@ def ports() -> list[int]:
     return [allocate_port(), allocate_port()]
 
 
-async def test_before_it_is_served_no_route_counts_as_taken(
+async def test_routes_are_unacked_before_xds_starts(
     stubs: EchoServers, gateway_port: int, ports: list[int]
 ) -> None:
     """Envoys that the process before has served may be out there, with none of them."""
@@ -342,7 +342,7 @@ async def test_cluster_local_owner_loses_its_inherited_public_routes(
         await client.answers("one", 404)
 
 
-async def test_routes_that_were_known_once_are_not_left_for_their_hosts(
+async def test_reconciled_owner_never_inherits_routes_again(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
     async with inherited(stubs, client, gateway_port, ports) as replica:

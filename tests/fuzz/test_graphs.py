@@ -202,7 +202,7 @@ def a_value(rnd: random.Random, depth: int = 0) -> Any:
     return [a_value(rnd, depth + 1) for _ in range(rnd.randint(0, 3))]
 
 
-def test_any_text_is_a_condition_of_any_document() -> None:
+def test_fast_and_decoded_matching_agree_on_arbitrary_conditions() -> None:
     for seed in range(RUNS):
         rnd = random.Random(seed)
         text = "".join(rnd.choice(ALPHABET) for _ in range(rnd.randint(0, 16)))

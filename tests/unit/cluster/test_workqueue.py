@@ -117,7 +117,7 @@ async def test_item_forgotten_while_active_has_no_cooldown() -> None:
     queue.close()
 
 
-async def test_bulk_work_leaves_room_for_people() -> None:
+async def test_bulk_limit_does_not_delay_edits() -> None:
     """Of bulk work a bounded number is given out; an edit does not wait for any of it."""
     queue = WorkQueue(bulk_limit=2)
     for number in range(5):
@@ -160,7 +160,7 @@ async def test_bulk_work_is_throttled_temporarily_after_an_edit(
     queue.close()
 
 
-async def test_nothing_is_left_lying_however_few_are_woken() -> None:
+async def test_every_item_is_processed_without_lost_wakeups() -> None:
     """Workers that wait are woken one for one; every object is given out all the same."""
     queue, seen = WorkQueue(bulk_limit=2), set()
 

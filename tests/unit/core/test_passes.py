@@ -86,7 +86,7 @@ def test_shared_host_of_path_rules_has_no_single_owner() -> None:
         assert "example.com" in obj["spec"]["hosts"]
 
 
-def test_without_the_difference_both_are_routed() -> None:
+def test_both_services_are_routed_without_the_host_ownership_switch() -> None:
     world = run(config(), *two(OLD, NEW), compat=Compat.parse("better,-Q15"))
     assert HOST in hosts(world, "c", "a-b")
     assert HOST in hosts(world, "b-c", "a")

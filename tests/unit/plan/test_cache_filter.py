@@ -42,6 +42,6 @@ def test_invalid_configuration_is_kept_if_there_is_no_valid_one() -> None:
     assert taken.refused
 
 
-def test_another_good_one_is_taken() -> None:
+def test_valid_configuration_replaces_the_previous_one() -> None:
     other = config(ingress("{{ .Namespace }}.{{ .IngressDomain }}"))
     assert cache_filter.filter_object(other, GOOD, Settings()) == cache_filter.FilterResult(other)

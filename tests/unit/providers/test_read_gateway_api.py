@@ -128,7 +128,7 @@ def test_the_rank_of_expressions_is_the_implementations(
     assert get_destination(route_request(table, EDGE, "shop.example.com/a/b")) == wins
 
 
-def test_istio_asks_no_expression_beside_a_rule_for_everything() -> None:
+def test_istio_ranks_a_root_prefix_above_a_regex() -> None:
     """Unlike in VirtualServices such a rule does not come last (e2e/test_precedence.py)."""
     given = route(rule("regex", regex("/a/.*")), rule("root", prefix("/")))
     table = read(provider, gateway(class_name="istio"), given)
@@ -178,7 +178,9 @@ def test_several_matches_are_ranked_one_by_one() -> None:
         ("y.org", ("x.org",), "x.org", False),
     ],
 )
-def test_host_names_meet(listens: str, hostnames: tuple[str, ...], host: str, takes: bool) -> None:
+def test_listener_and_route_hostnames_are_intersected(
+    listens: str, hostnames: tuple[str, ...], host: str, takes: bool
+) -> None:
     given = gateway(listener(hostname=listens) if listens else listener())
     table = read(provider, given, route(rule("m"), hostnames=hostnames))
     assert get_destination(route_request(table, EDGE, f"{host}/")) == ("m" if takes else 404)

@@ -85,7 +85,7 @@ def test_the_format_annotation_of_a_user_stays() -> None:
 
 
 @pytest.mark.parametrize("key", ["triton", "onnx", "huggingface"])
-def test_key_and_format_have_one_protocol(key: str) -> None:
+def test_legacy_key_and_model_format_default_to_the_same_protocol(key: str) -> None:
     """R2: under `kserve` the formats onnx and huggingface get none."""
     by_key = default(service({"predictor": {key: {}}}))
     by_format = default(service({"predictor": {"model": {"modelFormat": {"name": key}}}}))
@@ -105,7 +105,7 @@ class TestResources:
         obj = default(service(spec), config=CONFIG, compat=compat)
         return obj["spec"]["predictor"]["containers"][0]["resources"]
 
-    def test_absent_ones_are_filled_in_one_by_one(self) -> None:
+    def test_missing_resources_are_defaulted_individually(self) -> None:
         assert self.stored({"limits": {"cpu": "1"}, "requests": {"memory": "2Gi"}}) == {
             "limits": {"cpu": "1", "memory": "2Gi"},
             "requests": {"cpu": "1", "memory": "2Gi"},
@@ -121,7 +121,7 @@ class TestResources:
         own = {"requests": {"cpu": "4", "memory": "1"}, "limits": {"cpu": "2", "memory": "2"}}
         assert self.stored(own) == own
 
-    def test_a_model_gets_none(self) -> None:
+    def test_model_gets_no_default_resources(self) -> None:
         assert default(service(), config=CONFIG)["spec"]["predictor"]["model"]["resources"] == {}
 
 

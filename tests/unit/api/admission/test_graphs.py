@@ -260,7 +260,7 @@ def calling(url: str, *, name: str = "g", namespace: str = "team-a") -> dict[str
     return made | {"metadata": {"name": name, "namespace": namespace}}
 
 
-def test_a_name_alone_is_one_of_the_own_namespace() -> None:
+def test_short_host_resolves_in_the_namespace_of_the_graph() -> None:
     other = calling("http://g.team-a/", name="b", namespace="team-b")
     assert list(collect_errors(calling("http://b.team-b/"), peers=(other,))) == [
         f"{ROOT}.serviceUrl"

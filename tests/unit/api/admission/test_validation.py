@@ -304,7 +304,7 @@ class TestTrafficPercent:
         return service({"predictor": {"model": MODEL, "canaryTrafficPercent": value}}, **others)
 
     @pytest.mark.parametrize("value", [-5, 150])
-    def test_it_is_a_percentage(self, value: int) -> None:
+    def test_canary_traffic_percent_out_of_range_is_rejected(self, value: int) -> None:
         assert list(collect_errors(self.percent(value))) == ["spec.predictor.canaryTrafficPercent"]
         assert collect_errors(self.percent(value), compat=KSERVE) == {}
 
@@ -320,7 +320,7 @@ class TestTrafficPercent:
             == {}
         )
 
-    def test_a_stored_one_does_not_lock_the_service(self) -> None:
+    def test_stored_canary_traffic_percent_does_not_block_other_edits(self) -> None:
         """It came through the reference: only a change of it is refused."""
         stored = self.percent(20, annotations=STANDARD)
         moved = copy.deepcopy(stored)
@@ -378,7 +378,7 @@ class TestMultiNode:
         assert collect_errors(self.worker(), peers=(bare, hiding)) == {}
         assert collect_errors(self.worker(), peers=(runtime("rt", namespace="team-b"),)) == {}
 
-    def test_a_stored_one_stays_editable(self) -> None:
+    def test_stored_multi_node_service_stays_editable(self) -> None:
         """Also when the runtimes can be looked at once only."""
         peers = (peer for peer in [runtime("rt")])
         found = admission.validate(
@@ -426,7 +426,7 @@ class TestMultiNode:
         del obj["spec"]["predictor"]["model"]["storageUri"]
         assert list(collect_errors(obj)) == ["spec.predictor.model.storageUri"]
 
-    def test_the_model_lies_on_a_claim(self) -> None:
+    def test_multi_node_model_cannot_use_s3_storage(self) -> None:
         obj = self.worker()
         obj["spec"]["predictor"]["model"]["storageUri"] = "s3://bucket"
         told = collect_errors(obj)
@@ -445,7 +445,7 @@ class TestStorageUris:
         model = {"modelFormat": {"name": "sklearn"}, **fields}
         return collect_errors(service({"predictor": {"model": model, "storageUris": list(uris)}}))
 
-    def test_several_lie_under_one_folder(self) -> None:
+    def test_mount_paths_need_a_common_parent(self) -> None:
         one = {"uri": "s3://b/one", "mountPath": "/mnt/models/one"}
         two = {"uri": "s3://b/two", "mountPath": "/mnt/models/two"}
         claim = {"uri": "pvc://c/m", "mountPath": "/data"}
@@ -459,7 +459,7 @@ class TestStorageUris:
             "spec.predictor.storageUris": "PVC storage paths must be unique"
         }
 
-    def test_one_and_several_are_two(self) -> None:
+    def test_storage_uri_and_storage_uris_are_mutually_exclusive(self) -> None:
         told = self.told({"uri": "s3://b/one"}, storageUri="s3://b/two")
         text = "Setting both StorageURI and StorageURIs is not supported."
         assert told == {"spec.predictor.storageUris": text}
@@ -527,14 +527,14 @@ ONE = {"name": "sklearn", "version": "1", "autoSelect": True, "priority": 1}
 
 
 class TestRuntimes:
-    def test_one_priority_is_for_one_runtime(self) -> None:
+    def test_runtimes_cannot_share_a_priority_for_a_format(self) -> None:
         told = collect_errors(runtime("b", ONE), peers=(runtime("a", {**ONE, "name": "SKLearn"}),))
         assert told == {
             "spec.supportedModelFormats[0].priority": "same priority assigned for the model "
             "format sklearn in the clusterservingruntimes a and b"
         }
 
-    def test_in_a_namespace_the_text_names_it(self) -> None:
+    def test_priority_conflict_names_the_namespace(self) -> None:
         one, two = (runtime(name, ONE, namespace="team-a") for name in "ab")
         (text,) = collect_errors(two, peers=(one,)).values()
         assert text.endswith(" sklearn in the servingruntimes a and b in namespace team-a")

@@ -237,7 +237,7 @@ def _condition(rnd: random.Random) -> str:
 
 @settings(max_examples=EXAMPLES, deadline=None)
 @given(st.integers(), st.booleans())
-def test_both_ways_of_looking_agree(seed: int, typed: bool) -> None:
+def test_fast_path_agrees_with_decoded_matching(seed: int, typed: bool) -> None:
     rnd = random.Random(seed)
     text = _condition(rnd)
     document = json.dumps(_document(rnd), indent=rnd.choice((None, 1))).encode()

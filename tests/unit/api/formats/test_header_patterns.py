@@ -25,14 +25,14 @@ from ingressctl.api.formats import header_patterns, re2
         ("(a|b){1000}", re2.MAX_COST),
     ],
 )
-def test_the_ways_of_a_pattern_are_counted(pattern: str, ways: int) -> None:
+def test_backtracking_is_estimated(pattern: str, ways: int) -> None:
     assert re2.estimate_backtracking(pattern, 128) == ways
 
 
 @pytest.mark.parametrize(
     "pattern", ["*Trace-Id*", "X-*-Tenant-*-Id", "x-b3-.*", "X-(Foo|Bar)-(a|b|c)?-.*", "a|b|.*c.*"]
 )
-def test_patterns_that_are_soon_decided_are_taken(pattern: str) -> None:
+def test_cheap_patterns_are_accepted(pattern: str) -> None:
     assert not header_patterns.find_error(pattern)
     assert not header_patterns.compile_pattern(pattern).fullmatch("x-" + "a" * 126)
 

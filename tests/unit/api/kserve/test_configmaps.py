@@ -146,7 +146,7 @@ def test_keys_are_case_insensitive_with_a_notice() -> None:
         (("enableGatewayAPI", "enableGatewayApi"), "enableGatewayApi"),
     ],
 )
-def test_of_one_key_in_two_spellings_the_last_holds(names: tuple[str, ...], holds: str) -> None:
+def test_last_spelling_of_a_duplicate_key_wins(names: tuple[str, ...], holds: str) -> None:
     """As Go's decoder, which sets the field again."""
     values = data(
         ingress={**GATEWAY, **OWN_GATEWAY, names[0]: names[0] == holds, names[1]: names[1] == holds}
@@ -216,7 +216,7 @@ class TestExamples:
         held = data(ingress={**GATEWAY, "ingressDomain": "models.example.org"})
         assert notices({"_example": self.OWN, **held}) == ()
 
-    def test_keys_of_other_parts_are_not_judged_in_a_shipped_text(self) -> None:
+    def test_unrelated_keys_in_the_stock_example_are_ignored(self) -> None:
         assert notices({"_example": self.STOCK + 'agent: |-\n  {"image": "mine"}\n'}) == ()
 
     def test_a_shipped_text_of_knative_is_known_by_its_checksum(self) -> None:

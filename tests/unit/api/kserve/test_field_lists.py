@@ -55,14 +55,18 @@ def json_type(schema: dict[str, Any], definitions: dict[str, Any]) -> set[str]:
 
 
 @pairs
-def test_one_list_of_fields(quick: type[msgspec.Struct], full: type[BaseModel]) -> None:
+def test_struct_and_admission_model_have_the_same_fields(
+    quick: type[msgspec.Struct], full: type[BaseModel]
+) -> None:
     only = set() if (quick, full) in GRAPH_PAIRS else ADMISSION_ONLY[quick.__name__]
     assert set(full.model_fields) - set(quick.__struct_fields__) == only
     assert set(quick.__struct_fields__) <= set(full.model_fields)
 
 
 @pairs
-def test_one_type_of_each(quick: type[msgspec.Struct], full: type[BaseModel]) -> None:
+def test_struct_and_admission_model_have_the_same_types(
+    quick: type[msgspec.Struct], full: type[BaseModel]
+) -> None:
     (ours,), definitions = msgspec.json.schema_components([quick], ref_template="#/$defs/{name}")
     ours = definitions[ours["$ref"].rpartition("/")[2]]
     theirs = full.model_json_schema()

@@ -34,7 +34,7 @@ def test_valid_status_is_not_copied() -> None:
 
 
 @pytest.mark.parametrize("status", ["abc", 5, ["x"]])
-def test_a_status_that_is_none_is_not_there(status: Any) -> None:
+def test_status_of_the_wrong_type_is_removed(status: Any) -> None:
     assert kept(status) == "gone"
     assert kept(status, apiVersion="v1", kind="Service") == "gone"
 

@@ -167,7 +167,7 @@ async def test_object_written_during_a_list_is_kept() -> None:
     assert made_of.store.get(ref_of(deployment("written"))) is not None
 
 
-async def test_an_answer_that_is_later_than_the_end_of_its_object_is_none() -> None:
+async def test_late_write_response_does_not_resurrect_a_deleted_object() -> None:
     """The watch told the end at 12; the answer to a write of 10 took longer."""
     made_of = await begun(Seen())
     informer = FakeInformer(kinds.BY_IDENTITY["apps", "Deployment"])
@@ -250,7 +250,7 @@ async def test_an_object_that_rules_cannot_read_is_left_out_until_it_can_be() ->
     assert seen.left_out == [("odd", True), ("odd", False), ("odd", True), ("odd", False)]
 
 
-async def test_kinds_whose_list_is_not_whole() -> None:
+async def test_incomplete_kinds_follow_the_informer_state() -> None:
     """Absent from the start is no gap; absent after it was there is one."""
     made_of = mirror(Seen())
     route = FakeInformer(ROUTE, "v1")
@@ -340,7 +340,7 @@ async def test_failing_claimant_does_not_block_startup() -> None:
     assert [name for name, _ in seen.woken] == ["iris"]
 
 
-async def test_after_a_restore_lower_versions_are_news() -> None:
+async def test_lower_resource_versions_are_accepted_after_a_restore() -> None:
     seen = Seen()
     made_of = await begun(seen, versioned(deployment("d"), 100))
     earlier = versioned(deployment("d"), 50)

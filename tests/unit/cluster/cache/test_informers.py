@@ -213,7 +213,7 @@ async def test_repeated_watch_errors_back_off(
     assert 3 <= server.counts["watch", SERVICE.plural] <= 35
 
 
-async def test_retry_after_is_kept_to(server: ApiServer, client: RestClient) -> None:
+async def test_retry_after_is_honored(server: ApiServer, client: RestClient) -> None:
     """Of a list and of a watch: not one request sooner than the server asked for."""
     server.faults.append(refusing("list", 429, 1, retry_after="1"))
     server.faults.append(refusing("watch", 429, 1, retry_after="1"))
@@ -255,7 +255,9 @@ async def test_informer_recovers_when_its_crd_is_reinstalled(
         assert heard.names == set()
 
 
-async def test_a_right_that_comes_later(server: ApiServer, client: RestClient) -> None:
+async def test_informer_recovers_when_permission_is_granted(
+    server: ApiServer, client: RestClient
+) -> None:
     server.put(builders.service("iris"))
     server.forbidden.add(("list", SERVICE.plural))
     async with following(client) as heard:
@@ -307,7 +309,7 @@ class Restored:
         yield b""
 
 
-async def test_after_a_restore_the_list_is_believed_whole() -> None:
+async def test_list_after_a_restore_replaces_all_objects() -> None:
     """Lower versions are news, and what is not there any more goes, whatever its version."""
     told: list[bool] = []
     removed: list[tuple[str, int]] = []

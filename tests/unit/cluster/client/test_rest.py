@@ -56,7 +56,7 @@ async def test_rejected_credentials_raise_without_a_reload_per_request(
     assert len(server.log) <= 7
 
 
-async def test_a_name_that_cannot_be_is_only_not_found(
+async def test_special_characters_in_names_are_escaped(
     server: ApiServer, client: RestClient
 ) -> None:
     """A person may type anything; it is a part of the path, and never of the request around."""
@@ -93,7 +93,7 @@ async def test_non_object_response_is_a_transport_error(
         await client.get(SPACES)
 
 
-async def test_half_an_answer_is_none(tmp_path: Path) -> None:
+async def test_truncated_response_is_a_transport_error(tmp_path: Path) -> None:
     """The length is told, and the connection ends before it."""
 
     async def half(request: web.Request) -> web.StreamResponse:
@@ -151,7 +151,7 @@ async def test_refused_connection_is_a_transport_error(tmp_path: Path, server: A
             await client.get(SPACES)
 
 
-async def test_credentials_that_cannot_be_read_for_a_moment_are_a_lost_request(
+async def test_unreadable_token_file_is_a_transport_error(
     client: RestClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The token file of a pod is replaced while it is read: no reason to end."""

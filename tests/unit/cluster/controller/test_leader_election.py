@@ -61,7 +61,7 @@ def holder(server: ApiServer) -> dict[str, Any]:
     return lease["spec"] if lease else {}
 
 
-def test_the_numbers_are_those_of_the_field() -> None:
+def test_default_timing_fails_over_within_20_seconds() -> None:
     """A follower waits 15 s and one period at the most; a leader has 5 s to fall silent."""
     terms = LeaseTiming()
     assert terms.duration + terms.period < 20

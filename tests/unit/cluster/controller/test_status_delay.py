@@ -22,7 +22,7 @@ class Clock:
         return self.now
 
 
-def test_one_waits_for_a_moment_and_is_forgotten() -> None:
+def test_single_object_is_deferred_for_the_minimum_delay() -> None:
     clock = Clock()
     patience, (ref,) = StatusDelay(clock), refs(1)
     assert patience.defer(ref)

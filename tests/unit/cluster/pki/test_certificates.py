@@ -69,7 +69,7 @@ def test_invalid_certificates_are_regenerated(key: str) -> None:
         assert authority.renew_certificates(fresh, (HOST,), START) is None
 
 
-def test_another_name_is_another_certificate() -> None:
+def test_new_host_renews_the_certificate_but_not_the_ca() -> None:
     data = made()
     fresh = authority.renew_certificates(data, ("other.svc",), START)
     assert fresh is not None

@@ -68,7 +68,7 @@ def test_other_managers_are_listed_newest_first() -> None:
     assert managed_fields.list_other_managers(stored) == ("late", "early")
 
 
-def test_a_digest_answers_the_same_and_is_its_own_digest() -> None:
+def test_compaction_preserves_ownership_and_is_idempotent() -> None:
     stored = obj(entry(OURS, "a"), entry(KSERVE, "b"), entry("kubectl", "c"))
     short = managed_fields.compact(stored)
     assert (

@@ -141,7 +141,7 @@ async def test_unexpected_sidecar_response_is_not_cached(certified: Path) -> Non
         assert caller._mesh._absent_until == 0.0
 
 
-async def test_a_refused_connection_is_none_for_a_moment() -> None:
+async def test_absent_sidecar_is_cached_briefly() -> None:
     found = client_sidecar.SidecarDetector(allocate_port())
     assert not await found.is_present()
     assert found._absent_until > asyncio.get_running_loop().time()
@@ -187,7 +187,9 @@ async def test_addresses_are_taken_in_turn(monkeypatch: pytest.MonkeyPatch) -> N
     assert taken[3:] == taken[:3]
 
 
-async def test_a_name_is_asked_for_once_in_a_while(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_dns_results_are_cached_and_outlive_lookup_errors(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     asked: list[str] = []
     failing = False
     loop = asyncio.get_running_loop()

@@ -60,7 +60,7 @@ async def test_invalid_graph_is_rejected_with_one_line_per_error() -> None:
         (("--graph-json", "{}", "--compat", "worse"), "--compat"),
     ],
 )
-async def test_flags_that_cannot_be(flags: tuple[str, ...], words: str) -> None:
+async def test_invalid_flags_are_rejected(flags: tuple[str, ...], words: str) -> None:
     assert words in await refused(*flags)
 
 
@@ -227,7 +227,7 @@ async def test_yaml_error_is_logged_on_reload(tmp_path: Path) -> None:
         await router.says(f"{file}, line 4: the graph is not YAML".encode())
 
 
-async def test_no_file_ends_the_looking_at_it(tmp_path: Path) -> None:
+async def test_reload_survives_any_invalid_file(tmp_path: Path) -> None:
     """Each bad one is told of once, and the good one after it is served."""
     file = tmp_path / "graph.yaml"
     file.write_text(json.dumps(graph(1)))

@@ -46,7 +46,7 @@ async def test_requests_of_one_connection_are_answered_in_order() -> None:
         assert await client.answer() == (200, b"and on")
 
 
-async def test_of_a_steps_date_and_length_none_stands_beside_our_own() -> None:
+async def test_date_and_content_length_of_a_step_are_replaced() -> None:
     """A graph may hand on every header; two of those would be one that nobody can read."""
     given = ((b"date", b"Mon, 01 Jan 2024 00:00:00 GMT"), (b"content-length", b"9"), (b"x", b"1"))
 
@@ -134,7 +134,7 @@ async def test_the_time_of_another_graph_holds_for_connections_that_are_idle() -
         assert (await client.answer())[0] == 408
 
 
-async def test_heads_that_are_noted_after_another_graph_are_those_of_all() -> None:
+async def test_header_cache_is_shared_after_a_graph_reload() -> None:
     async with run_server(EchoEngine()) as (server, port), await RawClient.to(port) as client:
         server.replace(EchoEngine(), ServerSettings())
         client.send(post(b"one"))
@@ -173,7 +173,7 @@ async def test_an_idle_connection_is_closed() -> None:
         assert not server.connections
 
 
-async def test_leave_to_send_is_given() -> None:
+async def test_expect_header_gets_100_continue() -> None:
     async with run_server(EchoEngine()) as (_, port), await RawClient.to(port) as client:
         client.send(
             b"POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n"
@@ -497,7 +497,7 @@ async def test_internal_error_returns_500_and_keeps_the_connection() -> None:
         assert server.admission.running == 0
 
 
-async def test_under_kserve_a_late_answer_is_none() -> None:
+async def test_late_response_drops_the_connection_under_kserve() -> None:
     """IG-D6."""
     untils = []
 

@@ -176,7 +176,7 @@ async def test_a_member_that_is_nested_too_deeply_fails_the_graph() -> None:
     assert "cannot decode" in parse_body(answer)["cause"]
 
 
-async def test_an_unmet_condition_ends_with_the_answer_and_status_before() -> None:
+async def test_unmet_condition_returns_the_previous_response() -> None:
     upstream = FakeUpstream(a=error_response(503, {"kind": "x"}), b=1)
     spec = graph("Sequence", step("a"), step("b", condition='[@this].#(kind=="y")'))
     for compat, status in (("better", 503), ("kserve", 200)):

@@ -144,7 +144,7 @@ async def test_a_fallback_that_fails_too_is_the_failure() -> None:
     assert (answer.status, 'step "x"' in parse_body(answer)["cause"]) == (502, True)
 
 
-async def test_a_request_that_cannot_be_read_is_not_asked_again_elsewhere() -> None:
+async def test_invalid_request_does_not_trigger_the_fallback() -> None:
     """Whoever sent it is at fault; where no branch matches, the fallback is asked."""
     inner = ("Switch", [step("a", condition="kind")])
     spec = graph("Sequence", step(nodeName="n", fallback={"serviceUrl": "http://b/"}), n=inner)

@@ -99,7 +99,7 @@ def test_the_environment_is_a_comma_list_or_json(
 
 
 @pytest.mark.parametrize("text", ['["x-a"', ' [ "x-a", 1]', '["x-a"],b'])
-def test_a_json_list_that_is_none_is_refused(text: str) -> None:
+def test_malformed_json_list_is_rejected(text: str) -> None:
     with pytest.raises(propagation.InvalidPatternListError):
         propagation.parse_env_patterns(text, Compat.parse("better"))
     assert propagation.parse_env_patterns(text, Compat.parse("kserve")) == text.split(",")
@@ -114,7 +114,7 @@ def test_invalid_patterns_are_reported() -> None:
     assert starred == [], "KServe's documentation has such, and here they mean something"
 
 
-async def test_a_pattern_that_does_not_compile_takes_nothing() -> None:
+async def test_invalid_pattern_matches_nothing() -> None:
     assert "x-other" not in await sent(propagate=["x-(", "x-o[", "(?=x)x-other"])
 
 
@@ -126,7 +126,7 @@ def test_patterns_are_not_asked_about_names_that_are_too_long(compat: str) -> No
 
 
 @pytest.mark.parametrize("compat", ["better", "kserve"])
-async def test_a_pattern_that_would_not_end_takes_nothing(compat: str) -> None:
+async def test_pattern_with_catastrophic_backtracking_matches_nothing(compat: str) -> None:
     assert "x-other" not in await sent(compat=compat, propagate=["X-(O|t|h|e|r|he)+"])
 
 

@@ -123,7 +123,7 @@ def test_a_step_that_nothing_serves_falls_back() -> None:
     assert walk.status == 200
 
 
-def test_a_repeated_call_is_written_down_as_often() -> None:
+def test_each_retry_is_recorded() -> None:
     step = model("one", retries={"attempts": 2, "backoff": "1ms"})
     walk = walked({"root": node("Sequence", step)}, {}, one=Stub(0))
     assert len(calls(walk)) == 3
@@ -137,7 +137,7 @@ def test_v2_models_and_others_answer_in_kind() -> None:
     assert orjson.loads(walked(nodes, {"messages": []}).body) == {"service": "one"}
 
 
-def test_all_that_a_step_may_be_called_is_known() -> None:
+def test_all_aliases_of_a_step_are_listed() -> None:
     step = model("one", fallback={"serviceUrl": V1.format("spare-predictor")})
     made = graph("g", {"root": node("Sequence", step)})
     names = {"one", "root.one", "g/root.one", "spare", "spare-predictor"}
@@ -187,7 +187,7 @@ def test_dropped_connection_under_kserve_has_status_0() -> None:
     assert (walk.status, walk.body, walk.events) == (0, b"", ())
 
 
-def test_graphs_of_graphs_are_walked_through_so_many_times() -> None:
+def test_nested_graph_calls_are_capped() -> None:
     def below(depth: int) -> dict[str, Any]:
         return {"root": node("Ensemble", *(model(f"{name}{depth + 1}") for name in "abcd"))}
 

@@ -167,7 +167,7 @@ def test_a_change_is_pinned_to_the_object_that_is_there() -> None:
     assert [apply.uid for apply in plan.stages[0]] == [""]
 
 
-def test_nothing_is_to_be_done_where_nothing_differs() -> None:
+def test_plan_is_empty_without_differences() -> None:
     route = obj("HTTPRoute", "r", written=NOW - timedelta(hours=1))
     plan = planned(step(routes=[route], status={}), route)
     assert plan.is_empty
@@ -284,7 +284,7 @@ def test_settled_condition_is_set_once_the_wait_is_over() -> None:
 
 
 @pytest.mark.parametrize("what", ["list", "get", "exists", "holds"])
-def test_while_a_list_is_not_whole_nothing_is_deleted(what: Any) -> None:
+def test_incomplete_list_prevents_deletes(what: Any) -> None:
     route, target = obj("HTTPRoute", "r"), obj("Deployment", "target")
     lookup = Lookup(what, ("apps", "Deployment", "team-a", ()), True)
     given = step(deleted=[route, target], lookups=(lookup,))

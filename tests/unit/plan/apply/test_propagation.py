@@ -113,12 +113,12 @@ def test_probe_result_overrides_the_settle_delay(
     assert waiting(SERVICE, ApplyContext(settle=5.0, probed=probed), quiet) == waits
 
 
-def test_an_answer_is_about_the_routes_that_were_there() -> None:
+def test_probe_result_does_not_apply_to_routes_being_written() -> None:
     bearings = ApplyContext(settle=5.0, probed=YES)
     assert waiting(SERVICE, bearings, 5.0, routed=True)
 
 
-def test_our_own_proxies_are_believed_alone() -> None:
+def test_unacked_xds_routes_override_a_passed_probe() -> None:
     """A gateway that says yes may not be the one that has to follow."""
     bearings = ApplyContext(settle=5.0, probed=YES, unacknowledged=frozenset({reconciled().ref}))
     assert waiting(SERVICE, bearings, 5.0)
@@ -173,7 +173,7 @@ def test_ready_is_not_kept_if_the_gateway_is_late_or_it_was_never_ready(
     assert not propagation.should_stay_ready(obj, step, quiet)
 
 
-def test_no_settle_time_is_none() -> None:
+def test_zero_settle_time_causes_no_delay() -> None:
     """Also for the second that times in objects do not tell."""
     assert (
         propagation.compute_delay(

@@ -66,7 +66,7 @@ def test_persistent_difference_is_trimmed_once_then_reported() -> None:
     assert "spec.extra" in findings.format_message(found[0])
 
 
-def test_a_fight_is_given_up_after_three_rewrites_within_a_minute() -> None:
+def test_three_reverts_within_a_minute_trigger_a_backoff() -> None:
     contests = ConflictTracker()
     version, steps = 1, []
     for turn in range(MAX_REWRITES + 1):

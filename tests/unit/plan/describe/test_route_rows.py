@@ -110,7 +110,7 @@ def test_every_short_name_is_of_a_known_kind() -> None:
      (86400, "24h"), (3 * 86400, "3d"), (3 * 86400 + 7200, "3d2h"), (30 * 86400, "30d"),
      (800 * 86400, "2y")],
 )  # fmt: skip
-def test_lengths_of_time(seconds: int, text: str) -> None:
+def test_durations_are_formatted(seconds: int, text: str) -> None:
     assert printer_columns.format_duration(seconds) == text
 
 

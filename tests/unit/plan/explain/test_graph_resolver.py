@@ -88,7 +88,7 @@ def configured(compat: str, names: list[str]) -> str | None:
         ("kserve", ["x-(a,b)"], "x-(a,b)"),
     ],
 )
-def test_headers_are_those_that_the_router_has_in_a_cluster(
+def test_propagated_headers_match_the_router_deployment(
     compat: str, names: list[str], text: str | None
 ) -> None:
     """Under kserve an empty list hands on everything, and a list is never JSON."""

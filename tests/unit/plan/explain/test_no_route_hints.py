@@ -83,7 +83,7 @@ REFUSING = [
 
 
 @pytest.mark.parametrize(("listener", "reason"), REFUSING)
-def test_a_refused_host_has_its_refusal_as_reason_and_is_not_advised(
+def test_host_rejected_by_a_listener_shows_the_reason_and_no_hint(
     listener: Raw, reason: str
 ) -> None:
     host = "shop.example.com"
@@ -112,7 +112,7 @@ def test_unknown_gateway_error_lists_the_known_gateways() -> None:
 
 @pytest.mark.parametrize("via", ["mesh", ""])
 @pytest.mark.parametrize("end", ["", ".svc", ".svc.cluster.local", ".svc.cluster.local:80"])
-def test_a_service_answers_for_itself_inside_the_cluster(end: str, via: str) -> None:
+def test_kubernetes_service_is_reachable_inside_the_cluster(end: str, via: str) -> None:
     found = ask(f"iris-predictor.team-a{end}", via, gateway(), service("iris-predictor"))
     assert found.private == (not via)
     assert ("Reachable only inside the cluster" in tracer.render_text(found)) == (not via)

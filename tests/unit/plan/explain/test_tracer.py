@@ -183,7 +183,7 @@ def test_an_unknown_host_is_refused_by_every_public_gateway() -> None:
     assert "404: no route matches this host" in tracer.render_text(found)
 
 
-def test_a_miss_names_the_service_that_the_domain_of_knative_keeps_inside() -> None:
+def test_miss_names_a_service_with_a_cluster_local_knative_domain() -> None:
     inside = [text.replace("example.com: ", "svc.cluster.local: ") for text in (CONFIG, IRIS)]
     unready = inside[1].replace(
         "status:\n  components: {predictor: {url: http://iris-predictor.team-a.example.com}}",

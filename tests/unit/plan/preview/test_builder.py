@@ -82,7 +82,7 @@ def test_a_raised_canary_changes_the_weights_and_nothing_else() -> None:
     assert seen.count_by_switch() == {}
 
 
-def test_bookkeeping_of_the_base_stays_and_the_file_speaks_for_the_rest() -> None:
+def test_overlay_keeps_server_metadata_and_takes_the_rest_from_the_file() -> None:
     (model,) = read("model.yaml")
     held = {
         **model.obj,

@@ -218,7 +218,7 @@ def test_a_canary_that_comes_back_does_not_undo_later_steering() -> None:
     assert cluster.hold(V2, {}) == {STABLE: 50, V3: 50}
 
 
-def test_a_note_that_cannot_be_read_is_none() -> None:
+def test_invalid_saved_weights_annotation_is_ignored() -> None:
     cluster = steered()
     cluster.route()["metadata"]["annotations"] = {external_weights.SAVED_WEIGHTS_ANNOTATION: "[1"}
     assert cluster.run() == {STABLE: 70, V2: 20, V3: 10}

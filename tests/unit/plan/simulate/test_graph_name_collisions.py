@@ -78,7 +78,7 @@ def test_older_graph_keeps_the_host_and_the_service_reports_the_conflict() -> No
     assert done.world.get(ROUTER) is not None
 
 
-def test_two_new_ones_do_not_wait_for_each_other() -> None:
+def test_conflict_between_two_new_objects_converges() -> None:
     done, found = run(model(), pipe(created=""))
     assert told(found) == [(GRAPH, SERVICE)]
     assert done.passes < engine.MAX_PASSES
@@ -93,7 +93,7 @@ def test_a_router_that_is_there_stays_while_its_graph_has_lost_the_host() -> Non
     assert after.world.get(ROUTER) is not None
 
 
-def test_a_private_graph_wants_no_host_but_the_same_service() -> None:
+def test_private_graph_conflicts_on_the_service_but_not_the_host() -> None:
     done, found = run(model(created=OLD), pipe(created=NEW, labels=PRIVATE))
     assert told(found) == []
     assert conditions(done, GRAPH)["Ready"][0] == "True"

@@ -98,7 +98,7 @@ def test_the_same_template_gets_no_revision() -> None:
     assert shares(after(service(**FIRST), running())) == {revision(1): 1.0}
 
 
-def test_nothing_is_taken_for_granted_where_readiness_is_observed() -> None:
+def test_new_revision_is_not_assumed_ready_with_observed_readiness() -> None:
     done = after(service("gs://m/2", 10, **FIRST), running(), settings=Settings())
     assert shares(done) == {revision(1): 1.0}
 

@@ -73,7 +73,7 @@ def test_published_table_is_not_inherited() -> None:
     assert tables(made) == {"local/a"}
 
 
-def test_left_tables_lead_to_services_of_their_namespaces_and_outside() -> None:
+def test_inherited_tables_may_target_their_namespace_and_external_hosts() -> None:
     near, far, outside = Service("ns", "x"), Service("elsewhere", "x"), External("gw.example.com")
     made = InheritedRoutes()
     targets = (near, far, outside)

@@ -60,7 +60,7 @@ def test_unreachable_peer_is_waited_for_until_a_timeout(watched: Watched) -> Non
         assert watched.ask(0.2, **answers)
 
 
-def test_envoys_of_a_replica_that_fell_silent_may_come_back_elsewhere(watched: Watched) -> None:
+def test_envoys_of_a_silent_replica_get_time_to_reconnect(watched: Watched) -> None:
     watched.ask(one=NOTHING, other=NOTHING)
     watched.elsewhere.record([TABLE], 2)
     assert not watched.ask(one=NOTHING, other=None)
@@ -112,7 +112,7 @@ def test_response_about_a_recreated_resource_is_ignored(watched: Watched) -> Non
     assert watched.ask(one=NOTHING)
 
 
-def test_it_is_known_where_requests_end_elsewhere(watched: Watched) -> None:
+def test_draining_clusters_of_peers_are_tracked(watched: Watched) -> None:
     """Also what went before this process began."""
     assert watched.elsewhere.set_draining([GONE.name, "a stranger's"])
     assert watched.elsewhere.draining == {Service("ns", "a")}

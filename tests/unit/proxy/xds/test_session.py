@@ -80,7 +80,7 @@ def started() -> Dialogue:
     return dialogue
 
 
-def test_an_empty_store_is_an_answer_too() -> None:
+def test_empty_store_sends_an_initial_response() -> None:
     """Envoy waits for the first answer of each type before it serves."""
     dialogue = Dialogue()
     dialogue.ask(names.CLUSTER)
@@ -180,7 +180,7 @@ def test_inherited_resources_are_not_removed_from_a_reconnecting_envoy() -> None
     assert dialogue.settle() == [(names.SCOPE, [], ["left"]), (names.ROUTES, [], ["left"])]
 
 
-def test_great_numbers_come_in_several_messages() -> None:
+def test_large_updates_are_batched() -> None:
     dialogue = Dialogue()
     for number in range(BATCH_SIZE + 1):
         dialogue.store.apply((names.SCOPE, str(number)), b"1")
@@ -230,7 +230,7 @@ def test_resources_deleted_while_disconnected_are_removed_on_reconnect() -> None
     assert (names.SCOPE, [], ["old"]) in dialogue.settle()
 
 
-def test_it_is_known_which_changes_were_taken() -> None:
+def test_first_unacked_revision_is_tracked() -> None:
     dialogue = started()
     dialogue.store.revision = 1
     dialogue.change((names.ROUTES, "a"))
@@ -269,7 +269,7 @@ def test_removal_completes_when_acked() -> None:
     assert not dialogue.lacks(gone)
 
 
-def test_a_new_scope_is_there_when_its_table_is() -> None:
+def test_new_scope_is_missing_until_its_table_is_acked() -> None:
     dialogue = started()
     dialogue.change((names.SCOPE, "b"), (names.ROUTES, "b"))
     scope = dialogue.store.get_version(names.SCOPE, "b")
@@ -287,7 +287,7 @@ def test_an_envoy_that_asked_for_nothing_yet_lacks_everything() -> None:
     assert dialogue.lacks(dialogue.store.get_version(names.SCOPE, "a"))
 
 
-def test_a_new_scope_is_taken_when_its_table_is() -> None:
+def test_revision_with_a_new_scope_is_acked_with_its_table() -> None:
     dialogue = started()
     dialogue.store.revision = 7
     dialogue.change((names.SCOPE, "b"), (names.ROUTES, "b"))

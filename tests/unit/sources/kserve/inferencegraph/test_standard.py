@@ -199,7 +199,7 @@ def test_autoscalers_follow_their_class() -> None:
     assert cluster.get(DEPLOYMENT)["spec"]["replicas"] == 2
 
 
-def test_kserve_never_comes_to_an_end_with_keda() -> None:
+def test_keda_without_triggers_fails_under_kserve() -> None:
     """It writes a ScaledObject without triggers, which no API server takes."""
     scaled = STANDARD | {"serving.kserve.io/autoscalerClass": "keda"}
     cluster = Cluster.of(config(), graph(annotations=scaled), compat="kserve")

@@ -100,7 +100,7 @@ def test_a_runtime_of_the_namespace_comes_first(
     assert scopes == sorted(scopes, reverse=True)
 
 
-def test_the_runtime_that_serves_stays_while_it_fits() -> None:
+def test_serving_runtime_is_kept_while_it_matches() -> None:
     """R13; without it the better one takes over."""
     old = builders.runtime("old", {**builders.SKLEARN, "priority": 1})
     new = builders.runtime("new", {**builders.SKLEARN, "priority": 2})

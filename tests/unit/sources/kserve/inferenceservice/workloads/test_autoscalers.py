@@ -85,7 +85,7 @@ def test_a_stopped_service_has_no_autoscaler() -> None:
 
 
 @pytest.mark.parametrize("chosen", ["hpa", "keda"])
-def test_how_fast_it_scales_is_forgotten_with_the_service(chosen: str) -> None:
+def test_removed_scaling_behavior_updates_the_autoscaler(chosen: str) -> None:
     """By who applied the field, as the controller keeps it of an object."""
     slowly = {"scaleDown": {"stabilizationWindowSeconds": 3600}}
     made = stored(scaled(chosen, autoScaling={**BY_CPU, "behavior": slowly})).values()

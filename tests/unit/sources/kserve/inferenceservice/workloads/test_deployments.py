@@ -53,7 +53,7 @@ HTTP = {"httpGet": {"path": "/ready", "port": 8080}}
 TCP = {"tcpSocket": {"port": 8080}}
 
 
-def test_a_probe_of_the_service_asks_in_its_own_way() -> None:
+def test_service_probe_replaces_the_handler_of_the_runtime_probe() -> None:
     """W5, for the stable predictor as for a canary; KServe sends both ways and is refused."""
     server = {"name": "kserve-container", "image": "example/server:1", "readinessProbe": HTTP}
     runtime = builders.runtime("rt", builders.SKLEARN, containers=[server])

@@ -54,5 +54,5 @@ def test_invalid_private_service_loses_its_public_routes(
 
 
 @pytest.mark.parametrize("metadata", [None, {"labels": ["x"]}, {"labels": {}}])
-def test_labels_of_any_shape_ask_for_nothing(metadata: object) -> None:
+def test_malformed_labels_do_not_mark_an_object_private(metadata: object) -> None:
     assert not cluster_local.is_marked_private({"metadata": metadata})

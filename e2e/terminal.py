@@ -16,7 +16,10 @@ from e2e.bed.bed import Bed
 from e2e.node.node import Node
 
 ROOT = Path(__file__).resolve().parents[1]
-INSTALLATION = ROOT / "docs" / "install" / "helm.md"
+INSTALLATION = tuple(
+    ROOT / "docs" / page
+    for page in ("getting-started/cluster.md", "install/helm.md", "install/upgrade.md")
+)
 SCALE_TO_ZERO = ROOT / "docs" / "knative" / "scale-to-zero.md"
 TIMEOUT_SECONDS = 420
 
@@ -28,14 +31,17 @@ esac
 """
 
 
-def read_block(heading: str, language: str = "console", page: Path = INSTALLATION) -> str:
-    """Return the first code block of a language below a heading."""
-    text = page.read_text("utf-8")
-    section = re.split(rf"^#+ {re.escape(heading)}\n", text, flags=re.MULTILINE)[1]
-    return section.split(f"```{language}\n")[1].split("```")[0]
+def read_block(heading: str, language: str = "console", page: Path | None = None) -> str:
+    """Return a section's first code block of a language, by default from the installation pages."""
+    text = "".join(path.read_text("utf-8") for path in ((page,) if page else INSTALLATION))
+    pattern = rf"^#+ {re.escape(heading)}\n(?:(?!#+ ).*\n)*?```{language}\n((?:.*\n)*?)```"
+    blocks = re.findall(pattern, text, flags=re.MULTILINE)
+    if len(blocks) != 1:
+        raise LookupError(f"{len(blocks)} sections named {heading!r} have a {language} block")
+    return str(blocks[0])
 
 
-def read_commands(heading: str, page: Path = INSTALLATION) -> tuple[str, str]:
+def read_commands(heading: str, page: Path | None = None) -> tuple[str, str]:
     """Return the script and the documented output of a section's first console block."""
     lines = read_block(heading, page=page).replace("\\\n", "").splitlines()
     script = "\n".join(line.removeprefix("$ ") for line in lines if line.startswith("$ "))

@@ -54,7 +54,7 @@ def _format_target(ref: Ref) -> str:
 
 
 def parse_ignore(text: str) -> Suppression:
-    """Parse ``IC3004`` or ``IC3004=Kind/namespace/name``. Raises SuppressionError."""
+    """Parse ``IC3230`` or ``IC3230=Kind/namespace/name``. Raises SuppressionError."""
     code, _, target = text.partition("=")
     if code not in table.TABLE:
         raise SuppressionError(f"{code!r} is not a known finding code")

@@ -1,0 +1,50 @@
+"""The code blocks that the e2e tests execute can be found, without starting a cluster."""
+
+import ast
+
+import pytest
+
+from e2e import terminal
+
+
+def list_calls():
+    """Yield each e2e call that reads a block by a literal heading."""
+    for file in sorted(terminal.ROOT.glob("e2e/test_*.py")):
+        source = file.read_text("utf-8")
+        if "terminal.read_" not in source:
+            continue
+        readers = {"terminal.read_block", "terminal.read_commands"}
+        if "terminal.read_commands(heading)" in source:
+            readers.add("install")  # a fixture that passes its first argument on
+        for node in ast.walk(ast.parse(source)):
+            name = ast.unparse(node.func) if isinstance(node, ast.Call) else None
+            if name in readers and node.args and isinstance(node.args[0], ast.Constant):
+                yield pytest.param(name, node.args, id=f"{file.stem}-{node.args[0].value}")
+
+
+def evaluate(node):
+    if isinstance(node, ast.Constant):
+        return node.value
+    return getattr(terminal, ast.unparse(node).removeprefix("terminal."))
+
+
+@pytest.mark.parametrize(("reader", "arguments"), list(list_calls()))
+def test_the_block_exists(reader, arguments):
+    if reader == "terminal.read_block":
+        assert terminal.read_block(*map(evaluate, arguments)).strip()
+    elif reader == "terminal.read_commands":
+        assert terminal.read_commands(*map(evaluate, arguments))[0]
+    else:
+        script, _ = terminal.read_commands(evaluate(arguments[0]))
+        assert script.splitlines()[-1].startswith("helm install ")
+
+
+def test_a_block_of_a_later_section_is_not_used(tmp_path):
+    page = tmp_path / "page.md"
+    page.write_text("## First\n\nText.\n\n## Second\n\n```console\n$ true\n```\n")
+    with pytest.raises(LookupError, match="First"):
+        terminal.read_block("First", page=page)
+
+
+def test_the_migration_guide_has_the_install_command_that_the_chart_test_runs():
+    assert "$ helm install " in (terminal.ROOT / "docs/install/from-kserve.md").read_text("utf-8")

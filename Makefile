@@ -18,11 +18,12 @@ help:
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
+	@echo "make site   build the manual as a searchable site in build/site"
 	@echo "make dist   build the wheel and the chart (needs Helm)"
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test e2e e2e-full e2e-node e2e-traffic e2e-rest e2e-knative soak e2e-shell node-shell check bench demo docs readme chart lock clean
-.PHONY: check-workflows dist image
+.PHONY: check-workflows dist image site
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
@@ -116,6 +117,16 @@ demo: $(STAMP)
 docs readme: $(STAMP)
 	$(BIN)/python -m tools.docs.generator
 
+# MkDocs has its own environment and lock file, which keeps it out of the image's build.
+SITE_VENV ?= build/site-venv
+site: $(SITE_VENV)/.installed
+	$(SITE_VENV)/bin/python -m mkdocs build
+
+$(SITE_VENV)/.installed: tools/docs/requirements.lock
+	$(PYTHON) -m venv $(SITE_VENV)
+	$(SITE_VENV)/bin/python -m pip install -q --require-hashes -r $<
+	@touch $@
+
 $(STAMP): pyproject.toml requirements.lock
 	@command -v $(PYTHON) >/dev/null || { echo "make: $(PYTHON) is missing: install Python 3.11 or newer, or name it with PYTHON=..." >&2; exit 1; }
 	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo "make: $(PYTHON) is older than 3.11: name a newer one with PYTHON=..." >&2; exit 1; }
@@ -133,6 +144,9 @@ lock: $(STAMP)
 	$(BIN)/python -m piptools compile -q --all-extras --generate-hashes --strip-extras --allow-unsafe \
 	    --no-emit-index-url --no-emit-trusted-host --no-emit-find-links --no-header \
 	    --output-file requirements.lock pyproject.toml
+	$(BIN)/python -m piptools compile -q --generate-hashes --strip-extras --allow-unsafe \
+	    --no-emit-index-url --no-emit-trusted-host --no-emit-find-links --no-header \
+	    --output-file tools/docs/requirements.lock tools/docs/requirements.in
 
 clean:
 	rm -rf $(VENV) build dist .mypy_cache .ruff_cache .pytest_cache .hypothesis

@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        targets: [check check-workflows, test, e2e]
+        targets: [check check-workflows site, test, e2e]
     # The test clusters need root on Debian 12, and create their own namespaces.
     container:
       image: python:3.11-bookworm

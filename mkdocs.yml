@@ -1,0 +1,75 @@
+# `make site` builds the manual. Every warning, such as a broken link or anchor, fails the build.
+site_name: ingressctl
+site_dir: build/site
+strict: true
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: readthedocs
+  highlightjs: false # it would be loaded from a CDN
+extra_css: [site.css]
+markdown_extensions:
+  - pymdownx.superfences # code blocks inside list items
+hooks: [tools/docs/site_hooks.py]
+nav:
+  - Overview: index.md
+  - concepts.md
+  - Getting started:
+      - getting-started/local.md
+      - getting-started/cluster.md
+  - Install:
+      - install/helm.md
+      - install/platforms.md
+      - install/cli.md
+      - install/upgrade.md
+      - install/from-kserve.md
+      - install/from-knative.md
+  - Guides:
+      - guides/canaries.md
+      - guides/canary-command.md
+      - guides/tag-routing.md
+      - guides/in-cluster-traffic.md
+      - guides/rollouts.md
+      - guides/preview.md
+      - guides/explain.md
+      - guides/tls.md
+      - guides/inferencegraph.md
+      - guides/model-pods.md
+  - Gateways:
+      - gateways/index.md
+      - gateways/istio.md
+      - gateways/gateway-api.md
+      - gateways/contour.md
+      - gateways/envoy.md
+      - gateways/custom.md
+  - Knative:
+      - knative/network-layer.md
+      - knative/scale-to-zero.md
+      - knative/services.md
+      - knative/revision-pods.md
+      - knative/autoscaling.md
+      - knative/activator.md
+      - knative/commands.md
+  - Operations:
+      - operations/troubleshooting.md
+      - operations/security.md
+      - operations/admission.md
+      - operations/mass-change-guard.md
+  - Reference:
+      - reference/cli.md
+      - reference/configuration.md
+      - reference/metrics.md
+      - reference/rbac.md
+      - reference/findings.md
+      - reference/switches.md
+      - reference/limits.md
+      - reference/kubeconfig.md
+      - reference/compatibility.md
+  - Development:
+      - development/architecture.md
+      - development/benchmarks.md
+      - development/conformance.md
+      - development/releasing.md

@@ -43,7 +43,9 @@ def last(word: str) -> str:
 
 
 def test_packages_come_from_the_lock_as_in_the_makefile() -> None:
-    (of_lock,) = [text for text in pip("install", of=MAKEFILE) if "-r" in text]
+    (of_lock,) = [
+        text for text in pip("install", of=MAKEFILE) if text.endswith("-r requirements.lock")
+    ]
     first = pip("wheel", of=TEXT)[0]
     assert first == of_lock.replace("install", "wheel", 1) + " -w /wheels"
 

@@ -861,6 +861,13 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         "cluster.client.backoff",
         {"Backoff(first)": "initial", "Backoff(most)": "maximum"},
     ),
+    "cluster.cache.informers": (
+        "cluster.cache.informers",
+        {
+            "WATCH_SECONDS": "cluster.client.watch_stream:WATCH_SECONDS",
+            "MAX_WATCH_ERRORS": "cluster.client.watch_stream:MAX_WATCH_ERRORS",
+        },
+    ),
     "cluster.carrying": (
         "cluster.controller.route_publisher",
         {
@@ -946,6 +953,14 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Controller.fall_silent": "abort_writes",
         },
     ),
+    "cluster.controller.rollout_driver": (
+        "cluster.controller.rollout_driver",
+        {"RolloutDriver.cancel_checks": "step_down"},
+    ),
+    "cluster.controller.serving_runtime": (
+        "cluster.controller.serving_runtime",
+        {"ServingRuntime.reset": "step_down"},
+    ),
     "cluster.decoding": (
         "cluster.client.codec",
         {
@@ -1007,7 +1022,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "FEW": "_retired:QUIET_WATCH_LINES",
             "State": "InformerState",
             "SILENCE": "IDLE_TIMEOUT_SECONDS",
-            "BROKEN_AFTER": "MAX_WATCH_ERRORS",
+            "BROKEN_AFTER": "cluster.client.watch_stream:MAX_WATCH_ERRORS",
             "ABSENT_AGAIN": "DISCOVERY_RETRY_SECONDS",
             "Listener": "InformerHandler",
             "Timing": "InformerTiming",
@@ -1024,6 +1039,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Informer.offered": "served_versions",
             "Informer.reached": "synced_version",
             "Informer.run(ended)": "stop",
+            "WATCH_SECONDS": "cluster.client.watch_stream:WATCH_SECONDS",
         },
     ),
     "cluster.installation": (
@@ -4223,4 +4239,5 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"events": "build_events"},
     ),
     "sources.kserve.views": ("sources.kserve.inferenceservice.views", {"of": "get_view"}),
+    "sources.registry": ("sources.registry", {"reads_kserve_config": "reads_main_config"}),
 }

@@ -51,7 +51,7 @@ def _check_watchable(provider: Provider) -> None:
 
 def select_sources(text: str, settings: Settings, *, knative: bool) -> Mapping[Kind, Reconcile]:
     """Return the sources that --controllers enables, and Serving's. Raises CommandError."""
-    serving = pipeline.SERVING if "serving" in settings.write else {}
+    serving = pipeline.SERVING if settings.replaces_serving else {}
     available = ingress_classes.drop_disabled(pipeline.SOURCES, settings)
     if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:
         available |= pipeline.SECOND_HOPS  # no KIngress routes the Knative Services

@@ -50,3 +50,8 @@ class Settings:
     """Whether the snapshot has all ConfigMaps of a cluster where ingressctl replaces Serving."""
     watched_namespaces: frozenset[str] | None = None
     """The namespaces that a controller watches; empty means all. None outside of a controller."""
+
+    @property
+    def replaces_serving(self) -> bool:
+        """Whether ingressctl runs in place of Knative Serving's controllers."""
+        return "serving" in self.write

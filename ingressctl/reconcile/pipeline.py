@@ -32,6 +32,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import Value, replace
 from ingressctl.reconcile import registry
@@ -79,6 +80,7 @@ class ReconcileResult(Value, frozen=True):
     """The outcome's patches that change something."""
     records_routes: bool = False
     """Whether the emission's xDS routes belong in the owner's `route_record`."""
+    policy: WritePolicy = ROUTED
 
     def has_read_any(self, changes: Changes) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -129,18 +131,20 @@ def reconcile_one(
         owner,
         reads,
     )
-    if outcome.children and is_terminating(obj):
-        kept = (child for child in outcome.children if child.part != "serving")
-        outcome = replace(outcome, children=tuple(kept))
-    emission = external_weights.with_live_weights(obj, emit(outcome, reads), reads)
+    policy = source_registry.get_write_policy(owner.ref[:2], settings)
+    if outcome.is_fallback:  # the stored routes of any provider may have to be withdrawn
+        policy = replace(policy, translates_routes=False)
+    if policy.stops_on_deletion and is_terminating(obj):
+        outcome = replace(outcome, children=())
+    emission = external_weights.with_live_weights(obj, emit(outcome, reads, policy), reads)
     if emission.failure:
         outcome = _mark_provider_failed(outcome, emission)
     kinds = registry.list_routing_kinds(providers)
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
-    emission = retained_routes.add(obj, outcome, emission, reads)
+    emission = retained_routes.add(obj, outcome, emission, reads, policy)
     if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
         outcome = replace(outcome, status=route_record.with_text(outcome.status, record))
-    changes = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads)
+    changes = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads, policy=policy)
     shared = shared_sync.compute_changes(owner, outcome.shared, reads)
     patches = tuple(exact_updates.select_effective(outcome.patches, reads))
     return ReconcileResult(
@@ -151,7 +155,8 @@ def reconcile_one(
         tuple(reads.lookups),
         shared,
         patches=patches,
-        records_routes=retained_routes.should_record(obj, outcome, reads),
+        records_routes=retained_routes.should_record(obj, outcome, reads, policy),
+        policy=policy,
     )
 
 
@@ -163,7 +168,8 @@ def reconcile_after_crash(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """
     keep = cluster_local.keep_after_failure(obj, hides=reads.is_enabled(Switch.PRUNE_STALE_ROUTES))
     error = shapes.find_type_error(obj)
-    return Outcome(keep=keep) if error is None else unreadable(error, keep)
+    outcome = Outcome(keep=keep) if error is None else unreadable(error, keep)
+    return replace(outcome, is_fallback=True)
 
 
 def _mark_provider_failed(outcome: Outcome, emission: ProviderOutput) -> Outcome:
@@ -206,6 +212,7 @@ def sync_managed_parts(
     *,
     kinds: tuple[Kind, ...],
     reads: Reader,
+    policy: WritePolicy = ROUTED,
 ) -> SyncResult:
     """Compute the changes to the parts that ingressctl manages (`Settings.write`).
 
@@ -215,10 +222,12 @@ def sync_managed_parts(
     """
     parts = reads.settings.write
     routes = "routes" in parts
-    kinds = kinds if outcome.objects is None else outcome.route_kinds
+    kinds = outcome.route_kinds if policy.translates_routes else kinds
+    is_exact = policy.child_updates == "merge-patch"
     children = (
         {**child.body, "status": child.assumed}
-        if child.assumed and not source_registry.is_serving(child.ref[:2], reads.settings)
+        if child.assumed
+        and not source_registry.get_write_policy(child.ref[:2], reads.settings).has_own_status
         else child.body
         for child in outcome.children
         if child.part in parts or child.assumed or reads.world.get(child.ref) is None
@@ -229,16 +238,16 @@ def sync_managed_parts(
         kinds=kinds if routes else (),
         keep=outcome.keep,
         reads=reads,
-        obsolete=outcome.deletes if "workloads" in parts or outcome.objects is not None else (),
-        exact={child.ref for child in outcome.children if child.part == "serving"},
+        obsolete=outcome.deletes if "workloads" in parts or policy.translates_routes else (),
+        exact={child.ref for child in outcome.children if is_exact},
     )
 
 
-def emit(outcome: Outcome, reads: Reader) -> ProviderOutput:
+def emit(outcome: Outcome, reads: Reader, policy: WritePolicy = ROUTED) -> ProviderOutput:
     """Translate the outcome's routes into provider objects."""
-    if outcome.objects is not None:
+    if policy.translates_routes:
         owner = outcome.routes[0].owner if outcome.routes else empty_output().owner
-        return ProviderOutput(owner, outcome.objects, outcome.routes)
+        return ProviderOutput(owner, outcome.objects or (), outcome.routes)
     if not outcome.routes:
         return empty_output()
     return reads.providers[outcome.provider].emit(outcome.routes, reads=reads)

@@ -11,6 +11,7 @@ from ingressctl.api.refs import Kind, Raw, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
+from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.sources.knative import size_limits, webhook
 from ingressctl.sources.knative import source as knative
 from ingressctl.sources.knative.configuration import source as configuration
@@ -75,12 +76,23 @@ def find_source(obj: Raw) -> Source | None:
     return BY_KIND.get(ref_of(obj)[:2])
 
 
+def get_write_policy(kind: Kind, settings: Settings) -> WritePolicy:
+    """Return the write policy that a kind's source declares for these settings."""
+    source = BY_KIND.get(kind)
+    if source is None:
+        return ROUTED
+    for part, policy in source.write_policy_by_part.items():
+        if part in settings.write:
+            return policy
+    return source.write_policy
+
+
 def is_serving(kind: Kind, settings: Settings) -> bool:
     """Return whether ingressctl reconciles a kind in place of Knative Serving."""
-    return "serving" in settings.write and kind in SERVING_KINDS
+    return settings.replaces_serving and kind in SERVING_KINDS
 
 
-def reads_kserve_config(kind: Kind, settings: Settings) -> bool:
+def reads_main_config(kind: Kind, settings: Settings) -> bool:
     """Return whether the routes of a kind follow from KServe's ConfigMap."""
     return kind not in OPTIONAL and not is_serving(kind, settings)
 

@@ -91,7 +91,7 @@ def read(
 
     queries = (*build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
     result = list_objects(queries, base, namespace)
-    report_forbidden(result.refused, printer, are_required="serving" in settings.write)
+    report_forbidden(result.refused, printer, are_required=settings.replaces_serving)
     world = Snapshot.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
         world,
@@ -224,7 +224,7 @@ def build_queries(settings: Settings) -> Iterator[ListRequest]:
     routing = (
         one for one in known if one.kind not in skipped and one.identity not in kinds.SERVING_ONLY
     )
-    simulated = kind_names.SERVING_RESOURCES if "serving" in settings.write else ()
+    simulated = kind_names.SERVING_RESOURCES if settings.replaces_serving else ()
     for resource in dict.fromkeys((*routing, *simulated)):
         if resource.identity == ("", "ConfigMap"):
             namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))

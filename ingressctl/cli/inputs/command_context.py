@@ -181,7 +181,7 @@ class _Loader:
                 self.settings,
                 absent=self.baseline.absent,
                 listed=self.baseline.listed,
-                has_serving_config=has_cluster_config and "serving" in self.settings.write,
+                has_serving_config=has_cluster_config and self.settings.replaces_serving,
             ),
             self.baseline.world.list(CONFIG_MAPS),
             flag=self.reconcile_flags.config_namespace,

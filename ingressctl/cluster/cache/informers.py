@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import random
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from typing import Literal, Protocol
@@ -23,6 +22,7 @@ from ingressctl.cluster.client.rest import (
     decode_response,
     sleep_unless_stopped,
 )
+from ingressctl.cluster.client.watch_stream import WatchStream
 from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
@@ -35,12 +35,6 @@ In the other states the list is missing or stale.
 
 IDLE_TIMEOUT_SECONDS = 90.0
 """A watch that is idle for this long is considered dead; bookmarks arrive every minute."""
-
-WATCH_SECONDS = (240, 480)
-"""Range of the server-side watch timeout, randomized so that watches do not end together."""
-
-MAX_WATCH_ERRORS = 5
-"""Consecutive server errors after which a watch is reported as failing and the kind is relisted."""
 
 DISCOVERY_RETRY_SECONDS = 10.0
 """Interval between checks for a kind that the server does not serve."""
@@ -107,17 +101,17 @@ class Informer:
         self._backoff = Backoff(timing.first_retry, timing.max_retry)
         self.served_versions: frozenset[str] = frozenset()
         """The API versions in which the server serves the group."""
-        self._version = self._list_version = ""
+        self._stream = WatchStream(client, self._handle_event, self._backoff, timing.idle_timeout)
+        self._list_version = ""
         self._path = ""
         self._interrupt: asyncio.Timeout | None = None
-        self._errors = 0
         self._fresh = asyncio.Event()
         self._packer = ObjectScanner(resource.api_version(resource.versions[0]), resource.kind)
 
     @property
     def synced_version(self) -> int:
         """The last delivered resourceVersion, or 0 if it is unknown or not numeric."""
-        return int(self._version) if self._version.isdecimal() else 0
+        return int(self._stream.version) if self._stream.version.isdecimal() else 0
 
     async def run(self, stop: asyncio.Event) -> None:
         """List and watch until `stop` is set."""
@@ -131,7 +125,7 @@ class Informer:
         try:
             await self._list()
             fresh.set()
-            await self._watch_until_expired(stop)
+            await self._stream.follow(self._path, self._selector_query, stop)
         except ApiStatusError as error:
             delay = self._handle_error(error)
         except TransportError as failure:
@@ -177,7 +171,7 @@ class Informer:
 
     async def _list(self) -> None:
         """List all pages, and only then remove cached objects that were not listed."""
-        before, self._version = self._version or self._list_version, ""
+        before, self._stream.version = self._stream.version or self._list_version, ""
         listed: set[Ref] = set()
         served = await self._discover_version()
         self._packer = ObjectScanner(self.resource.api_version(served), self.resource.kind)
@@ -189,9 +183,9 @@ class Informer:
             for item in items:
                 listed.add(serialization.get_identity(item)[0])
                 self._handler.put(item, whatever_was=restored)
-            self._version = self._list_version = version
+            self._stream.version = self._list_version = version
             await asyncio.sleep(0)
-        as_of = before if _is_rollback(before, self._version) else self._version
+        as_of = before if _is_rollback(before, self._stream.version) else self._stream.version
         for ref in self._handler.known(self.resource, self.namespace, self._label):
             if ref not in listed:
                 self._handler.remove(ref, as_of)
@@ -213,57 +207,15 @@ class Informer:
             )
         return version
 
-    async def _watch_until_expired(self, stop: asyncio.Event) -> None:
-        """Keep reopening the watch from the last resourceVersion until that expires."""
-        self._errors = 0
-        while not stop.is_set():
-            if delay := await self._watch():
-                await sleep_unless_stopped(delay, stop)
-
-    async def _watch(self) -> float:
-        """Consume one watch stream and return the seconds to wait before the next."""
-        before = self._version
-        query = {
-            **self._selector_query,
-            "resourceVersion": before,
-            "allowWatchBookmarks": "true",
-            "timeoutSeconds": str(random.randint(*WATCH_SECONDS)),
-        }
-        lines = self._client.watch(self._path, query, idle_timeout=self._timing.idle_timeout)
-        try:
-            async with contextlib.aclosing(lines):
-                async for line in lines:
-                    self._handle_event(line)
-        except ApiStatusError as error:
-            self._errors += error.status != api_errors.TOO_MANY_REQUESTS
-            if not error.is_transient or self._errors >= MAX_WATCH_ERRORS:
-                raise  # expired, forbidden, removed or broken: fall back to a list
-            return self._backoff.next(error.retry_after)
-        except TransportError:
-            return self._backoff.next()
-        # Back off if streams keep closing without delivering anything.
-        return self._backoff.next() if self._version == before else 0.0
-
-    def _handle_event(self, line: bytes) -> None:
-        """Handle one watch event.
-
-        Raises ApiStatusError for an ERROR event and TransportError for a truncated one.
-        """
-        kind, text = decode_response(line, codec.decode_event)
-        if kind == "ERROR":
-            status = decode_response(text, codec.decode_object)
-            code = int(status.get("code") or 0) or api_errors.GONE
-            raise ApiStatusError(code, str(status.get("message") or "the watch failed"))
+    def _handle_event(self, kind: str, text: bytes) -> str:
         item = decode_response(text, self._decode_item)
-        # Reset on events rather than on lists, or a forbidden watch would relist in a hot loop.
-        self._backoff.reset()
-        self._errors = 0
         ref, version, _ = serialization.get_identity(item)
-        self._version = version or self._version
+        self._stream.version = version or self._stream.version  # handlers may read `synced_version`
         if kind == "DELETED":
-            self._handler.remove(ref, self._version)
+            self._handler.remove(ref, self._stream.version)
         elif kind in ("ADDED", "MODIFIED"):
             self._handler.put(item)
+        return version
 
     def _decode_item(self, text: bytes) -> StoreItem:
         return codec.decode_item(text, self._packer)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from typing import Any
 from urllib.parse import urlencode
@@ -13,7 +13,7 @@ import tenacity
 from kubernetes.aio.client.api_client import ApiClient
 
 from ingressctl.api.refs import Raw
-from ingressctl.cluster.client import api_errors
+from ingressctl.cluster.client import api_errors, codec
 from ingressctl.cluster.client.api_errors import FORBIDDEN, GONE, ApiStatusError
 from ingressctl.cluster.client.connection import (
     KubeOptions,
@@ -21,9 +21,9 @@ from ingressctl.cluster.client.connection import (
     build_default_headers,
     open_session,
 )
+from ingressctl.cluster.client.rest import PAGE_SIZE, TransportError
 from ingressctl.core.kinds import Resource
 
-PAGE_SIZE = 500
 RETRY_STATUSES = frozenset({429, 502, 503, 504})
 """Statuses returned briefly while the server is overloaded, starting, or registering new CRDs."""
 ATTEMPTS = 6
@@ -113,6 +113,19 @@ class ApiReader:
         """Send a GET request, retrying transient errors."""
         async with self.open(path, query) as response:
             return _decode_object(await response.read())
+
+    async def watch(
+        self, path: str, query: Mapping[str, str], *, idle_timeout: float
+    ) -> AsyncGenerator[bytes, None]:
+        """Yield the lines of one watch stream. Raises ApiStatusError or TransportError."""
+        try:
+            async with self.open(
+                path, {"watch": "true", **query}, timeout=idle_timeout
+            ) as response:
+                async for line in codec.read_lines(response.content):
+                    yield line
+        except (aiohttp.ClientError, OSError, ValueError) as error:
+            raise TransportError(api_errors.describe_failure(error)) from None
 
     @asynccontextmanager
     async def open(

@@ -10,15 +10,13 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from typing import Any
 
 import aiohttp
-import orjson
 from kubernetes.aio.client.api_client import ApiClient
 
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of, version_of
 from ingressctl.cluster.client import codec
-from ingressctl.cluster.client.api_errors import FORBIDDEN, GONE, NOT_FOUND, ApiStatusError
+from ingressctl.cluster.client.api_errors import FORBIDDEN, NOT_FOUND, ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions, connect
 from ingressctl.cluster.client.lister import (
@@ -28,11 +26,13 @@ from ingressctl.cluster.client.lister import (
     ListRequest,
     build_access_error,
 )
-from ingressctl.cluster.client.reader import RETRY_STATUSES, ApiReader, select_version
+from ingressctl.cluster.client.reader import ApiReader, select_version
+from ingressctl.cluster.client.rest import decode_response
+from ingressctl.cluster.client.watch_stream import WatchStream
 from ingressctl.core.kinds import Resource
 
 WATCH_TIMEOUT_SECONDS = 300
-"""Server-side watch timeout, so that a dead stream does not go unnoticed."""
+"""A stream that is idle for this long, plus `GRACE_SECONDS`, is reopened."""
 GRACE_SECONDS = 30
 DEBOUNCE_SECONDS = 0.05
 """Window for coalescing changes, since controllers usually write several objects together."""
@@ -163,10 +163,6 @@ def _take_snapshot(watches: Iterable[_KindWatch]) -> WatchSnapshot:
     )
 
 
-class _WatchExpiredError(Exception):
-    """The resourceVersion has expired, so the kind must be listed again."""
-
-
 @dataclass(slots=True)
 class _KindWatch:
     """The current objects of one kind in one namespace."""
@@ -178,6 +174,7 @@ class _KindWatch:
     changed: asyncio.Event
     objects: dict[Ref, Raw] = field(default_factory=dict)
     resource_version: str = ""
+    """The version of a list that no watch has started from yet."""
     refused: AccessDenial | None = None
     is_readable: bool = True
     may_watch: bool = True
@@ -200,72 +197,36 @@ class _KindWatch:
 
     async def run(self) -> None:
         """Watch until cancelled, backing off while the API server is unavailable."""
-        backoff = Backoff(INITIAL_BACKOFF, MAX_BACKOFF)
+        backoff, never = Backoff(INITIAL_BACKOFF, MAX_BACKOFF), asyncio.Event()
+        idle_timeout = WATCH_TIMEOUT_SECONDS + GRACE_SECONDS
+        stream = WatchStream(self.reader, self._handle_event, backoff, idle_timeout)
         while True:
             try:
-                if self.may_watch:
-                    await self._watch()
-                else:
+                if not self.may_watch:
                     await asyncio.sleep(POLL_SECONDS)
+                if not self.resource_version:
                     await self.list()
-                backoff.reset()
-            except _WatchExpiredError:
-                self.resource_version = ""
+                stream.version, self.resource_version = self.resource_version, ""
+                if self.may_watch:
+                    await stream.follow(self.resource.path(self.version, self.namespace), {}, never)
             except ApiStatusError as error:
-                self._handle_error(error)
+                if error.status == FORBIDDEN:
+                    self._start_polling(error.message)
                 await asyncio.sleep(backoff.next())
             except (aiohttp.ClientError, OSError, ValueError):
-                await asyncio.sleep(backoff.next())  # then resume from the last resourceVersion
+                await asyncio.sleep(backoff.next())
 
-    def _handle_error(self, error: ApiStatusError) -> None:
-        """Fall back to polling if watch is forbidden; list again after a permanent error."""
-        if error.status == FORBIDDEN and self.may_watch:
-            self.may_watch = False
-            self.refused = AccessDenial(self.resource, self.namespace, error.message, verb="watch")
-            self.changed.set()
-        elif error.status not in RETRY_STATUSES and error.status != FORBIDDEN:
-            self.resource_version = ""
+    def _start_polling(self, reason: str) -> None:
+        self.may_watch = False
+        self.refused = AccessDenial(self.resource, self.namespace, reason, verb="watch")
+        self.changed.set()
 
-    async def _watch(self) -> None:
-        """Consume one stream, listing first if there is no resourceVersion.
-
-        Raises _WatchExpiredError or ApiStatusError.
-        """
-        if not self.resource_version:
-            await self.list()
-        query = {
-            "watch": "true",
-            "allowWatchBookmarks": "true",
-            "resourceVersion": self.resource_version,
-            "timeoutSeconds": str(WATCH_TIMEOUT_SECONDS),
-        }
-        path = self.resource.path(self.version, self.namespace)
-        try:
-            async with self.reader.open(
-                path, query, timeout=WATCH_TIMEOUT_SECONDS + GRACE_SECONDS
-            ) as response:
-                async for line in codec.read_lines(response.content):
-                    self._handle_event(orjson.loads(line))
-        except ApiStatusError as error:
-            if error.status == GONE:
-                raise _WatchExpiredError from None
-            raise
-
-    def _handle_event(self, event: dict[str, Any]) -> None:
-        """Apply one watch event. Raises _WatchExpiredError or ApiStatusError."""
-        kind, obj = event.get("type"), event.get("object") or {}
-        if kind == "ERROR":
-            code = int(obj.get("code") or 0)
-            if code == GONE:
-                raise _WatchExpiredError
-            raise ApiStatusError(code, str(obj.get("message") or "the stream ended"))
-        self.resource_version = str(
-            (obj.get("metadata") or {}).get("resourceVersion") or self.resource_version
-        )
-        if kind == "BOOKMARK":
-            return
+    def _handle_event(self, kind: str, text: bytes) -> str:
+        obj = decode_response(text, codec.decode_object)
         if kind == "DELETED":
             self.objects.pop(ref_of(obj), None)
-        else:
+        elif kind != "BOOKMARK":
             self.objects[ref_of(obj)] = obj
-        self.changed.set()
+        if kind != "BOOKMARK":
+            self.changed.set()
+        return version_of(obj)

@@ -8,15 +8,17 @@ settle time decides instead.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 from collections.abc import Callable
 from dataclasses import dataclass
 
 import aiohttp
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.background_task import PerOwnerTask
+from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import gateway_probes
 from ingressctl.reconcile.writes.gateway_probes import GatewayProbe, ProbeResult
+from ingressctl.reconcile.writes.write_plan import WritePlan
 
 TIMEOUT_SECONDS = 2.0
 SUCCESS_THRESHOLD = 3
@@ -38,42 +40,42 @@ class _ProbeState:
     result: ProbeResult | None = None
 
 
-class GatewayProber:
+class GatewayProber(PerOwnerTask[_ProbeState]):
     """Runs the probes of waiting owners and keeps their latest results."""
 
-    def __init__(self, requeue: Callable[[Ref], None]) -> None:
-        self._requeue = requeue
-        self._states: dict[Ref, _ProbeState] = {}
+    def __init__(
+        self,
+        requeue: Callable[[Ref], None],
+        list_probes: Callable[[ReconcileResult], tuple[GatewayProbe, ...]] | None = None,
+    ) -> None:
+        super().__init__()
+        self._requeue, self._list_probes = requeue, list_probes
 
     def get_result(self, ref: Ref) -> ProbeResult | None:
         """Return the owner's latest probe result, or None if there is none yet."""
-        state = self._states.get(ref)
+        state = self._owners.get(ref)
         return state.result if state else None
 
     def watch(self, ref: Ref, requests: tuple[GatewayProbe, ...], *, restart: bool) -> None:
         """Probe until all requests succeed. `restart` discards results for older routes."""
-        previous = self._states.get(ref)
+        previous = self._owners.get(ref)
         if previous is not None and previous.requests == requests and not restart:
             return
         self.forget(ref)
         if requests:
-            state = self._states[ref] = _ProbeState(requests)
+            state = self._owners[ref] = _ProbeState(requests)
             state.task = asyncio.create_task(self._probe_until_ready(ref, state))
 
-    def forget(self, ref: Ref) -> None:
-        """Stop probing for an owner."""
-        state = self._states.pop(ref, None)
-        if state is not None and state.task is not None:
-            state.task.cancel()
-
-    async def stop(self) -> None:
-        """Cancel all probes."""
-        tasks = [state.task for state in self._states.values() if state.task]
-        for ref in list(self._states):
-            self.forget(ref)
-        for task in tasks:
-            with contextlib.suppress(asyncio.CancelledError):
-                await task
+    def after_write(
+        self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, is_active: bool
+    ) -> None:
+        """Probe only while the owner is waiting to become Ready for the first time."""
+        if not (is_active and self._list_probes):
+            return
+        if plan.delays_ready:
+            self.watch(result.ref, self._list_probes(result), restart=plan.writes_routes)
+        else:
+            self.forget(result.ref)
 
     async def _probe_until_ready(self, ref: Ref, state: _ProbeState) -> None:
         interval, rounds = INITIAL_INTERVAL, 0

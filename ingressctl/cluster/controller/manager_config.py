@@ -89,8 +89,8 @@ class ManagerConfig:
 
 def needs_kserve_config(config: ManagerConfig) -> bool:
     """Return whether start-up waits for KServe's ConfigMap. Knative's kinds work without it."""
-    is_needed = any(registry.reads_kserve_config(kind, config.settings) for kind in config.sources)
-    return is_needed and "serving" not in config.settings.write
+    is_needed = any(registry.reads_main_config(kind, config.settings) for kind in config.sources)
+    return is_needed and not config.settings.replaces_serving
 
 
 def resolve_settings(config: ManagerConfig) -> Settings:

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, version_of
+from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.backoff import Backoff
@@ -71,7 +72,7 @@ class _Review:
     counted_at: float = 0.0
 
 
-class MassChangeGuard:
+class MassChangeGuard(BackgroundTask):
     """Sits between the reconcile of an object and its writes."""
 
     def __init__(
@@ -282,7 +283,7 @@ class MassChangeGuard:
 
     def _list_kinds(self) -> tuple[Kind, ...]:
         """Knative Serving also runs without KServe's ConfigMap, but approvals need it."""
-        guards_routes = "serving" in self._cache.settings.write and self._config
+        guards_routes = self._cache.settings.replaces_serving and self._config
         return (*self._sources, ROUTE.identity) if guards_routes else self._sources
 
     def _list_objects(self) -> list[Ref]:

@@ -13,8 +13,11 @@ from dataclasses import dataclass, field
 from weakref import WeakValueDictionary
 
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.controller import probe_client
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult, ProbeResults
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.write_plan import WritePlan
 
 MIN_INTERVAL, MAX_INTERVAL = 0.02, 5.0
 INTERVAL_SHARE = 0.25
@@ -48,12 +51,12 @@ class _Probing:
         return [request for request, one in self.results.items() if not (one and one.passed)]
 
 
-class PodProber:
+class PodProber(PerOwnerTask[_Probing]):
     """Sends the probes that reconcilers ask for and keeps their results."""
 
     def __init__(self, requeue: Callable[[Ref], None]) -> None:
+        super().__init__()
         self._requeue = requeue
-        self._owners: dict[Ref, _Probing] = {}
         self._slots: WeakValueDictionary[str, asyncio.Semaphore] = WeakValueDictionary()
 
     def get_results(self, owner: Raw) -> ProbeResults:
@@ -73,18 +76,11 @@ class PodProber:
             probing = self._owners[ref] = _Probing(uid_of(owner), results)
             probing.task = asyncio.create_task(self._probe_until_passed(ref, probing))
 
-    def forget(self, ref: Ref) -> None:
-        """Stop probing for an owner."""
-        probing = self._owners.pop(ref, None)
-        if probing is not None and probing.task is not None:
-            probing.task.cancel()
-
-    async def stop(self) -> None:
-        """Cancel all probes."""
-        tasks = [probing.task for probing in self._owners.values() if probing.task]
-        for ref in list(self._owners):
-            self.forget(ref)
-        await asyncio.gather(*tasks, return_exceptions=True)
+    def after_write(
+        self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, is_active: bool
+    ) -> None:
+        """Send the probes that the reconcile asks for."""
+        self.watch(obj, result.outcome.probes if is_active else ())
 
     async def _probe_until_passed(self, ref: Ref, probing: _Probing) -> None:
         started, min_interval = time.monotonic(), MIN_INTERVAL

@@ -13,20 +13,20 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
+from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
 from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
+from ingressctl.cluster.controller import source_tasks
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
-from ingressctl.cluster.controller.pod_prober import PodProber
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
-from ingressctl.cluster.controller.route_publisher import RoutePublisher, RouteSink
+from ingressctl.cluster.controller.route_publisher import BACKEND_KINDS, RoutePublisher, RouteSink
 from ingressctl.cluster.controller.secret_loader import SecretLoader, SecretUser
-from ingressctl.cluster.controller.serving_runtime import ServingRuntime
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import (
     NotLeaderError,
@@ -46,13 +46,17 @@ from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import cache_filter
-from ingressctl.reconcile.writes import gateway_probes, planner, propagation, served_hosts
+from ingressctl.reconcile.writes import (
+    gateway_probes,
+    planner,
+    propagation,
+    served_hosts,
+    write_conflicts,
+)
 from ingressctl.reconcile.writes.write_conflicts import ConflictTracker
 from ingressctl.sources import registry as source_registry
 
 WORKERS = 32
-
-BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"), ("", "Secret"))
 
 COOLDOWN_SECONDS = 0.05
 """Minimum interval between reconciles of one object, unless a user edited it."""
@@ -130,17 +134,17 @@ class Controller:
             can_serve=self._can_serve_proxies,
             hosts=self._list_served_hosts,
         )
-        self._kserve_kinds = frozenset(
-            kind for kind in sources if source_registry.reads_kserve_config(kind, settings)
+        self._configured_kinds = frozenset(
+            kind for kind in sources if source_registry.reads_main_config(kind, settings)
         )
-        """The kinds whose routes follow from KServe's configuration."""
+        """The kinds whose routes follow from the installation's ConfigMap."""
         self._guard = MassChangeGuard(
             options.guard,
             self.cache,
             BaselineStore(client, self.cache, options.guard.installation),
             GuardReporter(recorder, metrics),
             providers=self._providers,
-            sources=self._kserve_kinds,
+            sources=self._configured_kinds,
             enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
             may_write=may_write,
         )
@@ -150,24 +154,27 @@ class Controller:
         self._may_write = may_write
         self._now = client.now
         self._conflicts = ConflictTracker()
-        self._prober = GatewayProber(self.requeue)
-        self._pod_prober = self.cache.store.probes = PodProber(self.requeue)
+        self._prober = GatewayProber(self.requeue, self._list_probes if options.probes else None)
         self._rollouts = RolloutDriver(
             options.prometheus_url, self.requeue, options.prometheus_credentials
         )
         self._config = cache_filter.get_config_map_ref(settings)
-        self._serving: ServingRuntime | None = None
-        if "serving" in settings.write:
-            self._serving = ServingRuntime(
+        self._tasks: tuple[BackgroundTask, ...] = (
+            self._guard,
+            self._secrets,
+            self._rollouts,
+            *source_tasks.create(
                 client,
                 self.cache,
                 self.queue,
-                kinds=(kind for kind in sources if kind in source_registry.SERVING_KINDS),
+                kinds=sources,
                 recorder=recorder,
                 metrics=metrics,
                 dry_run=options.dry_run,
                 allowed_registries=options.allowed_registries,
-            )
+            ),
+            self._prober,
+        )
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
@@ -181,22 +188,19 @@ class Controller:
         for _, kind in self._sources:
             self.metrics.register_controller(kind.lower(), self._options.workers)
         await self.cache.start()
-        self._publisher.expect(ref for ref in self.queue.waiting if not self._is_serving(ref))
+        self._publisher.expect(ref for ref in self.queue.waiting if self._serves_routes(ref))
         try:
             async with asyncio.TaskGroup() as group:
-                group.create_task(self._guard.run())
-                group.create_task(self._secrets.run())
-                if self._serving is not None:
-                    group.create_task(self._serving.run())
+                for task in self._tasks:
+                    group.create_task(task.run())
                 for _ in range(self._options.workers):
                     group.create_task(self._run_worker())
                 group.create_task(
                     self._publisher.complete_when_unblocked(self.resync, lambda: self.queue.idle)
                 )
         finally:
-            await self._prober.stop()
-            await self._pod_prober.stop()
-            await self._rollouts.stop()
+            for task in self._tasks:
+                await task.stop()
 
     def requeue(self, ref: Ref) -> None:
         """Requeue an object because something it was waiting for has happened."""
@@ -217,15 +221,15 @@ class Controller:
     def take_over(self) -> None:
         """Catch up on the writes and Events skipped while this replica was not the leader."""
         self._reporter.forget_events()
-        self._guard.take_over()
+        for task in self._tasks:
+            task.take_over()
         self.resync()
 
     def abort_writes(self) -> None:
         """Abort all in-flight writes, because another replica may become the leader."""
         self._writer.abort_writes()
-        self._rollouts.cancel_checks()
-        if self._serving is not None:
-            self._serving.reset()
+        for task in self._tasks:
+            task.step_down()
 
     async def close(self, seconds: float) -> None:
         """Reject new writes and wait up to `seconds` for in-flight ones."""
@@ -273,11 +277,11 @@ class Controller:
     async def _reconcile(self, ref: Ref) -> bool:
         """Return False if the object must be reconciled again, with a Secret that was loaded."""
         obj = self.cache.store.get(ref)
-        is_suspended = self._serving is not None and self._serving.is_suspended(ref)
+        is_suspended = any(task.is_suspended(ref) for task in self._tasks)
         if obj is None or is_suspended or not self._matches_selector(obj):
             self._forget(ref)
             return True
-        if ref[:2] in self._kserve_kinds and self._lacks_config():
+        if ref[:2] in self._configured_kinds and self._lacks_config():
             self._reporter.report_missing_config(ref, self._config)
             self.cache.store.record_lookups(ref, (Lookup("get", self._config, False),))
             return True
@@ -322,15 +326,14 @@ class Controller:
             plan = plan.without_status()
         leading, dry_run = self._may_write(), self._options.dry_run
         self._reporter.log_plan(ref, plan, dry_run=dry_run, leading=leading)
-        if self._serving is not None:
-            self._serving.watch(obj, result.outcome, is_leader=leading and not dry_run)
+        for task in self._tasks:
+            task.before_write(obj, result, is_active=leading and not dry_run)
         write_result = WriteResult()
         if leading and not (dry_run or plan.is_empty):
             write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
-        may_probe = not dry_run and self._may_write()
-        self._pod_prober.watch(obj, result.outcome.probes if may_probe else ())
-        if self._options.probes and may_probe:
-            self._probe(result, plan)
+        is_active = not dry_run and self._may_write()
+        for task in self._tasks:
+            task.after_write(obj, result, plan, is_active=is_active)
         return plan, write_result
 
     def _advance_rollout(
@@ -360,7 +363,9 @@ class Controller:
         Proxies drop whatever their first response omits, even if only RBAC is hiding it.
         """
         complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
-        is_waiting = self._lacks_config() and any(map(self.cache.store.has_any, self._kserve_kinds))
+        is_waiting = self._lacks_config() and any(
+            map(self.cache.store.has_any, self._configured_kinds)
+        )
         return complete and not (self.cache.misconfigured or is_waiting)
 
     def _lacks_config(self) -> bool:
@@ -387,13 +392,8 @@ class Controller:
         self.queue.charge(ref, time.thread_time() - began)
         return result
 
-    def _probe(self, result: ReconcileResult, plan: planner.WritePlan) -> None:
-        """Probe gateways only while the owner is waiting to become Ready for the first time."""
-        if plan.delays_ready:
-            requests = gateway_probes.list_probes(result, self.cache.store, self._options.probes)
-            self._prober.watch(result.ref, requests, restart=plan.writes_routes)
-        else:
-            self._prober.forget(result.ref)
+    def _list_probes(self, result: ReconcileResult) -> tuple[gateway_probes.GatewayProbe, ...]:
+        return gateway_probes.list_probes(result, self.cache.store, self._options.probes)
 
     def _build_apply_context(self, result: ReconcileResult) -> planner.ApplyContext:
         return planner.ApplyContext(
@@ -421,7 +421,7 @@ class Controller:
         all_findings = (*plan.findings, *write_result.findings)
         ready = _is_ready(plan.status or route_status.decode(obj).get("status") or {}, result)
         self.metrics.routes.record(
-            ref, result.outcome.routes, None if self._is_serving(ref) else ready, all_findings
+            ref, result.outcome.routes, ready if result.policy.serves_routes else None, all_findings
         )
         self._reporter.report_completion(ref, obj, plan, write_result, all_findings)
         if write_result.refused:
@@ -432,11 +432,8 @@ class Controller:
             self.queue.add_after(ref, self._status_delay.get_remaining(ref))
         if plan.requeue_after is not None:
             self.queue.add_after(ref, plan.requeue_after)
-        conflict_delays = [
-            dict(item.args)["seconds"] for item in all_findings if item.code == "IC7102"
-        ]
-        if conflict_delays:
-            self.queue.add_after(ref, float(min(conflict_delays)))
+        if (delay := write_conflicts.get_retry_delay(all_findings)) is not None:
+            self.queue.add_after(ref, delay)
 
     def _forget(self, ref: Ref) -> None:
         self.cache.store.forget(ref)
@@ -445,17 +442,12 @@ class Controller:
         self._writer.forget(ref)
         self.queue.forget(ref)
         self._reporter.forget(ref)
-        self._prober.forget(ref)
-        self._pod_prober.forget(ref)
-        self._rollouts.forget(ref)
         self._publisher.forget(ref)
-        self._guard.forget(ref)
-        self._secrets.forget(ref)
-        if self._serving is not None:
-            self._serving.forget(ref)
+        for task in self._tasks:
+            task.forget(ref)
 
-    def _is_serving(self, ref: Ref) -> bool:
-        return source_registry.is_serving(ref[:2], self.cache.settings)
+    def _serves_routes(self, ref: Ref) -> bool:
+        return source_registry.get_write_policy(ref[:2], self.cache.settings).serves_routes
 
     def _matches_selector(self, obj: Raw) -> bool:
         return self.cache.settings.selector.selects(labels_of(obj))

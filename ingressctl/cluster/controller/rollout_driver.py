@@ -11,6 +11,7 @@ from ingressctl.api.formats import promql
 from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.core.control_annotations import is_paused
@@ -30,7 +31,7 @@ class _PendingCheck(NamedTuple):
     task: asyncio.Task[GateCheck]
 
 
-class RolloutDriver:
+class RolloutDriver(PerOwnerTask[_PendingCheck]):
     """Adds rollout progress to write plans. `requeue` is called when a gate check finishes."""
 
     def __init__(
@@ -39,9 +40,9 @@ class RolloutDriver:
         requeue: Callable[[Ref], None],
         credentials: prometheus.Credentials = prometheus.NO_CREDENTIALS,
     ) -> None:
+        super().__init__()
         self._url, self._credentials = prometheus_url, credentials
         self._requeue = requeue
-        self._checks: dict[Ref, _PendingCheck] = {}
         self._slots = NestedLimiter(MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE)
 
     def advance(
@@ -54,39 +55,28 @@ class RolloutDriver:
             return plan
         state = rollout_writes.wait_for_routes(state, result, delay)
         decision = rollout_steps.decide(state, self._take_check(ref, state), now)
-        if decision.needs_check and ref not in self._checks:
+        if decision.needs_check and ref not in self._owners:
             task = asyncio.create_task(self._check_gates(ref.namespace, state, now))
             task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
-            self._checks[ref] = _PendingCheck(state, task)
+            self._owners[ref] = _PendingCheck(state, task)
         remaining = (decision.due - now).total_seconds() if decision.due else None
-        again = min(filter(None, (plan.requeue_after, delay, remaining)), default=None)
+        requeue_after = min(filter(None, (plan.requeue_after, delay, remaining)), default=None)
         return replace(
-            rollout_writes.add_progress(plan, obj, decision.progress), requeue_after=again
+            rollout_writes.add_progress(plan, obj, decision.progress), requeue_after=requeue_after
         )
 
-    def forget(self, ref: Ref) -> None:
-        """Cancel an object's gate check and discard its result."""
-        if pending := self._checks.pop(ref, None):
-            pending.task.cancel()
-
-    def cancel_checks(self) -> None:
+    def step_down(self) -> None:
         """Cancel all gate checks."""
-        for ref in tuple(self._checks):
+        for ref in tuple(self._owners):
             self.forget(ref)
-
-    async def stop(self) -> None:
-        """Cancel all gate checks and wait for their connections to close."""
-        tasks = [pending.task for pending in self._checks.values()]
-        self.cancel_checks()
-        await asyncio.gather(*tasks, return_exceptions=True)
 
     def _take_check(self, ref: Ref, state: RolloutState) -> GateCheck | None:
         """Return a finished check once, unless the rollout has changed since it started."""
-        pending = self._checks.get(ref)
+        pending = self._owners.get(ref)
         if pending is None or pending.state != state:
             self.forget(ref)
             return None
-        return self._checks.pop(ref).task.result() if pending.task.done() else None
+        return self._owners.pop(ref).task.result() if pending.task.done() else None
 
     async def _check_gates(self, namespace: str, state: RolloutState, now: datetime) -> GateCheck:
         queries = (self._check_gate(namespace, gate, state.names) for gate in state.plan.gates)

@@ -18,6 +18,9 @@ from ingressctl.core.status import route_record
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.retention import retained_routes
 
+BACKEND_KINDS = (("", "Service"), ("discovery.k8s.io", "EndpointSlice"), ("", "Secret"))
+"""The kinds that must be listed completely before proxies are served."""
+
 POLL_SECONDS = 0.1
 """Polling interval while the initial sync is blocked."""
 

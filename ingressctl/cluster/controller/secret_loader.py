@@ -12,6 +12,7 @@ from collections.abc import Callable, Hashable, Iterable
 from typing import Protocol, runtime_checkable
 
 from ingressctl.api.refs import Ref, ref_of
+from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client import api_errors
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -36,7 +37,7 @@ class SecretUser(Protocol):
         ...
 
 
-class SecretLoader:
+class SecretLoader(BackgroundTask):
     """Tracks the Secrets that each owner and the gateway use."""
 
     def __init__(self, client: RestClient, cache: ClusterCache) -> None:

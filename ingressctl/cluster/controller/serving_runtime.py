@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
+from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.controller.serving_gate import ServingGate
@@ -15,9 +16,10 @@ from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 from ingressctl.core.results.outcome import Outcome
+from ingressctl.reconcile.pipeline import ReconcileResult
 
 
-class ServingRuntime:
+class ServingRuntime(BackgroundTask):
     """Runs the autoscaler and the image resolver, whose results reconcilers read from the cache."""
 
     def __init__(
@@ -68,12 +70,16 @@ class ServingRuntime:
         self._autoscaler.watch(obj, outcome.scaling if is_leader else None)
         self._resolver.watch(obj, outcome.digests if is_leader else None)
 
+    def before_write(self, obj: Raw, result: ReconcileResult, *, is_active: bool) -> None:
+        """Follow the reconcile's requests even if its writes fail."""
+        self.watch(obj, result.outcome, is_leader=is_active)
+
     def forget(self, ref: Ref) -> None:
         """Stop the work for an object that is no longer reconciled."""
         self._autoscaler.forget(ref)
         self._resolver.forget(ref)
 
-    def reset(self) -> None:
+    def step_down(self) -> None:
         """Drop all measurements, because this replica is no longer the leader."""
         self._autoscaler.reset()
 

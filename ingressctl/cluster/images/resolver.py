@@ -13,6 +13,7 @@ from itertools import filterfalse
 
 from ingressctl.api.formats import image_references
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
+from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.fairness import NestedLimiter
@@ -35,7 +36,7 @@ class _Resolution:
     task: asyncio.Task[None] | None = None
 
 
-class DigestResolver:
+class DigestResolver(PerOwnerTask[_Resolution]):
     """Carries out the requests of reconcilers and keeps their results.
 
     If there are `allowed_registries`, the images of all others keep their tags.
@@ -47,8 +48,8 @@ class DigestResolver:
         requeue: Callable[[Ref], None],
         allowed_registries: Sequence[str] = (),
     ) -> None:
+        super().__init__()
         self._client, self._requeue, self._allowed = client, requeue, allowed_registries
-        self._owners: dict[Ref, _Resolution] = {}
         self._slots = NestedLimiter(
             MAX_ATTEMPTS, MAX_ATTEMPTS_PER_NAMESPACE, MAX_ATTEMPTS_PER_REGISTRY
         )
@@ -67,19 +68,6 @@ class DigestResolver:
         if request is not None:
             resolution = self._owners[ref] = _Resolution(uid_of(owner), request)
             resolution.task = asyncio.create_task(self._retry_until_resolved(ref, resolution))
-
-    def forget(self, ref: Ref) -> None:
-        """Drop an owner's request and result."""
-        resolution = self._owners.pop(ref, None)
-        if resolution is not None and resolution.task is not None:
-            resolution.task.cancel()
-
-    async def stop(self) -> None:
-        """Cancel all requests."""
-        tasks = [resolution.task for resolution in self._owners.values() if resolution.task]
-        for ref in list(self._owners):
-            self.forget(ref)
-        await asyncio.gather(*tasks, return_exceptions=True)
 
     def _find(self, owner: Raw, request: DigestRequest) -> _Resolution | None:
         found = self._owners.get(ref_of(owner))

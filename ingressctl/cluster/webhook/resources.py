@@ -68,7 +68,7 @@ class ResourceWebhooks:
     def _is_configuration(self, obj: Raw) -> bool:
         ref, settings = ref_of(obj), self._cache.settings
         is_knative = ref[:3] == (*CONFIG_MAP, settings.knative_namespace)
-        return ref == self._config or (is_knative and "serving" in settings.write)
+        return ref == self._config or (is_knative and settings.replaces_serving)
 
     def _is_managed(self, obj: Raw, old: Raw | None) -> bool:
         ref = ref_of(obj)

@@ -193,10 +193,7 @@ class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
     rollout: RolloutState | None = None
     """The progressive rollout for the controller to advance."""
     objects: tuple[Raw, ...] | None = None
-    """The provider's objects, if the source has already had them translated.
-
-    Such a source verifies its routes with `probes`, so nothing waits for the settle time.
-    """
+    """The provider's objects, from a source whose write policy has `translates_routes`."""
     route_kinds: tuple[Kind, ...] = ()
     """The kinds of owned objects that are pruned if they are missing from `objects`."""
     probes: tuple[ProbeRequest, ...] = ()
@@ -211,6 +208,8 @@ class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
     """Replaces the default report, in `ready_condition`, of a write that the API server rejects."""
     withdrawals: tuple[Patch, ...] = ()
     """Patches that end public access. They are sent if a missing input blocks all other writes."""
+    is_fallback: bool = False
+    """Whether the reconciler crashed or was skipped, so that it translated no routes."""
 
 
 def unreadable(fault: FieldTypeError, keep: PrunePolicy) -> Outcome:

@@ -151,7 +151,7 @@ def load_valid_network_config(reads: Reader) -> NetworkConfig:
 
 def _is_serving_cluster(reads: Reader) -> bool:
     """Deleting config-domain must not publish every Route, and previews must predict that."""
-    is_controller = "serving" in reads.settings.write and reads.world.probes is not None
+    is_controller = reads.settings.replaces_serving and reads.world.probes is not None
     return is_controller or reads.settings.has_serving_config
 
 

@@ -12,13 +12,14 @@ from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.settings import Settings
+from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Claimant, Reader, Snapshot
 from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.core.source.pod_mutation import PodMutator
+from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 
 
 class Reconcile(Protocol):
@@ -47,6 +48,10 @@ class Source:
     reconcile: Reconcile
     permissions: tuple[PolicyRule, ...]
     """The RBAC rules for `resource` and its children. Readable resources are watched."""
+
+    write_policy: WritePolicy = ROUTED
+    write_policy_by_part: Mapping[Part, WritePolicy] = field(default_factory=dict)
+    """Policies that replace `write_policy` when the part is in `Settings.write`."""
 
     short_names: tuple[str, ...] = ()
     related: tuple[Resource, ...] = ()

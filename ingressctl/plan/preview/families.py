@@ -20,7 +20,7 @@ def group(
     simulation: Simulation, inputs: Container[Ref], settings: Settings
 ) -> dict[Ref, list[ReconcileResult]]:
     """Group the steps by their nearest ancestor that is an input or has no reconciled owner."""
-    if "serving" not in settings.write:
+    if not settings.replaces_serving:
         return {step.ref: [step] for step in simulation.steps}
     reconciled = {step.ref for step in simulation.steps}
     families: dict[Ref, list[ReconcileResult]] = {}
@@ -45,5 +45,5 @@ def iter_generated(
         for child in world.owned(owner_of(owner), but=seen):
             seen.add(ref := ref_of(child))
             yield ref_of(owner), child
-            if "serving" in settings.write and ref[:2] in registry.BY_KIND and ref not in inputs:
+            if settings.replaces_serving and ref[:2] in registry.BY_KIND and ref not in inputs:
                 pending.append(child)

@@ -92,7 +92,7 @@ def default_to_provider(
 ) -> Overlay:
     """Give simulated Routes the class of --provider, unless a cluster or the input sets one."""
     adapter = adapters.list_adapters(providers).get(settings.provider)
-    if adapter is None or "serving" not in settings.write or settings.listed:
+    if adapter is None or not settings.replaces_serving or settings.listed:
         return overlaid
     metadata = {"namespace": settings.knative_namespace, "name": "config-network"}
     empty: Raw = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}

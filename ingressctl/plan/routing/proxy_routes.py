@@ -89,7 +89,7 @@ def _simulate_serving(
     world: Snapshot, settings: Settings, now: datetime, providers: Mapping[str, Provider]
 ) -> tuple[Snapshot, tuple[pipeline.ReconcileResult, ...]]:
     """Create the KIngresses and aliases first, so that they can be moved to the provider."""
-    if "serving" not in settings.write:
+    if not settings.replaces_serving:
         return world, ()
     simulation = engine.run(world, settings, now=now, providers=providers)
     steps = tuple(step for step in simulation.steps if step.ref[:2] not in pipeline.SOURCES)

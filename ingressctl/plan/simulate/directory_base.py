@@ -85,7 +85,7 @@ def deploy_base(
     base = base.overlay(
         (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, settings))
     )
-    simulated = canaries.union(map(ref_of, generated)) if "serving" in settings.write else canaries
+    simulated = canaries.union(map(ref_of, generated)) if settings.replaces_serving else canaries
     if simulation.steps:
         borrowed = (ref for ref in inputs if simulation.start.get(ref) and not base.get(ref))
         overlaid = replace(overlaid, borrowed=frozenset(borrowed))
@@ -107,7 +107,7 @@ def _list_deployed(simulation: engine.Simulation, settings: Settings) -> Iterato
 
 def _is_regenerated(owner: Ref | None, canaries: frozenset[Ref], settings: Settings) -> bool:
     """Return whether an owner's workloads can be dropped without losing its revision history."""
-    if "serving" not in settings.write:
+    if not settings.replaces_serving:
         return owner not in canaries
     return owner is not None and not source_registry.is_serving(owner[:2], settings)
 

@@ -23,7 +23,7 @@ def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding
     """Return the overlay as it would be stored, and the findings for rejected objects."""
     rejections: list[Finding] = []
     stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections))
-    if "serving" in settings.write:  # a Configuration names its Revision after its generation
+    if settings.replaces_serving:  # a Configuration names its Revision after its generation
         stored = tuple(_count_generation(item, overlaid.base, settings) for item in stored)
     return overlaid.with_inputs(stored), tuple(rejections)
 

@@ -39,7 +39,7 @@ MAX_PASSES = 40
 
 def select_sources(settings: Settings) -> Mapping[Kind, Reconcile]:
     """Return the sources that a simulation with these settings reconciles."""
-    return {**SOURCES, **SERVING} if "serving" in settings.write else SOURCES
+    return {**SOURCES, **SERVING} if settings.replaces_serving else SOURCES
 
 
 class ChangeSet:
@@ -138,7 +138,7 @@ def run(
     start = world
     changes: ChangeSet | None = None
     for number in range(1, passes + 1):
-        if only is not None and "serving" in settings.write:
+        if only is not None and settings.replaces_serving:
             only = only.union(serving_storage.list_descendants(only, world))
         pending = _list_pending(world, sources, only, steps, changes)
         before = world
@@ -147,7 +147,7 @@ def run(
         )
         if world is before:
             return Simulation(world, tuple(steps.values()), number, start, now)
-        if "serving" in settings.write:
+        if settings.replaces_serving:
             settings = _assume_new_specs_ready(settings, changes, before, world)
     return Simulation(world, tuple(steps.values()), passes, start, now)
 
@@ -235,7 +235,7 @@ def _run_pass(
         new = _store_status(obj, step.status, settings)
         if new is not None:
             statuses[ref] = new
-    if "serving" in settings.write:
+    if settings.replaces_serving:
         gone = frozenset((*deleted, *serving_storage.list_descendants(deleted, world)))
         for ref in gone:
             steps.pop(ref, None)

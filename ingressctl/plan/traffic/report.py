@@ -53,7 +53,7 @@ def build_report(
     base = preview.overlay.base
     fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
     settings = replace(settings, fresh=fresh)
-    reads, is_serving = Reader(base, settings, providers=providers), "serving" in settings.write
+    reads, is_serving = Reader(base, settings, providers=providers), settings.replaces_serving
     before = snapshots.simulate_base(preview, reads, now)
     after = snapshots.restore_unreconciled(preview)
     after = snapshots.apply_knative_changes(before, after, is_serving=is_serving)

@@ -61,7 +61,7 @@ def simulate_base(preview: Preview, reads: Reader, now: datetime) -> Simulation:
     base, after = preview.overlay.base, preview.simulation
     removed = {ref for ref in map(ref_of, base) if after.world.get(ref) is None}
     edited = [item.ref for item in preview.sections if item.own]
-    if "serving" in reads.settings.write:  # Serving changes objects that are sources themselves
+    if reads.settings.replaces_serving:  # Serving changes objects that are sources themselves
         edited += (change.ref for change in preview.iter_changes())
     changes = engine.ChangeSet((*removed, *edited))
     # Host claims decide routes, which are taken from the base unless only a proxy has them.

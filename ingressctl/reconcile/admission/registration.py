@@ -20,12 +20,12 @@ def list_admitted_kinds(sources: Iterable[Source]) -> tuple[Kind, ...]:
 
 def is_serving_kind(kind: Kind, settings: Settings) -> bool:
     """Return whether the webhooks admit a kind in place of Knative's."""
-    return "serving" in settings.write and kind in registry.SERVING_WEBHOOK.admission
+    return settings.replaces_serving and kind in registry.SERVING_WEBHOOK.admission
 
 
 def list_config_namespaces(settings: Settings) -> frozenset[str]:
     """Return the namespaces of the ConfigMaps that admission reads."""
-    knative = (settings.knative_namespace,) if "serving" in settings.write else ()
+    knative = (settings.knative_namespace,) if settings.replaces_serving else ()
     return frozenset((settings.config_namespace, *knative))
 
 

@@ -18,12 +18,13 @@ from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.outcome import Outcome, PrunePolicy
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
 from ingressctl.sources import registry
 
 
-def should_record(obj: Raw, outcome: Outcome, reads: Reader) -> bool:
+def should_record(obj: Raw, outcome: Outcome, reads: Reader, policy: WritePolicy = ROUTED) -> bool:
     """Return whether this installation decides what proxies serve for the object.
 
     Another installation may manage the same object's workloads, or its ingress class.
@@ -31,7 +32,7 @@ def should_record(obj: Raw, outcome: Outcome, reads: Reader) -> bool:
     source = registry.find_source(obj)
     if source not in registry.PRIMARY or "routes" not in reads.settings.write:
         return False
-    return bool(outcome.provider) or _has_xds_provider(outcome, reads)
+    return bool(outcome.provider) or _has_xds_provider(policy, reads)
 
 
 def select_keep(obj: Raw, outcome: Outcome) -> PrunePolicy:
@@ -46,10 +47,16 @@ def select_keep(obj: Raw, outcome: Outcome) -> PrunePolicy:
     )
 
 
-def add(obj: Raw, outcome: Outcome, emission: ProviderOutput, reads: Reader) -> ProviderOutput:
+def add(
+    obj: Raw,
+    outcome: Outcome,
+    emission: ProviderOutput,
+    reads: Reader,
+    policy: WritePolicy = ROUTED,
+) -> ProviderOutput:
     """Return the emission with all the routes that proxies must serve for the owner."""
     keep = select_keep(obj, outcome)
-    if not (keep.retains_any and _has_xds_provider(outcome, reads)):
+    if not (keep.retains_any and _has_xds_provider(policy, reads)):
         return emission
     served = route_record.read(obj)
     if served is None:
@@ -71,6 +78,6 @@ def _recover(obj: Raw, reads: Reader) -> tuple[Route, ...]:
         return ()
 
 
-def _has_xds_provider(outcome: Outcome, reads: Reader) -> bool:
-    names = reads.providers if outcome.objects is None else adapters.list_enabled(reads)
+def _has_xds_provider(policy: WritePolicy, reads: Reader) -> bool:
+    names = adapters.list_enabled(reads) if policy.translates_routes else reads.providers
     return any(not reads.providers[name].kinds for name in names)

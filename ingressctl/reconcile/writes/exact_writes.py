@@ -1,4 +1,4 @@
-"""Plan the writes of Knative Serving's children.
+"""Plan the writes of children under the merge-patch policy.
 
 Server-side apply cannot remove the fields that Knative's controllers own after a take-over. These
 children are therefore created with a POST and updated with one merge patch.
@@ -17,8 +17,9 @@ from ingressctl.reconcile.writes.write_plan import Apply
 
 
 def convert_applies(applies: Iterable[Apply], result: ReconcileResult) -> Iterator[Apply]:
-    """Choose the method of each write to a child of the part "serving"."""
-    children = {child.ref: child for child in result.outcome.children if child.part == "serving"}
+    """Choose the method of each write to a child that is updated with merge patches."""
+    is_exact = result.policy.child_updates == "merge-patch"
+    children = {child.ref: child for child in result.outcome.children if is_exact}
     for apply in applies:
         child = children.get(apply.ref)
         if child is None:

@@ -34,7 +34,6 @@ from ingressctl.reconcile.writes.propagation import ApplyContext as ApplyContext
 from ingressctl.reconcile.writes.safe_pruning import PruneSet
 from ingressctl.reconcile.writes.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
 from ingressctl.reconcile.writes.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
-from ingressctl.sources import registry
 
 SETTLED = conditions.TRAFFIC_SETTLED
 
@@ -56,11 +55,11 @@ def build_plan(
     if is_paused(obj):
         plan = WritePlan(findings=(_report_paused(step.ref),), beside_kserve=settings.beside_kserve)
         return _add_route_record(plan, obj, step)
-    if registry.is_serving(step.ref[:2], settings) and shared_writes.lacks_input(step, context):
+    if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):
         # A ConfigMap that cannot be read is not one with default values.
         patches = (one for one in step.outcome.withdrawals if not is_paused(world.get(one.ref)))
         return WritePlan(patches=tuple(patches))
-    if step.outcome.objects is not None:
+    if step.policy.translates_routes:
         plan = _plan_translated(obj, step, world, settings, context=context, now=now)
     elif settings.beside_kserve:
         plan = _plan_beside_kserve(
@@ -92,7 +91,7 @@ def _plan_translated(
     context: ApplyContext,
     now: datetime,
 ) -> WritePlan:
-    """Plan for a source that waits for no settle time: a KIngress or a kind of Knative Serving."""
+    """Plan for a source that translates and probes its own routes, and needs no settle time."""
     desired = dict(_list_desired(result, settings))
     paused = frozenset(ref for ref in desired if is_paused(world.get(ref)))
     changes = _list_applies(result, desired, world, has_external_weights=False)

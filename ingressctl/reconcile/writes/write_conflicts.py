@@ -218,3 +218,9 @@ def _get_metadata_map(obj: Raw, key: str) -> Mapping[str, Any]:
 def digest(value: Mapping[str, Any]) -> bytes:
     """Hash a mapping independently of its key order."""
     return blake2b(orjson.dumps(value, option=orjson.OPT_SORT_KEYS), digest_size=16).digest()
+
+
+def get_retry_delay(findings: Iterable[Finding]) -> float | None:
+    """Return the seconds until the first backoff that the findings report ends, or None."""
+    delays = (float(dict(one.args)["seconds"]) for one in findings if one.code == "IC7102")
+    return min(delays, default=None)

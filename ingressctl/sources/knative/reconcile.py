@@ -39,7 +39,7 @@ def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Claim the public hosts of a Knative Service that Envoy routes without a KIngress."""
     settings, owner = reads.settings, owner_of(obj)
     is_second_hop = settings.provider == PROVIDER and settings.ingress_classes == frozenset()
-    if not is_second_hop or "serving" in settings.write:
+    if not is_second_hop or settings.replaces_serving:
         return ()
     try:
         route = traffic.build_route(obj, reads=reads)

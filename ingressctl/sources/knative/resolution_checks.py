@@ -22,7 +22,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
     world = context.world
     namespaces = {ref_of(obj).namespace for obj in world.list(resolution.REVISION) if uid_of(obj)}
     for ref, route in context.list_objects(ROUTE):
-        if "serving" in context.settings.write and ref in context.steps:
+        if context.settings.replaces_serving and ref in context.steps:
             yield from _check_route(route, controller_ref(route) or ref, world)
         elif ref.namespace in namespaces and world.has_any(resolution.CONFIGURATION, ref.namespace):
             yield from _check_route(route, ref, world)

@@ -31,11 +31,11 @@ def enforce(source: Source) -> Source:
 
 def _reject(obj: Raw, violation: limits.Violation, reads: Reader, now: datetime) -> Outcome:
     fault = ReconcileFailure(str(violation), "admission", violation.path)
-    if "serving" not in reads.settings.write:  # the status is Knative's
+    if not reads.settings.replaces_serving:  # the status is Knative's
         keep = PrunePolicy(
             everything=True, frozen=True, remove_public=cluster_local.is_marked_private(obj)
         )
-        return Outcome(errors=(fault,), keep=keep)
+        return Outcome(errors=(fault,), keep=keep, is_fallback=True)
     state = Reconciliation(obj, (READY,), reads, now)
     state.conditions.set(READY, "False", limits.REASON, f"{violation} ({limits.REMEDY})")
     state.errors.append(fault)

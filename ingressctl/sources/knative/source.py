@@ -8,7 +8,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import KSERVICE
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks, visibility
@@ -19,7 +19,7 @@ from ingressctl.sources.knative.service.source import PERMISSIONS
 
 def _reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Manage the Service's children in place of Knative, or else only route to its revisions."""
-    if "serving" in reads.settings.write:
+    if reads.settings.replaces_serving:
         return service_reconcile.reconcile(obj, reads=reads, now=now)
     return reconcile.reconcile(obj, reads=reads, now=now)
 
@@ -27,6 +27,8 @@ def _reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
 SERVICE = Source(
     resource=KSERVICE,
     reconcile=_reconcile,
+    write_policy=write_policy.ROUTED,
+    write_policy_by_part={"serving": write_policy.MANAGED},
     permissions=(permissions.allow_read(KSERVICE, permissions.KNATIVE), *PERMISSIONS),
     short_names=("ksvc", "kservice"),
     simulated_admission=dict.fromkeys(admission.KINDS, admission.admit),

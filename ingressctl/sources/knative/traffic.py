@@ -46,7 +46,7 @@ def build_route(obj: Raw, *, reads: Reader) -> model.Route | None:
 
 def is_known_to_be_unserved(obj: Raw, reads: Reader) -> bool:
     """Return whether Serving's own reconcilers have run on an object and created no KIngress."""
-    if "serving" not in reads.settings.write or not obj.get("status"):
+    if not reads.settings.replaces_serving or not obj.get("status"):
         return False
     return not reads.exists(Ref(*ingresses.KIND, *ref_of(obj)[2:]))
 

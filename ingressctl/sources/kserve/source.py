@@ -8,7 +8,7 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, Resource
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Cell, Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
@@ -68,6 +68,7 @@ def _list_canary_services(obj: Raw, reads: Reader) -> set[str]:
 INFERENCE_SERVICE = Source(
     resource=_SERVICES,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.ROUTED,
     permissions=(*permissions.allow_reconcile(_SERVICES), *_POD_PERMISSIONS),
     short_names=("isvc",),
     related=(
@@ -119,6 +120,7 @@ INFERENCE_SERVICE = Source(
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
     reconcile=graph_reconcile.reconcile,
+    write_policy=write_policy.ROUTED,
     permissions=permissions.allow_reconcile(_GRAPHS),
     short_names=("ig",),
     transient_reasons=_TRANSIENT_REASONS,

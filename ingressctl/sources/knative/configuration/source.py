@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
@@ -14,6 +14,7 @@ from ingressctl.sources.knative.configuration import reconcile
 CONFIGURATION = Source(
     resource=resources.CONFIGURATION,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.CONFIGURATION, SERVING),
         replace(permissions.allow_write(resources.CONFIGURATION, SERVING), verbs=("patch",)),

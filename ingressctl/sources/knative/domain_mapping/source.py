@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
@@ -17,6 +17,7 @@ _TARGETS = (resources.KSERVICE, resources.ROUTE, resources.SERVICE)
 DOMAIN_MAPPING = Source(
     resource=resources.DOMAIN_MAPPING,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.DOMAIN_MAPPING, SERVING),
         replace(permissions.allow_write(resources.DOMAIN_MAPPING, SERVING), verbs=("patch",)),
@@ -31,6 +32,7 @@ DOMAIN_MAPPING = Source(
 DOMAIN_CLAIM = Source(
     resource=resources.DOMAIN_CLAIM,
     reconcile=claims.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         permissions.allow_read(resources.DOMAIN_CLAIM, SERVING),
         permissions.allow_write(resources.DOMAIN_CLAIM, SERVING),

@@ -8,7 +8,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SECRET, Resource
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
@@ -42,6 +42,7 @@ def _trim_secret(obj: Raw) -> Raw:
 INGRESS = Source(
     resource=_RESOURCE,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.TRANSLATED,
     permissions=(
         *permissions.allow_reconcile(_RESOURCE, KINGRESS),
         replace(permissions.allow_write(_RESOURCE, KINGRESS), verbs=("patch",)),  # finalizers

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
 from ingressctl.sources.knative.metric import reconcile
@@ -13,6 +13,7 @@ _WATCH, _WRITE_STATUS, _ = permissions.allow_reconcile(resources.METRIC, SERVING
 METRIC = Source(
     resource=resources.METRIC,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(_WATCH, _WRITE_STATUS),
     feature=SERVING,
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
@@ -24,6 +24,7 @@ _OBSERVED = (
 POD_AUTOSCALER = Source(
     resource=resources.POD_AUTOSCALER,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.POD_AUTOSCALER, SERVING),
         *(permissions.allow_read(resource, SERVING) for resource in (*_CHILDREN, *_OBSERVED)),

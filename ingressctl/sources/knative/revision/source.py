@@ -7,7 +7,7 @@ from dataclasses import replace
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import labels_of
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING, PolicyRule
@@ -18,6 +18,7 @@ _PULL_SECRET_RESOURCES = ("secrets", "serviceaccounts")
 REVISION = Source(
     resource=resources.REVISION,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.REVISION, SERVING),
         # For removing the labels of Routes that no longer refer to it.

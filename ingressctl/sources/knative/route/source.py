@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
@@ -18,6 +18,7 @@ _TARGETS = (resources.CONFIGURATION, resources.REVISION)
 ROUTE = Source(
     resource=resources.ROUTE,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.ROUTE, SERVING),
         *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),

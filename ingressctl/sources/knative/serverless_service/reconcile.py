@@ -25,7 +25,7 @@ class _MissingObjectError(Exception):
 def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the Services, Endpoints and status, or only the mesh objects beside Knative."""
     mesh = pod_addressability.reconcile(obj, reads=reads, now=now)
-    if "serving" not in reads.settings.write or is_terminating(obj):
+    if not reads.settings.replaces_serving or is_terminating(obj):
         return mesh
     state = Reconciliation(obj, (_POPULATED,), reads, now)
     try:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ingressctl.core.kinds import Resource
 from ingressctl.core.serving import resources
-from ingressctl.core.source import permissions
+from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
@@ -20,6 +20,8 @@ _DESTINATION_RULES = Resource(
 SERVERLESS_SERVICE = Source(
     resource=resources.SERVERLESS_SERVICE,
     reconcile=reconcile.reconcile,
+    write_policy=write_policy.TRANSLATED,
+    write_policy_by_part={"serving": write_policy.MANAGED},
     permissions=(
         *(
             rule

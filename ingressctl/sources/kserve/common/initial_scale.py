@@ -34,7 +34,7 @@ def _is_zero_allowed(served: RoutableObject, reads: Reader) -> bool:
     needed = not (
         reads.is_enabled(Switch.GRAPH_AUTOSCALER_DEFAULTS)
         or reads.assumes_ready(served.ref)
-        or "serving" in reads.settings.write
+        or reads.settings.replaces_serving
     )
     if obj is None and needed:
         raise configmaps.ConfigError(f'configmaps "{NAME}" not found in namespace {namespace}')

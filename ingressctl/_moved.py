@@ -3260,6 +3260,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "item_at": "find_list_item",
         },
     ),
+    "providers.contour.http_proxy": (
+        "providers.contour.http_proxy",
+        {"omit_empty": "api.formats.mappings:omit_empty"},
+    ),
     "providers.envoy.activator": ("providers.envoy.activation.activator", {}),
     "providers.envoy.activator_bootstrap": ("providers.envoy.activation.activator_bootstrap", {}),
     "providers.envoy.authorization": ("providers.envoy.security.authorization", {}),
@@ -3393,6 +3397,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "http_route": "build_http_route",
             "backend_name": "get_backend_name",
         },
+    ),
+    "providers.gateway_api.listeners": (
+        "providers.gateway_api.listeners",
+        {"rank_by_age": "core.source.checks:get_age_key"},
     ),
     "providers.gateway_api.read": (
         "providers.gateway_api.read",

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from typing import Any
 
 from ingressctl.api.formats import go_values
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative.config_values import parse_choice, parse_seconds
 from ingressctl.api.knative.serving_config import ConfigKeyError, parse_boolean
 from ingressctl.api.refs import Raw
@@ -35,10 +35,10 @@ def parse(data: Mapping[str, str]) -> Raw:
     template = data.get("logging.request-log-template", _REQUEST_LOG_TEMPLATE)
     if logs_requests and not template:
         raise ConfigKeyError("logging.request-log-template", "is empty, but request logs are on")
-    return _omit_empty(
+    return omit_empty(
         tracing=_parse_tracing(data),
         metrics=_parse_metrics(data, "metrics"),
-        runtime=_omit_empty(
+        runtime=omit_empty(
             profiling=parse_choice(data, "runtime-profiling", "disabled", "enabled"),
             exportInterval=_parse_nanoseconds(data, "runtime-export-interval", "15s"),
         ),
@@ -60,12 +60,12 @@ def _parse_tracing(data: Mapping[str, str]) -> Raw:
     if not 0 <= rate <= 1:
         raise ConfigKeyError(key, f"is {data[key]!r}; use a number from 0 to 1")
     exporter = _parse_exporter(data, "tracing", "stdout")
-    return _omit_empty(**exporter, samplingRate=int(rate) if rate.is_integer() else rate)
+    return omit_empty(**exporter, samplingRate=int(rate) if rate.is_integer() else rate)
 
 
 def _parse_metrics(data: Mapping[str, str], prefix: str) -> Raw:
     interval = _parse_nanoseconds(data, f"{prefix}-export-interval", "0s")
-    return _omit_empty(**_parse_exporter(data, prefix, "prometheus"), exportInterval=interval)
+    return omit_empty(**_parse_exporter(data, prefix, "prometheus"), exportInterval=interval)
 
 
 def _parse_exporter(data: Mapping[str, str], prefix: str, local_protocol: str) -> Raw:
@@ -80,7 +80,3 @@ def _parse_exporter(data: Mapping[str, str], prefix: str, local_protocol: str) -
 
 def _parse_nanoseconds(data: Mapping[str, str], key: str, default: str) -> int:
     return round(parse_seconds(data, key, default, allow_zero=True) * 1e9)
-
-
-def _omit_empty(**fields: Any) -> Raw:
-    return {name: value for name, value in fields.items() if value}

@@ -8,8 +8,9 @@ from typing import Annotated, Any, Literal
 
 import msgspec
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.api.refs import Raw
 
 PLAN_ANNOTATION = "ingressctl.dev/rollout"
 PROGRESS_ANNOTATION = "ingressctl.dev/rollout-progress"
@@ -63,7 +64,7 @@ def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:
 
 def read_progress(obj: Raw) -> Progress | None:
     """Return the object's stored progress, or None if it is missing or malformed."""
-    text = _get_annotations(obj.get("status")).get(PROGRESS_ANNOTATION)
+    text = get_mapping(obj.get("status"), "annotations").get(PROGRESS_ANNOTATION)
     if not isinstance(text, str):
         return None
     try:
@@ -74,7 +75,7 @@ def read_progress(obj: Raw) -> Progress | None:
 
 def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mapping[str, Any]:
     """Return the status with its progress replaced, or removed if `progress` is None."""
-    current = _get_annotations(status)
+    current = get_mapping(status, "annotations")
     if progress is None and PROGRESS_ANNOTATION not in current:
         return status
     annotations = {key: text for key, text in current.items() if key != PROGRESS_ANNOTATION}
@@ -82,8 +83,3 @@ def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mappi
         annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(progress).decode()
     rest = {key: value for key, value in status.items() if key != "annotations"}
     return {**rest, "annotations": annotations} if annotations else rest
-
-
-def _get_annotations(status: object) -> Mapping[str, Any]:
-    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
-    return annotations if isinstance(annotations, MAPPINGS) else {}

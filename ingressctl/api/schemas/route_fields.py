@@ -11,39 +11,40 @@ from ingressctl.api.refs import Kind
 from ingressctl.api.schemas.unknown_fields import FieldTree, build_object_tree
 
 
-def _tree(leaves: str = "", /, **children: FieldTree) -> FieldTree:
+def build_tree(leaves: str = "", /, **children: FieldTree) -> FieldTree:
+    """Build a tree from space-separated leaf names and named subtrees."""
     return FieldTree(frozenset((*leaves.split(), *children)), children)
 
 
 _REFERENCE = "group kind name namespace port"
-_VALUE_MATCH = _tree("name type value")
-_MODIFIER = _tree("remove", add=_tree("name value"), set=_tree("name value"))
-_PATH_MODIFIER = _tree("replaceFullPath replacePrefixMatch type")
+_VALUE_MATCH = build_tree("name type value")
+_MODIFIER = build_tree("remove", add=build_tree("name value"), set=build_tree("name value"))
+_PATH_MODIFIER = build_tree("replaceFullPath replacePrefixMatch type")
 _CORS = "allowCredentials allowHeaders allowMethods allowOrigins exposeHeaders maxAge"
-_GRPC_FILTER = _tree(
+_GRPC_FILTER = build_tree(
     "type",
-    extensionRef=_tree("group kind name"),
+    extensionRef=build_tree("group kind name"),
     requestHeaderModifier=_MODIFIER,
     responseHeaderModifier=_MODIFIER,
-    requestMirror=_tree(
-        "percent", backendRef=_tree(_REFERENCE), fraction=_tree("denominator numerator")
+    requestMirror=build_tree(
+        "percent", backendRef=build_tree(_REFERENCE), fraction=build_tree("denominator numerator")
     ),
 )
-_HTTP_FILTER = _tree(
+_HTTP_FILTER = build_tree(
     "type externalAuth",
-    cors=_tree(_CORS),
-    requestRedirect=_tree("hostname port scheme statusCode", path=_PATH_MODIFIER),
-    urlRewrite=_tree("hostname", path=_PATH_MODIFIER),
+    cors=build_tree(_CORS),
+    requestRedirect=build_tree("hostname port scheme statusCode", path=_PATH_MODIFIER),
+    urlRewrite=build_tree("hostname", path=_PATH_MODIFIER),
     **_GRPC_FILTER.children,
 )
 
 
 def _build_route_spec(filters: FieldTree, **rule_fields: FieldTree) -> FieldTree:
-    backends = _tree(f"{_REFERENCE} weight", filters=filters)
-    return _tree(
+    backends = build_tree(f"{_REFERENCE} weight", filters=filters)
+    return build_tree(
         "hostnames useDefaultGateways",
-        parentRefs=_tree(f"{_REFERENCE} sectionName"),
-        rules=_tree(
+        parentRefs=build_tree(f"{_REFERENCE} sectionName"),
+        rules=build_tree(
             "name sessionPersistence", backendRefs=backends, filters=filters, **rule_fields
         ),
     )
@@ -51,62 +52,69 @@ def _build_route_spec(filters: FieldTree, **rule_fields: FieldTree) -> FieldTree
 
 _HTTP_ROUTE = _build_route_spec(
     _HTTP_FILTER,
-    matches=_tree(
-        "method", path=_tree("type value"), headers=_VALUE_MATCH, queryParams=_VALUE_MATCH
+    matches=build_tree(
+        "method", path=build_tree("type value"), headers=_VALUE_MATCH, queryParams=_VALUE_MATCH
     ),
-    retry=_tree("attempts backoff codes"),
-    timeouts=_tree("backendRequest request"),
+    retry=build_tree("attempts backoff codes"),
+    timeouts=build_tree("backendRequest request"),
 )
 _GRPC_ROUTE = _build_route_spec(
-    _GRPC_FILTER, matches=_tree(headers=_VALUE_MATCH, method=_tree("method service type"))
+    _GRPC_FILTER, matches=build_tree(headers=_VALUE_MATCH, method=build_tree("method service type"))
 )
 
-_STRING_MATCH = _tree("exact prefix regex")
+_STRING_MATCH = build_tree("exact prefix regex")
 _STRING_MATCHES = FieldTree(frozenset(), {}, _STRING_MATCH)
-_DESTINATION = _tree("host subset", port=_tree("number"))
-_HEADERS = _tree(request=_tree("add remove set"), response=_tree("add remove set"))
-_PERCENTAGE = _tree("value")
+_DESTINATION = build_tree("host subset", port=build_tree("number"))
+_HEADERS = build_tree(request=build_tree("add remove set"), response=build_tree("add remove set"))
+_PERCENTAGE = build_tree("value")
 _SOURCE_MATCH = "gateways port sourceLabels sourceNamespace"
-_TCP_ROUTE = _tree("weight", destination=_DESTINATION)
-_VIRTUAL_SERVICE = _tree(
+_TCP_ROUTE = build_tree("weight", destination=_DESTINATION)
+_VIRTUAL_SERVICE = build_tree(
     "exportTo gateways hosts",
-    http=_tree(
+    http=build_tree(
         "mirror_percent mirrorPercent name timeout",
-        corsPolicy=_tree(f"{_CORS} allowOrigin unmatchedPreflights", allowOrigins=_STRING_MATCH),
-        delegate=_tree("name namespace"),
-        directResponse=_tree("status", body=_tree("bytes string")),
-        fault=_tree(
-            abort=_tree("grpcStatus http2Error httpStatus", percentage=_PERCENTAGE),
-            delay=_tree("exponentialDelay fixedDelay percent", percentage=_PERCENTAGE),
+        corsPolicy=build_tree(
+            f"{_CORS} allowOrigin unmatchedPreflights", allowOrigins=_STRING_MATCH
+        ),
+        delegate=build_tree("name namespace"),
+        directResponse=build_tree("status", body=build_tree("bytes string")),
+        fault=build_tree(
+            abort=build_tree("grpcStatus http2Error httpStatus", percentage=_PERCENTAGE),
+            delay=build_tree("exponentialDelay fixedDelay percent", percentage=_PERCENTAGE),
         ),
         headers=_HEADERS,
-        match=_tree(
+        match=build_tree(
             f"{_SOURCE_MATCH} ignoreUriCase name statPrefix",
             **dict.fromkeys(("authority", "method", "scheme", "uri"), _STRING_MATCH),
             **dict.fromkeys(("headers", "queryParams", "withoutHeaders"), _STRING_MATCHES),
         ),
         mirror=_DESTINATION,
         mirrorPercentage=_PERCENTAGE,
-        mirrors=_tree(destination=_DESTINATION, percentage=_PERCENTAGE),
-        redirect=_tree("authority derivePort port prefixRewrite redirectCode scheme uri"),
-        retries=_tree(
+        mirrors=build_tree(destination=_DESTINATION, percentage=_PERCENTAGE),
+        redirect=build_tree("authority derivePort port prefixRewrite redirectCode scheme uri"),
+        retries=build_tree(
             "attempts backoff perTryTimeout retryIgnorePreviousHosts retryOn retryRemoteLocalities"
         ),
-        rewrite=_tree("authority uri", uriRegexRewrite=_tree("match rewrite")),
-        route=_tree("weight", destination=_DESTINATION, headers=_HEADERS),
+        rewrite=build_tree("authority uri", uriRegexRewrite=build_tree("match rewrite")),
+        route=build_tree("weight", destination=_DESTINATION, headers=_HEADERS),
     ),
-    tcp=_tree(match=_tree(f"{_SOURCE_MATCH} destinationSubnets sourceSubnet"), route=_TCP_ROUTE),
-    tls=_tree(match=_tree(f"{_SOURCE_MATCH} destinationSubnets sniHosts"), route=_TCP_ROUTE),
+    tcp=build_tree(
+        match=build_tree(f"{_SOURCE_MATCH} destinationSubnets sourceSubnet"), route=_TCP_ROUTE
+    ),
+    tls=build_tree(
+        match=build_tree(f"{_SOURCE_MATCH} destinationSubnets sniHosts"), route=_TCP_ROUTE
+    ),
 )
 
-_BACKEND = _tree(
-    resource=_tree("apiGroup kind name"), service=_tree("name", port=_tree("name number"))
+_BACKEND = build_tree(
+    resource=build_tree("apiGroup kind name"),
+    service=build_tree("name", port=build_tree("name number")),
 )
-_INGRESS = _tree(
+_INGRESS = build_tree(
     "ingressClassName",
     defaultBackend=_BACKEND,
-    rules=_tree("host", http=_tree(paths=_tree("path pathType", backend=_BACKEND))),
-    tls=_tree("hosts secretName"),
+    rules=build_tree("host", http=build_tree(paths=build_tree("path pathType", backend=_BACKEND))),
+    tls=build_tree("hosts secretName"),
 )
 
 FIELD_TREES: Mapping[Kind, FieldTree] = {

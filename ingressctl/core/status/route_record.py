@@ -15,7 +15,8 @@ from typing import Any
 
 import msgspec
 
-from ingressctl.api.refs import MAPPINGS, Owner, Raw, owner_of
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Owner, Raw, owner_of
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.model import Route, Service
 from ingressctl.core.values import replace
@@ -35,7 +36,7 @@ Status = Mapping[str, Any]
 
 def get_text(obj: Raw) -> str | None:
     """Return the stored annotation, or None if there is none."""
-    text = _get_annotations(obj.get("status")).get(ANNOTATION)
+    text = get_mapping(obj.get("status"), "annotations").get(ANNOTATION)
     return text if isinstance(text, str) else None
 
 
@@ -67,7 +68,7 @@ def build_update(obj: Raw, routes: tuple[Route, ...]) -> str | None:
 
 def with_text(status: Status, text: str | None) -> Status:
     """Return the status with the annotation set to `text`, or unchanged if `text` is None."""
-    annotations = _get_annotations(status)
+    annotations = get_mapping(status, "annotations")
     if text is None or annotations.get(ANNOTATION) == text:
         return status
     return {**status, "annotations": {**annotations, ANNOTATION: text}}
@@ -104,8 +105,3 @@ def _belongs_to(route: Route, owner: Owner) -> bool:
             if isinstance(split.target, Service)
         )
     )
-
-
-def _get_annotations(status: object) -> Mapping[str, Any]:
-    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
-    return annotations if isinstance(annotations, MAPPINGS) else {}

@@ -14,8 +14,9 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.core.status import conditions, route_record
 
@@ -56,7 +57,9 @@ def is_kserve_kind(obj: Raw) -> bool:
 
 def is_published(obj: Raw) -> bool:
     """Whether the object carries route status annotations."""
-    return STATUS_ANNOTATION in _annotations(obj.get("status")) and is_kserve_kind(obj)
+    return STATUS_ANNOTATION in get_mapping(obj.get("status"), "annotations") and is_kserve_kind(
+        obj
+    )
 
 
 def decode(obj: Raw, *, beside_kserve: bool = False) -> Raw:
@@ -87,7 +90,9 @@ def encode(obj: Raw, desired: Status) -> Status:
         return _with_annotations(stored, {})
     text = msgspec.json.encode(_route_part(desired, stored, types), order="sorted").decode()
     annotations = {READY_ANNOTATION: ready, STATUS_ANNOTATION: text}
-    if desired.get("url") and (ready == "True" or URL_ANNOTATION in _annotations(stored)):
+    if desired.get("url") and (
+        ready == "True" or URL_ANNOTATION in get_mapping(stored, "annotations")
+    ):
         annotations[URL_ANNOTATION] = desired["url"]
     return _with_annotations(stored, annotations)
 
@@ -124,7 +129,9 @@ def _route_part(desired: Status, stored: Status, types: _ConditionTypes) -> Stat
 def _parse(obj: Raw) -> Status:
     """Return the published route status; empty if it is missing or malformed."""
     try:
-        status = msgspec.json.decode(_annotations(obj.get("status"))[STATUS_ANNOTATION])
+        status = msgspec.json.decode(
+            get_mapping(obj.get("status"), "annotations")[STATUS_ANNOTATION]
+        )
     except (KeyError, TypeError, ValueError, RecursionError):
         return {}
     return statuses.sanitize({**obj, "status": status}).get("status") or {}
@@ -155,13 +162,8 @@ def _merge_conditions(status: Status, published: Status, types: _ConditionTypes)
     return [merged[kind] for kind in sorted(merged)]
 
 
-def _annotations(status: object) -> Mapping[str, Any]:
-    annotations = status.get("annotations") if isinstance(status, MAPPINGS) else None
-    return annotations if isinstance(annotations, MAPPINGS) else {}
-
-
 def _with_annotations(status: Status, published: Mapping[str, str]) -> Status:
-    current = _annotations(status)
+    current = get_mapping(status, "annotations")
     desired = {key: text for key, text in current.items() if key not in _ANNOTATIONS}
     desired.update(published)
     if desired == current:

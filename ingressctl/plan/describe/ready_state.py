@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.status import route_status
@@ -50,7 +50,7 @@ def get_state(obj: Raw) -> ReadyState:
     ref = ref_of(obj)
     if not overlay.is_live(obj):
         return UNREPORTED
-    if (obj.get("metadata") or {}).get("deletionTimestamp"):
+    if is_terminating(obj):
         return ReadyState("False", "Terminating", "the object is being deleted")
     return _READERS.get((ref.group, ref.kind), _read_summary)(obj)
 

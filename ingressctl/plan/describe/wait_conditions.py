@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.refs import Ref, controller_ref, ref_of
+from ingressctl.api.refs import Ref, controller_ref, is_terminating, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import ready_state, rollout_state
@@ -292,7 +292,7 @@ def _is_lasting_conflict(ref: Ref, description: Description) -> bool:
         description.world.get(ref),
         description.owners[-1].ref if description.owners else description.ref,
     )
-    if obj is None or obj["metadata"].get("deletionTimestamp"):
+    if obj is None or is_terminating(obj):
         return False
     return owner not in (ref, controller_ref(obj))
 

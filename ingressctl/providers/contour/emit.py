@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ingressctl.api import dns
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Ref
 from ingressctl.core import emitting
 from ingressctl.core.kinds import SERVICE
@@ -26,7 +27,7 @@ from ingressctl.core.routing import cors, derived_rules, service_protocols
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 from ingressctl.providers.contour import conditions, config, http_proxy, lowering
-from ingressctl.providers.contour.http_proxy import NO_TIMEOUT, build_headers_policy, omit_empty
+from ingressctl.providers.contour.http_proxy import NO_TIMEOUT, build_headers_policy
 
 
 def get_object_name(route: Route, host: Host) -> str:

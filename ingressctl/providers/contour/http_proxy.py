@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, annotations_of
 
 API_VERSION = "projectcontour.io/v1"
@@ -26,11 +27,6 @@ def get_class(proxy: Raw) -> str:
         (proxy.get("spec") or {}).get("ingressClassName"),
     )
     return str(next(filter(None, names), DEFAULT_CLASS))
-
-
-def omit_empty(**fields: object) -> dict[str, Any]:
-    """Return the fields that are set."""
-    return {name: value for name, value in fields.items() if value}
 
 
 def build_headers_policy(headers: Iterable[tuple[str, str]]) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.snapshot import Kind
+from ingressctl.core.source.checks import get_age_key
 from ingressctl.core.table import host_matches
 
 LISTENER_SETS: tuple[Kind, ...] = (
@@ -38,17 +39,10 @@ def get_gateway_ref(listener_set: Raw) -> Ref:
     return Ref(*GATEWAY, namespace, str(parent.get("name")))
 
 
-def rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
-    """Return a sort key with the oldest first and objects not yet created last."""
-    meta = obj["metadata"]
-    created = str(meta.get("creationTimestamp") or "")
-    return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
-
-
 def merge(gateway: Raw, listener_sets: Iterable[Raw]) -> list[Listener]:
     """Return all listeners. In a conflict the Gateway wins, then the oldest ListenerSet."""
     merged = _read(gateway)
-    for obj in sorted(listener_sets, key=rank_by_age):
+    for obj in sorted(listener_sets, key=get_age_key):
         for listener in _read(obj):
             winner = next((other for other in merged if _is_conflict(listener, other)), None)
             merged.append(listener._replace(conflict=f"conflicts with {winner}" if winner else ""))

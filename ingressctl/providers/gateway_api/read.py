@@ -15,10 +15,10 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import checks
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.gateway_api import (
     implementations,
-    listeners,
     route_attachment,
     route_rules,
 )
@@ -85,7 +85,7 @@ def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the HTTPRoutes and GRPCRoutes among `objects`."""
     builder = _TableBuilder(reads)
     routes = [obj for obj in objects if ref_of(obj)[:2] in (HTTP_ROUTE, GRPC_ROUTE)]
-    for obj in sorted(routes, key=listeners.rank_by_age):
+    for obj in sorted(routes, key=checks.get_age_key):
         _add_route(obj, builder)
     hosts = tuple(
         _build_host(key, builder.hosts[key], builder.get_profile(key[0]))
@@ -144,7 +144,7 @@ def _add_attachment(
         )
     for name, key in _iter_group_keys(obj, attached, profile):
         host = builder.ensure_host(attached, name)
-        group = host.groups.setdefault(key, _RuleGroup(listeners.rank_by_age(obj)[:2]))
+        group = host.groups.setdefault(key, _RuleGroup(checks.get_age_key(obj)[:2]))
         group.rules.extend(rules)
         host.listeners[attached.listener] = None
     for name in attached.excluded_hosts:

@@ -15,6 +15,7 @@ from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_
 from ingressctl.core.model import Match, PathMatch, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_age_key
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 
 INGRESS = ("networking.k8s.io", "Ingress")
@@ -43,7 +44,7 @@ def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     """Build a table from the Ingresses among `objects`."""
     builder = _TableBuilder(reads)
     ingresses = [obj for obj in objects if ref_of(obj)[:2] == INGRESS]
-    for obj in sorted(ingresses, key=_rank_by_age):
+    for obj in sorted(ingresses, key=get_age_key):
         _add_ingress(obj, builder)
     hosts = tuple(
         VirtualHost(
@@ -56,13 +57,6 @@ def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     )
     known = tuple(ref_of(obj).name for obj in reads.list(INGRESS_CLASS))
     return Table("ingress", hosts, findings=tuple(builder.findings), known=known)
-
-
-def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
-    """Return a sort key with the oldest first and objects not yet created last."""
-    meta = obj["metadata"]
-    created = str(meta.get("creationTimestamp") or "")
-    return (not created, created, str(meta.get("namespace")), str(meta.get("name")))
 
 
 def resolve_class(obj: Raw, reads: Reader) -> str:

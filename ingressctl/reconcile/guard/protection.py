@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.provider import Provider
@@ -201,7 +201,7 @@ class Protector:
 
 def _is_shutting_down(obj: Raw) -> bool:
     stopped = annotations_of(obj).get(STOP_ANNOTATION, "").lower() == "true"
-    return stopped or bool(obj["metadata"].get("deletionTimestamp"))
+    return stopped or is_terminating(obj)
 
 
 def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:

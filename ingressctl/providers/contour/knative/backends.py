@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative.ingresses import KIngress, Path, Split
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
@@ -12,7 +13,7 @@ from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.routing import service_protocols
 from ingressctl.core.snapshot import Reader
-from ingressctl.providers.contour.http_proxy import build_headers_policy, omit_empty
+from ingressctl.providers.contour.http_proxy import build_headers_policy
 from ingressctl.providers.contour.knative import labels
 
 H2C_PORT_NAME = "http2"

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Visibility
 from ingressctl.api.refs import Raw, Ref, annotations_of
@@ -19,7 +20,6 @@ from ingressctl.core.model import ACME_PATH
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.config import ContourConfig
-from ingressctl.providers.contour.http_proxy import omit_empty
 from ingressctl.providers.contour.knative import backends, labels
 
 

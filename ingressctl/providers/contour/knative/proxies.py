@@ -6,6 +6,7 @@ import hashlib
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import names
 from ingressctl.api.knative.ingresses import KIngress, Path, Rule
 from ingressctl.api.refs import Raw, labels_of, ref_of
@@ -18,7 +19,6 @@ from ingressctl.providers.contour.http_proxy import (
     CLASS_ANNOTATION,
     SAFE_RETRIES,
     build_headers_policy,
-    omit_empty,
 )
 from ingressctl.providers.contour.knative import backends, labels
 

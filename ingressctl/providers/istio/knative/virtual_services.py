@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, KIngress, Path, Rule, Split, Visibility
 from ingressctl.api.refs import Raw
@@ -97,7 +98,7 @@ def _build_object(
         "apiVersion": emit.API_VERSION,
         "kind": "VirtualService",
         "metadata": metadata,
-        "spec": _drop_empty(hosts=sorted(hosts), gateways=gateways, http=http),
+        "spec": omit_empty(hosts=sorted(hosts), gateways=gateways, http=http),
     }
 
 
@@ -107,11 +108,11 @@ def _build_routes(
     """Yield a route for each path, if the rule has one of the VirtualService's `hosts`."""
     prefixes = _list_authority_prefixes((host for host in rule.hosts if host in hosts), reads)
     for path in rule.paths if prefixes else ():
-        route = _drop_empty(
+        route = omit_empty(
             match=[_build_match(prefix, path, gateways) for prefix in prefixes],
             route=[_build_destination(split, reads) for split in path.splits],
             headers=_set_request_headers(path.append_headers),
-            rewrite=_drop_empty(authority=path.rewrite_host),
+            rewrite=omit_empty(authority=path.rewrite_host),
         )
         yield {**route, "retries": {}}  # an empty policy turns Istio's default retries off
 
@@ -127,10 +128,10 @@ def _list_authority_prefixes(hosts: Iterable[str], reads: Reader) -> list[str]:
 
 
 def _build_match(authority: str, path: Path, gateways: Sequence[str]) -> dict[str, Any]:
-    return _drop_empty(
+    return omit_empty(
         gateways=list(gateways),
         authority={"prefix": authority},
-        uri=_drop_empty(prefix=path.path),
+        uri=omit_empty(prefix=path.path),
         headers={name: {"exact": match.exact} for name, match in path.headers.items()},
     )
 
@@ -139,9 +140,9 @@ def _build_destination(split: Split, reads: Reader) -> dict[str, Any]:
     domain = reads.settings.cluster_domain
     destination = {
         "host": naming.internal_host(split.service_name, split.service_namespace, domain),
-        "port": _drop_empty(number=routes.resolve_port(split, reads)),
+        "port": omit_empty(number=routes.resolve_port(split, reads)),
     }
-    return _drop_empty(
+    return omit_empty(
         destination=destination,
         weight=split.percent,
         headers=_set_request_headers(split.append_headers),
@@ -156,8 +157,3 @@ def _build_redirect(ingress: KIngress, gateways: Sequence[str], reads: Reader) -
 
 def _set_request_headers(headers: Mapping[str, str]) -> dict[str, Any]:
     return {"request": {"set": dict(headers)}} if headers else {}
-
-
-def _drop_empty(**fields: Any) -> dict[str, Any]:
-    """Omit empty and zero fields, as the protobuf JSON of net-istio's objects does."""
-    return {name: value for name, value in fields.items() if value}

@@ -9,6 +9,7 @@ from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.sources.knative import admission
+from ingressctl.sources.knative.configuration.templates import get_template
 
 
 class Revisions:
@@ -69,7 +70,7 @@ class Revisions:
         return conditions.get_status(self._by_name.get(name, {}).get("status") or {}, "Ready")
 
     def _is_upcoming(self, name: str) -> bool:
-        return name == (_get_template(self._service).get("metadata") or {}).get("name")
+        return name == (get_template(self._service).get("metadata") or {}).get("name")
 
     def _has_new_template(self) -> bool:
         """Return whether applying the manifest to the cluster would create a revision."""
@@ -81,9 +82,5 @@ class Revisions:
             world=self._reads.world,
             settings=self._reads.settings,
         )
-        new = _get_template(admitted.stored if admitted else self._service)
-        return normalize(new) != normalize(_get_template(self._deployed))
-
-
-def _get_template(service: Raw) -> Raw:
-    return (service.get("spec") or {}).get("template") or {}
+        new = get_template(admitted.stored if admitted else self._service)
+        return normalize(new) != normalize(get_template(self._deployed))

@@ -8,26 +8,22 @@ from ingressctl.api.formats import spelling
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas.route_fields import build_tree
 from ingressctl.api.schemas.unknown_fields import FieldTree
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 
-
-def _build_tree(leaves: str, **children: FieldTree) -> FieldTree:
-    return FieldTree(frozenset((*leaves.split(), *children)), children)
-
-
-_PATH = _build_tree(
+_PATH = build_tree(
     "appendHeaders path rewriteHost",
-    headers=FieldTree(frozenset(), {}, each=_build_tree("exact")),
-    splits=_build_tree("appendHeaders percent serviceName serviceNamespace servicePort"),
+    headers=FieldTree(frozenset(), {}, each=build_tree("exact")),
+    splits=build_tree("appendHeaders percent serviceName serviceNamespace servicePort"),
 )
 _FIELDS = unknown_fields.build_object_tree(
-    _build_tree(
+    build_tree(
         "httpOption",
-        rules=_build_tree("hosts visibility", http=_build_tree("", paths=_PATH)),
-        tls=_build_tree("hosts secretName secretNamespace"),
+        rules=build_tree("hosts visibility", http=build_tree("", paths=_PATH)),
+        tls=build_tree("hosts secretName secretNamespace"),
     )
 )
 

@@ -10,7 +10,7 @@ from ingressctl.api import limits
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress.adapter import Translation, TranslationError
@@ -59,7 +59,7 @@ class _Reconciler:
         )
 
     def run(self) -> Outcome:
-        is_deleted = self._obj["metadata"].get("deletionTimestamp")
+        is_deleted = is_terminating(self._obj)
         try:
             ingress = ingresses.parse(self._obj)
         except ingresses.IngressTypeError as error:

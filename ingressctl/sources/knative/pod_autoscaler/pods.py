@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.knative import keys
-from ingressctl.api.refs import Raw, labels_of
+from ingressctl.api.refs import Raw, is_terminating, labels_of
 from ingressctl.core import naming
 from ingressctl.core.autoscaling.runtime import Pod, ScrapeMode, ScrapeTarget
 from ingressctl.core.routing import knative_hosts
@@ -46,7 +46,7 @@ def _read_scrape_mode(state: Reconciliation) -> ScrapeMode:
 
 def _is_ready(pod: Raw) -> bool:
     status = pod.get("status") or {}
-    is_running = status.get("phase") == "Running" and not pod["metadata"].get("deletionTimestamp")
+    is_running = status.get("phase") == "Running" and not is_terminating(pod)
     return is_running and conditions.get_status(status, "Ready") == "True"
 
 

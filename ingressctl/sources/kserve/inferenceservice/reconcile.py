@@ -7,7 +7,7 @@ from datetime import datetime
 
 from ingressctl.api.kserve import config_checks, configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.api.refs import Raw, Ref, is_terminating, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import passes
 from ingressctl.core.control_annotations import is_paused
@@ -52,7 +52,7 @@ def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     outcome = _reconcile(obj, reads, now)
     replaces_kserve = "workloads" in reads.settings.write and not reads.settings.beside_kserve
-    if replaces_kserve and obj["metadata"].get("deletionTimestamp"):
+    if replaces_kserve and is_terminating(obj):
         return replace(outcome, finalizers=Finalizers(remove=(KSERVE_FINALIZER,)))
     return outcome
 

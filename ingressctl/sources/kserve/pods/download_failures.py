@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of
 from ingressctl.sources.kserve.pods import editing, names
 
 MAX_MESSAGE_LENGTH = 1024
@@ -27,7 +27,7 @@ def find_failure(pod: Raw) -> DownloadFailure | None:
     states = (status.get(key) or {} for key in ("state", "lastState"))
     terminated: Raw = next((state["terminated"] for state in states if state.get("terminated")), {})
     code = terminated.get("exitCode")
-    if not code or pod["metadata"].get("deletionTimestamp"):
+    if not code or is_terminating(pod):
         return None
     if terminated.get("reason") == "OOMKilled":
         return DownloadFailure(code, "out of memory; raise storageInitializer.memoryLimit")

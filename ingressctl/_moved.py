@@ -3847,6 +3847,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "none": "skip_route",
             "none(said)": "condition",
             "by_knative": "check_knative_host",
+            "Routing.faults": "errors",
+            "Routing(faults)": "errors",
+            "Routing.again": "requeue_after",
+            "Routing(again)": "requeue_after",
         },
     ),
     "sources.graph.scope": (
@@ -3897,6 +3901,10 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
         {"Graph": "GraphView", "of": "get_view"},
     ),
     "sources.knative.gateways": ("sources.knative.gateways", {"Gateways": "KnativeGateways"}),
+    "sources.knative.reconciliation": (
+        "sources.knative.reconciliation",
+        {"Reconciliation.faults": "errors"},
+    ),
     "sources.knative.traffic": (
         "sources.knative.traffic",
         {
@@ -4003,7 +4011,16 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "sources.kserve.components.made": (
         "sources.kserve.inferenceservice.phase_result",
-        {"Made": "ComponentsResult", "Made.services": "list_services"},
+        {
+            "Made": "ComponentsResult",
+            "Made.services": "list_services",
+            "Made.gone": "deletes",
+            "Made(gone)": "deletes",
+            "Made.faults": "errors",
+            "Made(faults)": "errors",
+            "Made.again": "requeue_after",
+            "Made(again)": "requeue_after",
+        },
     ),
     "sources.kserve.components.merging": (
         "sources.kserve.pods.strategic_merge",
@@ -4178,6 +4195,39 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "Context": "RoutingContext",
             "Context.backend": "get_backend_name",
             "Routing": "RoutingResult",
+            "Routing.faults": "errors",
+            "Routing(faults)": "errors",
+            "Routing.again": "requeue_after",
+            "Routing(again)": "requeue_after",
+        },
+    ),
+    "sources.kserve.inferencegraph.route_phase": (
+        "sources.kserve.inferencegraph.route_phase",
+        {
+            "GraphRoutingResult.faults": "errors",
+            "GraphRoutingResult(faults)": "errors",
+            "GraphRoutingResult.again": "requeue_after",
+            "GraphRoutingResult(again)": "requeue_after",
+        },
+    ),
+    "sources.kserve.inferenceservice.phase_result": (
+        "sources.kserve.inferenceservice.phase_result",
+        {
+            "ComponentsResult.gone": "deletes",
+            "ComponentsResult(gone)": "deletes",
+            "ComponentsResult.faults": "errors",
+            "ComponentsResult(faults)": "errors",
+            "ComponentsResult.again": "requeue_after",
+            "ComponentsResult(again)": "requeue_after",
+        },
+    ),
+    "sources.kserve.inferenceservice.reconcile_state": (
+        "sources.kserve.inferenceservice.reconcile_state",
+        {
+            "RoutingResult.faults": "errors",
+            "RoutingResult(faults)": "errors",
+            "RoutingResult.again": "requeue_after",
+            "RoutingResult(again)": "requeue_after",
         },
     ),
     "sources.kserve.knative": ("sources.kserve.inferenceservice.routes.knative_mode", {}),

@@ -1,7 +1,7 @@
 """Compatibility switches: where ingressctl deliberately differs from KServe and Knative.
 
 ``--compat kserve`` turns all switches off and ``--compat better`` turns them all on. Code
-tests one with ``reads.differs(Switch.PRUNE_STALE_ROUTES)``. See docs/reference/compatibility.md.
+tests one with ``reads.is_enabled(Switch.PRUNE_STALE_ROUTES)``. See docs/reference/compatibility.md.
 """
 
 from __future__ import annotations

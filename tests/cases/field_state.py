@@ -211,7 +211,7 @@ def reconcile_with_workloads(obj: Raw, *, reads: Reader, now: datetime) -> Outco
         routes,
         children=full.children,
         findings=tuple(dict.fromkeys((*routes.findings, *full.findings))),
-        faults=tuple(dict.fromkeys((*routes.faults, *full.faults))),
+        errors=tuple(dict.fromkeys((*routes.errors, *full.errors))),
     )
 
 

@@ -53,13 +53,13 @@ def test_safety_rules_cannot_be_disabled() -> None:
 
 def test_every_switch_is_asked_for_by_some_rule() -> None:
     """A switch that nothing asks for would promise a difference that is not there."""
-    package = Path(differences.__file__).parents[1]
+    package = Path(differences.__file__).parents[2]
     code = "".join(
         path.read_text("utf-8")
         for path in package.rglob("*.py")
         if path != Path(differences.__file__)
     )
-    asked = set(re.findall(r"differs\(\s*(?:switches\.)?Switch\.(\w+)", code))
+    asked = set(re.findall(r"(?:differs|is_enabled)\(\s*(?:switches\.)?Switch\.(\w+)", code))
     idle = [row.id for row in differences.TABLE if Switch(row.id).name not in asked]
     assert idle == []
 

@@ -72,7 +72,7 @@ soak: $(STAMP)
 	$(BIN)/python -m pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
 	$(BIN)/python -m e2e.bed build
-	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs e2e/test_chaos.py
+	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs -m '' e2e/test_chaos.py
 	INGRESSCTL_EVERY_WRITE=1 $(E2E) e2e/test_load*.py e2e/test_install_upgrade.py
 
 e2e-shell: $(STAMP)

@@ -103,9 +103,9 @@ def test_the_runtimes_pass_check(tmp_path: Path) -> None:
     deployments = (obj for obj in yaml.safe_load(done.out)["items"] if obj["kind"] == "Deployment")
     images = {obj["spec"]["template"]["spec"]["containers"][0]["image"] for obj in deployments}
     assert {image.partition(":")[0] for image in images} == {
-        "kserve/sklearnserver",
-        "kserve/xgbserver",
-        "kserve/huggingfaceserver",
+        "docker.io/kserve/sklearnserver",
+        "docker.io/kserve/xgbserver",
+        "docker.io/kserve/huggingfaceserver",
     }
     assert cli_runner.run("check", *flags).code == 0
 

@@ -13,6 +13,8 @@ from e2e.bed import poll
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import configmaps
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 MODEL = """
 apiVersion: serving.kserve.io/v1beta1

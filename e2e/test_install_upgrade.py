@@ -18,6 +18,8 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.terminal import Terminal
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 HOST = "model-default.example.com"
 RELEASED = "5e5c837"

@@ -9,6 +9,8 @@ from e2e.addons import chart
 from e2e.bed import bed as beds
 from e2e.knative import api_conformance, network_layers, serving, suites
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CONTROLLERS,)
 LAYERS = network_layers.ENVOY_BY_DEFAULT
 NO_MEMORY_LIMITS = pytest.mark.xfail(reason="the test cluster enforces no limits", strict=True)

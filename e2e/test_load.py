@@ -21,6 +21,8 @@ from e2e.load.rollout import RolloutReport
 from e2e.load.runs import RolloutRunner, RolloutTiming
 from e2e.pods.runtime import PodRuntime
 
+pytestmark = pytest.mark.full
+
 EVERY_WRITE = bool(os.environ.get("INGRESSCTL_EVERY_WRITE"))
 STEP = 1 if EVERY_WRITE else 13
 ORDERS = (True, False) if EVERY_WRITE else (True,)

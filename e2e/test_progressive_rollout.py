@@ -17,6 +17,8 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.core.status import conditions
 from tests.prometheus import running_prometheus
 
+pytestmark = pytest.mark.full
+
 EXAMPLE = Path(__file__).parents[1] / "examples/rollout.yaml"
 DOMAIN = runs.DOMAINS[0]
 

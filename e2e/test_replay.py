@@ -22,6 +22,8 @@ from e2e.replay.controller import PROVIDERS
 from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CRDS,)
 """No other controller runs, so the statuses in the cases are preserved."""
 

@@ -1,5 +1,6 @@
 """Generate crds/knative/ from the API definitions (``make chart``)."""
 
+from collections.abc import Mapping
 from pathlib import Path
 
 from ingressctl.api.schemas import crds, knative_crds
@@ -7,7 +8,7 @@ from ingressctl.api.schemas import crds, knative_crds
 FOLDER = Path(__file__).resolve().parents[1] / "crds" / "knative"
 
 
-def render_files() -> dict[str, str]:
+def render_files() -> Mapping[str, str]:
     """Return the content of each CRD by file name."""
     return crds.render_files(knative_crds.DEFINITIONS)
 

@@ -4,7 +4,7 @@ FROM docker.io/library/python:3.11-slim AS build
 WORKDIR /source
 COPY requirements.lock ./
 RUN python -m pip wheel -q --require-hashes -r requirements.lock -w /wheels
-COPY pyproject.toml README.md LICENSE ./
+COPY pyproject.toml README.md LICENSE NOTICE ./
 COPY ingressctl ingressctl
 COPY templates templates
 COPY crds crds

@@ -39,7 +39,8 @@ def ensure_all() -> None:
     _ensure_stand_ins(values)
     _ensure_kserve_image(values)
     for tag, checkout in (("0.1.0", ROOT), (RELEASED_COMMIT, ensure_released_checkout())):
-        context = {name: checkout / name for name in _SOURCES}
+        names = (*_SOURCES, *(path.name for path in checkout.glob("NOTICE")))
+        context = {name: checkout / name for name in names}
         ensure_image(f"{REPOSITORY}:{tag}", checkout / "Containerfile", context)
 
 

@@ -115,7 +115,13 @@ def test_no_container_restarted(node, shell):
 def test_new_pods_serve_a_model_whose_update_crashes(node, shell):
     patch = {"spec": {"predictor": build_model(CRASH="1")}}
     node.kubectl("patch", "isvc/wine", "-n", "demo", "--type=merge", "-p", json.dumps(patch))
-    shell.run("kubectl -n demo wait isvc/wine --for=condition=Ready=false --timeout=2m")
+    restarts = "-o=jsonpath={.items[*].status.containerStatuses[*].restartCount}"
+    poll.until(
+        "the new pod has crashed",
+        lambda: set(node.kubectl("get", "pods", "-n", "demo", restarts).split()) - {"0"},
+        seconds=workloads.SECONDS,
+        interval=1,
+    )
     for name in ("ingressctl", "ingressctl-gateway"):
         node.kubectl("rollout", "restart", f"deployment/{name}", "-n", charts.NAMESPACE)
         workloads.wait_for_release(node)

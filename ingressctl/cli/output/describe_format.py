@@ -70,6 +70,8 @@ def format_headline(description: Description) -> str:
     if description.node.state.status == "True":
         failure = load_failures.find_load_failure(description.obj)
         but = f", but its latest model is not: {failure.text}" if failure else ""
+        if not but and (cause := next(description.list_update_failures(), None)):
+            but = f", but its update is failing: {cause.text}"
         return f"{description.ref} is ready{but}"
     return f"{description.ref} does not report readiness; no problems found"
 

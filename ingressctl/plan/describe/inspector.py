@@ -34,6 +34,7 @@ from ingressctl.plan.describe import (
     route_rows,
     tag_routes,
     traffic_splits,
+    update_failures,
 )
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -136,6 +137,16 @@ class Description:
     def is_ready(self) -> bool:
         """Whether the object is Ready, or reports no readiness and has no blocker."""
         return self.cause is None
+
+    def is_outdated(self, child: Ref) -> bool:
+        """Return whether the controller has yet to apply the current spec to a child."""
+        return self.step is not None and child in map(ref_of, self.step.changes.changed)
+
+    def list_update_failures(self) -> Iterator[RootCause]:
+        """Yield why the pods of the current spec fail while older pods remain."""
+        for deployment, failed in update_failures.list_failures(self.node, self.splits):
+            if not self.is_outdated(deployment.ref):
+                yield _to_cause(failed)
 
 
 def describe(

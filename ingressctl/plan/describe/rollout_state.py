@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations
 from ingressctl.core.settings import Settings
 from ingressctl.core.status import conditions
-from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe import ready_state, update_failures
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import DEPLOYMENT, KNATIVE_SERVICE, Share
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -73,9 +73,7 @@ def _compare_shares(shares: Sequence[Share]) -> Iterator[str]:
 
 
 def _is_updating(deployment: OwnerNode) -> bool:
-    status = (deployment.obj or {}).get("status") or {}
-    has_old_pods = (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
-    return has_old_pods or deployment.state.reason == "StatusOutdated"
+    return update_failures.has_old_pods(deployment) or deployment.state.reason == "StatusOutdated"
 
 
 def _list_percents(knative_service: Raw) -> list[int]:

@@ -30,7 +30,7 @@ ROUTE = (KNATIVE, "Route")
 DEPLOYMENT = ("apps", "Deployment")
 FULL_PERCENT = 100
 STARTING = ReadyState("Unknown", "Starting", "no pod is ready yet")
-_STARTUP_REASONS = frozenset(
+STARTUP_REASONS = frozenset(
     ("MinimumReplicasUnavailable", "ContainersNotReady", "ContainersNotInitialized")
 )
 """Reasons that Deployments and Pods report with status False during a normal start."""
@@ -134,7 +134,7 @@ def _list_standard_shares(
             ready_state.get_state(deployment) if deployment is not None else ready_state.UNREPORTED
         )
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
-        if role == "canary" and deployment is not None and state.reason in _STARTUP_REASONS:
+        if role == "canary" and deployment is not None and state.reason in STARTUP_REASONS:
             state = _find_failure(owner_chain.build_tree(deployment, world)) or STARTING
         own_name = name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
         variant = role if name == stable else own_name or role
@@ -145,7 +145,7 @@ def _find_failure(deployment: OwnerNode) -> ReadyState | None:
     """Return why an unavailable Deployment has failed, or None if it is only starting."""
     for node in deployment.walk():
         state = node.state
-        if state.status == "False" and state.reason not in (*_STARTUP_REASONS, "Terminating"):
+        if state.status == "False" and state.reason not in (*STARTUP_REASONS, "Terminating"):
             return state
     return None
 
@@ -163,7 +163,7 @@ def mark_starting_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> O
 
 
 def _mark_starting(node: OwnerNode) -> OwnerNode:
-    state = STARTING if node.state.reason in _STARTUP_REASONS else node.state
+    state = STARTING if node.state.reason in STARTUP_REASONS else node.state
     return replace(node, state=state, children=tuple(map(_mark_starting, node.children)))
 
 

@@ -20,6 +20,7 @@ from ingressctl.plan.describe import ready_state, rollout_state
 from ingressctl.plan.describe.inspector import DOMAIN_NOT_CLAIMED, Description, RootCause
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
+from ingressctl.plan.describe.traffic_splits import KNATIVE_SERVICE
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources.kserve.inferenceservice.rejection import KNATIVE_MISSING
@@ -137,6 +138,8 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
     for error in description.step.errors if description.step else ():
         if error.where == "admission":  # the last valid spec is still being served
             return WaitStatus(False, RootCause.from_error(error, ref), is_terminal=True)
+    if failed := _evaluate_update(description):
+        return failed
     shares = [share for split in description.splits for share in split.shares]
     for share in shares:
         if share.desired and share.state.is_unready:
@@ -147,6 +150,17 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
     pending = rollout_state.list_pending(description.node, shares, description.step)
     reason = next(pending, "")
     return WaitStatus(False, RootCause(ref, "", reason)) if reason else WaitStatus(True)
+
+
+def _evaluate_update(description: Description) -> WaitStatus | None:
+    """Return the failure of an update that Ready does not show, because old pods still serve."""
+    if crash := next(_find_component_crashes(description), None):
+        return WaitStatus(False, crash, is_terminal=True)
+    causes = list(description.list_update_failures())
+    for cause in causes:
+        if cause.reason == "CrashLoopBackOff" or cause.reason in TERMINAL_REASONS:
+            return WaitStatus(False, cause, is_terminal=True)
+    return WaitStatus(False, causes[0]) if causes else None
 
 
 def is_unsupported(description: Description, expected: WaitCondition) -> bool:
@@ -193,6 +207,7 @@ def _find_terminal_causes(description: Description, settings: Settings) -> Itera
     yield from _find_missing_crds(description, settings)
     yield from _find_model_failure(description)
     yield from _find_knative_failure(description)
+    yield from _find_component_crashes(description)
     canaries = _list_canary_deployments(description)
     yield from (
         _to_cause(node)
@@ -236,15 +251,28 @@ def _find_knative_failure(description: Description) -> Iterator[RootCause]:
         return
     if node.state.reason == DOMAIN_NOT_CLAIMED:
         yield cause
-    # A revision that has been ready before is likely to start again.
-    proven = (description.obj.get("status") or {}).get("latestReadyRevisionName")
-    for item in _walk_unready(node, frozenset()):
-        if item.state.reason.startswith("ExitCode") and item.ref.name != proven:
-            yield replace(_to_cause(item), help=cause.help)
+    yield from _find_crashed_revisions(node, cause.help)
     # Until the Configuration is ready, a missing target may be the revision that it is creating.
     if ready_state.get_condition(description.obj, "ConfigurationsReady").status == "True":
         unroutable = (item for item in description.findings if item.code == "IC2508")
         yield from (RootCause.from_finding(item, node.ref) for item in unroutable)
+
+
+def _find_component_crashes(description: Description) -> Iterator[RootCause]:
+    """Yield the crashed revisions of the Knative Services that an object owns."""
+    hint = description.cause.help if description.cause else ""
+    for child in description.node.children:
+        has_failed = child.ref[:2] == KNATIVE_SERVICE and child.state.status == "False"
+        if has_failed and not description.is_outdated(child.ref):
+            yield from _find_crashed_revisions(child, hint)
+
+
+def _find_crashed_revisions(node: OwnerNode, hint: str) -> Iterator[RootCause]:
+    # A revision that has been ready before is likely to start again.
+    proven = ((node.obj or {}).get("status") or {}).get("latestReadyRevisionName")
+    for item in _walk_unready(node, frozenset()):
+        if item.state.reason.startswith("ExitCode") and item.ref.name != proven:
+            yield replace(_to_cause(item), help=hint)
 
 
 def _list_canary_deployments(description: Description) -> frozenset[Ref]:

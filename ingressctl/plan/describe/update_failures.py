@@ -1,0 +1,46 @@
+"""Find why the new pods of a Deployment fail while its old pods keep the owner Ready."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.refs import annotations_of
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.traffic_splits import DEPLOYMENT, STARTUP_REASONS, TrafficSplit
+
+_REVISION = "deployment.kubernetes.io/revision"
+"""A Deployment and its current ReplicaSet have the same value of this annotation."""
+
+
+def list_failures(
+    node: OwnerNode, splits: Iterable[TrafficSplit]
+) -> Iterator[tuple[OwnerNode, OwnerNode]]:
+    """Yield each updating Deployment with each of its failing new pods or ReplicaSets.
+
+    Deployments that should get no traffic are skipped, because a rollout does not wait for them.
+    """
+    idle = {share.backend for split in splits for share in split.shares if share.desired == 0}
+    for child in node.children:
+        if child.ref[:2] == DEPLOYMENT and child.ref.name not in idle and has_old_pods(child):
+            yield from ((child, item) for item in _walk_current(child) if _is_failing(item))
+
+
+def has_old_pods(deployment: OwnerNode) -> bool:
+    """Return whether pods of an earlier template remain."""
+    status = (deployment.obj or {}).get("status") or {}
+    return bool((status.get("replicas") or 0) > (status.get("updatedReplicas") or 0))
+
+
+def _walk_current(deployment: OwnerNode) -> Iterator[OwnerNode]:
+    """Yield the current ReplicaSet and its pods, unless the template has just changed again."""
+    revision = annotations_of(deployment.obj or {}).get(_REVISION)
+    if revision is None or deployment.state.reason == "StatusOutdated":
+        return
+    for replica_set in deployment.children:
+        if annotations_of(replica_set.obj or {}).get(_REVISION) == revision:
+            yield from replica_set.walk()
+
+
+def _is_failing(node: OwnerNode) -> bool:
+    expected = ("", "Terminating", "Unschedulable", "ReadinessGatesNotReady", *STARTUP_REASONS)
+    return node.state.status == "False" and node.state.reason not in expected

@@ -1,0 +1,100 @@
+"""`describe` and `wait` on an InferenceService whose update fails."""
+
+import json
+
+import pytest
+import yaml
+
+from ingressctl.cli.output.describe_format import format_headline
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.describe import inspector, wait_conditions
+from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import registry
+from ingressctl.reconcile.admission import admission_review
+from tests.cli.test_knative_serving import MODEL, set_ready, with_uids
+from tests.unit.plan.describe.owner_chains import build_object, ready, waiting_pod
+from tests.unit.plan.describe.test_wait_conditions import NOW
+
+SETTINGS = Settings(assume="ready", write=frozenset(("routes", "workloads", "serving")))
+REVISION = "deployment.kubernetes.io/revision"
+
+
+def deploy(mode):
+    """Return the objects of a ready service by kind. The Service is Knative's, if there is one."""
+    manifest = yaml.safe_load(MODEL.replace("Knative", mode).replace("demo", "a"))
+    stored = admission_review.review(manifest, old=None, world=Snapshot({}), settings=SETTINGS)
+    world = Snapshot.of([stored.stored])
+    for _ in range(3):
+        objects = json.loads(json.dumps(list(engine.run(world, SETTINGS, now=NOW).world)))
+        world = Snapshot.of(map(with_uids, objects))
+    objects.sort(key=lambda obj: "knative" in obj["apiVersion"])
+    return objects, {obj["kind"]: obj for obj in objects}
+
+
+def start_update(reason, *, pod_revision="2"):
+    objects, by_kind = deploy("Standard")
+    deployment = by_kind["Deployment"]
+    deployment["metadata"].setdefault("annotations", {})[REVISION] = "2"
+    deployment["status"] = {**ready("True", kind="Available"), "replicas": 2, "updatedReplicas": 1}
+    metadata = {"annotations": {REVISION: pod_revision}}
+    replicas = build_object("apps/v1", "ReplicaSet", "new", owner=deployment, metadata=metadata)
+    return [*objects, replicas, waiting_pod(replicas, reason)], by_kind
+
+
+def crash_revision(isvc_status):
+    objects, by_kind = deploy("Knative")
+    set_ready(by_kind["Revision"], "False", "ExitCode3", "cannot load")
+    for kind in ("Configuration", "Service"):
+        set_ready(by_kind[kind], "False", "RevisionFailed")
+        del by_kind[kind]["status"]["latestReadyRevisionName"]
+    set_ready(by_kind["InferenceService"], isvc_status)
+    return objects, by_kind
+
+
+def describe(objects, by_kind):
+    isvc, providers = by_kind["InferenceService"], registry.load_providers()
+    return inspector.describe(isvc, Snapshot.of(objects), SETTINGS, now=NOW, providers=providers)
+
+
+def wait(cluster, condition="rollout"):
+    return wait_conditions.evaluate(describe(*cluster), wait_conditions.parse(condition), SETTINGS)
+
+
+@pytest.mark.parametrize(
+    ("reason", "is_terminal"),
+    [("CrashLoopBackOff", True), ("InvalidImageName", True), ("ImagePullBackOff", False)],
+)
+def test_failing_update_is_named(reason, is_terminal):
+    cluster = start_update(reason)
+    assert format_headline(describe(*cluster)).startswith(
+        f"InferenceService a/iris is ready, but its update is failing: Pod a/new-x: {reason}"
+    )
+    status = wait(cluster)
+    assert (status.met, status.is_terminal, status.cause.reason) == (False, is_terminal, reason)
+    assert "new-x" in status.cause.help
+    assert wait(cluster, "condition=Ready").met
+
+
+@pytest.mark.parametrize(("reason", "revision"), [("PodInitializing", "2"), ("Error", "1")])
+def test_starting_and_superseded_pods_are_not_failures(reason, revision):
+    cluster = start_update(reason, pod_revision=revision)
+    assert format_headline(describe(*cluster)).endswith("is ready")
+    assert "still replacing its pods" in wait(cluster).cause.text
+
+
+@pytest.mark.parametrize(
+    ("isvc_status", "condition"),
+    [("False", "condition=Ready"), ("Unknown", "rollout"), ("True", "rollout")],
+)
+def test_failed_revision_ends_the_wait(isvc_status, condition):
+    status = wait(crash_revision(isvc_status), condition)
+    assert (status.is_terminal, status.cause.reason) == (True, "ExitCode3")
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_fix_that_is_not_reconciled_yet_is_waited_for(mode):
+    cluster = start_update("CrashLoopBackOff") if mode == "Standard" else crash_revision("False")
+    cluster[1]["InferenceService"]["spec"]["predictor"]["containers"][0]["image"] = "iris:fixed"
+    status = wait(cluster)
+    assert (status.met, status.is_terminal) == (False, False)

@@ -18,5 +18,7 @@ async def test_a_stored_mistake_gets_a_warning_event(server, kubeconfig):
         await wait_until_ready(server)
         (event,) = await eventually("the Event", list_warnings)
     assert event["type"] == "Warning"
-    assert "'ClusterLocal', which has no effect; the object is public" in event["note"]
+    assert (
+        "'ClusterLocal', which has no effect; it does not make the object private" in event["note"]
+    )
     assert list_kind(server, "HTTPRoute")

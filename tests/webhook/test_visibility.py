@@ -7,6 +7,7 @@ import pytest
 from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY as KNATIVE
 from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY as KSERVE
 from ingressctl.api.kserve.inferenceservices import RETIRED_VISIBILITY as RETIRED
+from ingressctl.cluster.webhook import resources
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -117,3 +118,16 @@ def test_knatives_label_on_a_component_works_in_knative_mode():
     simulation = Simulation(obj)
     assert simulation.status["url"].endswith(".svc.cluster.local")
     assert not simulation.mentions("example.com")
+
+
+def test_denial_names_the_key_once_and_does_not_call_the_object_public():
+    key = "networking.kserve.io/visiblity"
+    (error,) = review(add(OBJECTS["standard"], "metadata.labels", key, LOCAL)).errors
+    assert resources._format_finding(error).startswith(
+        f"[IC1110] {key} is 'cluster-local', which has no effect; it does not make the object"
+    )
+
+
+def test_kserve_label_in_knative_mode_is_honored_with_a_warning():
+    (warning,) = review(add(OBJECTS["knative"], "metadata.labels", KSERVE, LOCAL)).warnings
+    assert "ingressctl honors it" in resources._format_finding(warning)

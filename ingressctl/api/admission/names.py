@@ -69,6 +69,6 @@ def validate_lengths(names: Iterable[DerivedName], switch: Switch) -> Iterator[F
             f"the name is too long: {found.role} {found.name} has {len(found.name)} characters; "
             f"the limit is {dns.LABEL_LIMIT}",
             "metadata.name",
-            f"shorten the name by {found.excess} characters",
+            f"shorten the name by {found.excess} character{'' if found.excess == 1 else 's'}",
             switch,
         )

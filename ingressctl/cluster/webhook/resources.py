@@ -101,5 +101,7 @@ def _format_findings(found: Sequence[Finding]) -> list[str]:
 
 def _format_finding(finding: Finding) -> str:
     message, remedy = findings.format_message(finding), findings.format_help(finding)
-    field = "" if finding.path in message else f"{finding.path}: "
+    first_word = message.partition(" ")[0]
+    names_field = finding.path in message or finding.path == f'metadata.labels["{first_word}"]'
+    field = "" if names_field else f"{finding.path}: "
     return f"[{finding.code}] {field}{message}" + (f" (help: {remedy})" if remedy else "")

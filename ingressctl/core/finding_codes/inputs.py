@@ -48,7 +48,7 @@ DEFINITIONS = (
         "IC1110",
         "error",
         "unrecognized visibility label",
-        "{key} is {value!r}, which has no effect; the object is public",
+        "{key} is {value!r}, which has no effect; it does not make the object private",
         "set the label {right}: cluster-local",
         ("F23",),
     ),
@@ -56,7 +56,7 @@ DEFINITIONS = (
         "IC1111",
         "error",
         "visibility label for the wrong deployment mode",
-        "label {written} is ignored in this deployment mode; the object is public",
+        "label {written} is ignored in this deployment mode; it does not make the object private",
         "set the label {right}: cluster-local",
         ("F23",),
     ),
@@ -64,7 +64,7 @@ DEFINITIONS = (
         "IC1112",
         "warning",
         "visibility label that KServe would ignore",
-        "label {written} belongs to the other deployment mode; ingressctl honours it, but KServe "
+        "label {written} belongs to the other deployment mode; ingressctl honors it, but KServe "
         "would make the object public",
         "also set the label {right}: cluster-local",
         ("F23",),

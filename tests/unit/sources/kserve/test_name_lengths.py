@@ -38,6 +38,7 @@ def test_the_longest_name(obj, annotations, limit, excess):
     obj = {**obj, "metadata": meta}
     refusals = admission.validate(obj, operation="create", config={}, differs=BETTER.is_enabled)
     assert sum(refusal.path == "metadata.name" for refusal in refusals) == excess
+    assert "by 1 characters" not in repr(refusals)
     updates = admission.validate(
         obj, old=obj, operation="update", config={}, differs=BETTER.is_enabled
     )

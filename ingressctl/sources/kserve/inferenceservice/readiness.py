@@ -6,8 +6,10 @@ from collections.abc import Iterable
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
-from ingressctl.core.status.conditions import Conditions, get_status
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status.conditions import Conditions, Status, get_status
 
 READY = {
     "predictor": "PredictorReady",
@@ -33,6 +35,17 @@ def find_first_unready(components: Iterable[str], conditions: Conditions) -> str
 def format_not_created_reason(component: str) -> str:
     """Return the IngressReady reason used while the component is not ready."""
     return f"{TITLE[component]} ingress not created"
+
+
+def mark_route_waiting(
+    conditions: Conditions, component: str, status: Status, reads: Reader
+) -> None:
+    """Record in IngressReady that a component is not ready. KServe leaves out the cause."""
+    cause = conditions.get(READY[component])
+    details = [str(cause[key]) for key in ("reason", "message") if cause.get(key)]
+    has_message = details and reads.is_enabled(Switch.READY_REQUIRES_ROUTE)
+    message = ": ".join((READY[component], *details)) if has_message else ""
+    conditions.set("IngressReady", status, format_not_created_reason(component), message)
 
 
 def build_events(service: InferenceService, conditions: Conditions) -> tuple[Event, ...]:

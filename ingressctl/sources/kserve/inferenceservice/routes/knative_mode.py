@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit, urlunsplit
 
+from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
+from ingressctl.core.status import stored_routes
+from ingressctl.core.status.conditions import get_status
 from ingressctl.sources.kserve.common import domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
@@ -16,6 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     variant_options,
     variant_rules,
 )
+from ingressctl.sources.kserve.inferenceservice.status.workload_status import KNATIVE_SERVICE
 
 
 def reconcile_routes(context: RoutingContext) -> RoutingResult:
@@ -33,10 +37,9 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
         service, context.draft.get_component_url, context.reads
     )
     exposure = knative_routes.Exposure(host, _is_local(context, host), path)
-    if waiting or not host:
-        _publish(context, exposure, waiting)
-        return RoutingResult((knative_routes.build_alias(context),), PrunePolicy(everything=True))
     _publish(context, exposure, waiting)
+    if not host or (waiting and not _update_visibility(context, exposure)):
+        return RoutingResult((knative_routes.build_alias(context),), PrunePolicy(everything=True))
     options = variant_options.parse(service, context.reads)
     unsupported = tuple(variant_rules.report_unsupported(options, context)) if options.tags else ()
     return RoutingResult((knative_routes.build_route(context, exposure),), findings=unsupported)
@@ -49,12 +52,47 @@ def _check_components(context: RoutingContext) -> str:
     if waiting:
         conditions = context.draft.conditions
         failed = conditions.status(readiness.READY[waiting]) == "False"
-        conditions.set(
-            "IngressReady",
-            "False" if failed else "Unknown",
-            readiness.format_not_created_reason(waiting),
+        readiness.mark_route_waiting(
+            conditions, waiting, "False" if failed else "Unknown", context.reads
         )
     return waiting
+
+
+def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposure) -> bool:
+    """Update the URL of an unready service, and return whether its route must be rebuilt.
+
+    An unready service keeps its stored route. But earlier revisions keep serving after a failed
+    update, so a service that has been routed must still be able to become private or public.
+    """
+    service, reads = context.service, context.reads
+    if "address" not in context.draft.fields or not reads.is_enabled(Switch.PRUNE_STALE_ROUTES):
+        return False
+    if visibility.has_local_label(service, "Knative", reads):  # pruning removes the public hosts
+        _set_urls(context, exposure)
+    served = stored_routes.list_served_hosts(service.raw, reads)
+    if not reads.providers[context.provider].kinds and stored_routes.XDS not in served:
+        return False  # without a route record, the served hosts are unknown
+    internal = {host.name for host in domain_templates.list_internal_hosts(service, reads)}
+    hosts: set[str] = set().union(*served.values())
+    public = hosts - internal
+    if not exposure.local and stored_routes.has_host(service.owner, exposure.host, reads):
+        public.add(exposure.host)
+    is_outdated = (bool(public) or not hosts) if exposure.local else not public
+    if is_outdated and not _has_serving_revisions(context):
+        return False
+    if is_outdated or exposure.local or exposure.host in public:
+        _set_urls(context, exposure)
+    return is_outdated
+
+
+def _has_serving_revisions(context: RoutingContext) -> bool:
+    """Return whether Knative routes every component to a ready revision."""
+    service = context.service
+    names = (service.object_name(component) for component, _ in service.components)
+    stored = (context.reads.get(Ref(*KNATIVE_SERVICE, service.namespace, name)) for name in names)
+    return all(
+        get_status((obj or {}).get("status") or {}, "RoutesReady") == "True" for obj in stored
+    )
 
 
 def _is_local(context: RoutingContext, host: str) -> bool:
@@ -98,6 +136,11 @@ def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting
     """
     if not exposure.host or (waiting and context.reads.is_enabled(Switch.READY_REQUIRES_ROUTE)):
         return
+    _set_urls(context, exposure)
+    context.draft.conditions.set("IngressReady", "True")
+
+
+def _set_urls(context: RoutingContext, exposure: knative_routes.Exposure) -> None:
     internal = domain_templates.format_internal_host(
         context.service, context.service.name, context.reads
     )
@@ -115,7 +158,6 @@ def _publish(context: RoutingContext, exposure: knative_routes.Exposure, waiting
     if not exposure.path:
         _overwrite_component_scheme(context)
     context.draft.publish(url, f"http://{internal}")
-    context.draft.conditions.set("IngressReady", "True")
 
 
 def _publish_component_url(context: RoutingContext) -> RoutingResult:

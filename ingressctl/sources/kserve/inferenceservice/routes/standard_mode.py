@@ -78,8 +78,7 @@ def _reconcile_ingress(context: RoutingContext) -> RoutingResult:
         components.pop("explainer", None)
     waiting = readiness.find_first_unready(components, context.draft.conditions)
     if waiting:
-        reason = readiness.format_not_created_reason(waiting)
-        context.draft.conditions.set("IngressReady", "False", reason)
+        readiness.mark_route_waiting(context.draft.conditions, waiting, "False", context.reads)
         return RoutingResult(
             keep=PrunePolicy(everything=True)
         )  # including a previous provider's objects
@@ -114,7 +113,7 @@ def _reconcile_per_component(context: RoutingContext) -> RoutingResult:
         own = (name,) if name in awaited else ()
         unready = readiness.find_first_unready(awaited if name == TOP_LEVEL else own, conditions)
         if unready:
-            conditions.set("IngressReady", "False", readiness.format_not_created_reason(unready))
+            readiness.mark_route_waiting(conditions, unready, "False", context.reads)
             waiting.append(_get_route_name(context, name))
         elif name == TOP_LEVEL:
             desired[name] = standard_routes.build_top_level_route(context)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping
 from typing import Any
+from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
@@ -139,9 +140,21 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
         _reset_stale_readiness(scope, component, exists=stored is not None)
         return
     _update(scope, component, revisions.track(scope.get_component_status(component), status))
+    _track_visibility(scope, component, str(status.get("url") or ""))
     if status.get("observedGeneration"):
         scope.draft.fields["observedGeneration"] = status["observedGeneration"]
     _copy_knative_conditions(scope, component, status)
+
+
+def _track_visibility(scope: ServiceScope, component: str, url: str) -> None:
+    """Replace the URL of a component that became private or public, even if it is not ready."""
+    stored = scope.draft.get_component_url(component)
+    if not (url and stored and scope.reads.is_enabled(Switch.PRUNE_STALE_ROUTES)):
+        return
+    name = scope.service.object_name(component)
+    internal = domain_templates.format_internal_host(scope.service, name, scope.reads)
+    if (urlsplit(url).hostname == internal) != (urlsplit(stored).hostname == internal):
+        _update(scope, component, {"url": url})
 
 
 def _reset_stale_readiness(scope: ServiceScope, component: str, *, exists: bool) -> None:

@@ -91,12 +91,15 @@ def shell(bed, pods):
 
 @pytest.fixture
 def install_released(bed, shell, released):
-    """Provide a function that installs the released chart and a model."""
+    """Provide a function that installs the released chart and a model.
+
+    The release is `prod`, because as `ingressctl` its service links crash it.
+    """
 
     def install(settings):
         shell.run(f"""
             kubectl apply --server-side --force-conflicts -f {released}/crds/
-            helm install ingressctl {released}/templates/chart -n ingressctl --create-namespace \\
+            helm install prod {released}/templates/chart -n ingressctl --create-namespace \\
                 -f values.json --set '{settings}'
         """)
         wait_for_release(bed)
@@ -106,7 +109,7 @@ def install_released(bed, shell, released):
     yield install
     shell.run("""
         kubectl delete isvc/model --cascade=foreground
-        helm uninstall ingressctl -n ingressctl
+        helm uninstall prod -n ingressctl
     """)
 
 
@@ -156,12 +159,13 @@ def expect_no_disruption(bed, shell, address, *, keep_alive=True):
 
 def upgrade(shell):
     shell.run("kubectl apply --server-side --force-conflicts -f crds/")
-    shell.run(terminal.read_commands("Upgrade and uninstall")[0])
+    command = terminal.read_commands("Upgrade and uninstall")[0]
+    shell.run(command.replace("upgrade ingressctl", "upgrade prod"))
 
 
 def test_with_the_envoy_gateway(bed, shell, install_released):
     install_released("providers={envoy},provider=envoy,gateway.enabled=true")
-    address = manifests.expose(bed, charts.NAMESPACE, "ingressctl-gateway")
+    address = manifests.expose(bed, charts.NAMESPACE, "prod-ingressctl-gateway")
     # The released gateway pods exit without closing keep-alive connections first.
     with expect_no_disruption(bed, shell, address, keep_alive=False):
         upgrade(shell)
@@ -169,7 +173,7 @@ def test_with_the_envoy_gateway(bed, shell, install_released):
     codes = [finding["code"] for finding in shell.check()]
     assert codes == ["IC5714"], "only the pod webhook, which stays off, is missing"
     with expect_no_disruption(bed, shell, address):
-        shell.run("helm rollback ingressctl -n ingressctl")
+        shell.run("helm rollback prod -n ingressctl")
 
 
 @pytest.mark.soak
@@ -181,10 +185,10 @@ def test_on_istio_while_enabling_the_webhooks(bed, shell, install_released):
         upgrade(shell)
         wait_for_release(bed)
         shell.run(
-            "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values "
+            "helm upgrade prod templates/chart -n ingressctl --reuse-values "
             "--set webhook.enabled=true"
         )
     chart.check_controllers(bed)
     assert shell.check() == []
     with expect_no_disruption(bed, shell, address):
-        shell.run("helm rollback ingressctl 1 -n ingressctl")
+        shell.run("helm rollback prod 1 -n ingressctl")

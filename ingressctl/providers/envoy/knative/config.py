@@ -121,7 +121,7 @@ def apply(options: GatewayOptions, data: Data, namespace: str) -> GatewayOptions
 
 
 def find_ignored(data: Data, namespace: str) -> Iterator[Finding]:
-    """Yield a finding for each setting that the gateway does not honour."""
+    """Yield a finding for each setting that the gateway does not honor."""
     ref = Ref(*CONFIG_MAP, namespace, NAME)
     for key in sorted(data):
         if remedy := _get_remedy(key, _get(data, key)):

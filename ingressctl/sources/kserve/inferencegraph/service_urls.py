@@ -2,7 +2,7 @@
 
 The URL is the service's address plus the inference path of its protocol, or the step's own path.
 KServe takes the protocol from a named runtime and ignores the service's protocolVersion. A
-compatibility switch honours protocolVersion if the runtime supports it, and rejects gRPC.
+compatibility switch honors protocolVersion if the runtime supports it, and rejects gRPC.
 """
 
 from __future__ import annotations

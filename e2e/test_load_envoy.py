@@ -21,6 +21,8 @@ from e2e.load.runs import RolloutRunner, RolloutTiming
 from e2e.pods.runtime import PodRuntime
 from e2e.test_load import EVERY_WRITE, assert_same, assert_unnoticed
 
+pytestmark = pytest.mark.full
+
 STEP = 1 if EVERY_WRITE else 17
 
 

@@ -20,6 +20,8 @@ from ingressctl.cluster.client.rest import MERGE_PATCH
 from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CRDS,)
 DUMP = Path(__file__).parents[1] / "tests" / "takeover" / "kserve-standard-gateway-api"
 CONFIG = ("configmap", "inferenceservice-config", "-n", "kserve")

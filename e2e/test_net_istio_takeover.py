@@ -12,6 +12,8 @@ from e2e.pods import objects
 from e2e.test_istio import FLAGS, VALUES
 from tests.takeover.test_net_istio import load
 
+pytestmark = pytest.mark.full
+
 PARTS = (beds.CRDS,)
 KINDS = "king,virtualservices,gateways.networking.istio.io,secrets"
 SERVER_FIELDS = ("uid", "resourceVersion", "managedFields", "creationTimestamp", "generation")

@@ -32,6 +32,8 @@ from ingressctl.plan.simulate import engine
 from ingressctl.sources.kserve.inferenceservice import reconcile
 from tests.cases import case_loader, comparison, field_stage
 
+pytestmark = pytest.mark.full
+
 NAME = "a prediction is sent to the model once"
 SECONDS = 30
 UNAVAILABLE = {"grpcStatus": 14}

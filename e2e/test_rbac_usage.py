@@ -24,6 +24,8 @@ from e2e.scale.cluster import build_accepted_status
 from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
 
+pytestmark = pytest.mark.full
+
 SECONDS = 60
 STANDARD = ("gateway_api", "ingress", "openshift", "traefik")
 PROVIDERS = ("istio", *STANDARD)

@@ -32,7 +32,7 @@ def describe(folders: Sequence[Path | None]) -> Iterator[str]:
     entries = [entry for folder in folders for entry in case_loader.read_cases(folder)]
     runners = Counter(map(case_loader.select_runner, entries))
     if count := runners["cluster"] + runners["process"]:
-        yield f"Left out: {count} cases that need a cluster or a router process (run `make e2e`)."
+        yield f"Left out: {count} cases that need a cluster or a router process (`make e2e-full`)."
     if count := runners[None]:
         yield f"Left out: {count} cases for features that ingressctl or the case runner lacks."
     for entry in entries:

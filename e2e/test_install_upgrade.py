@@ -13,7 +13,6 @@ import pytest
 from e2e import charts, terminal
 from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
-from e2e.bed import poll
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.terminal import Terminal
@@ -102,7 +101,7 @@ def install_released(bed, shell, released):
             helm install prod {released}/templates/chart -n ingressctl --create-namespace \\
                 -f values.json --set '{settings}'
         """)
-        wait_for_release(bed)
+        chart.wait_for_release(bed)
         bed.apply(MODELS)
         shell.run("kubectl wait isvc/model --for=condition=Ready --timeout=2m")
 
@@ -111,18 +110,6 @@ def install_released(bed, shell, released):
         kubectl delete isvc/model --cascade=foreground
         helm uninstall prod -n ingressctl
     """)
-
-
-def wait_for_release(bed):
-    """Wait until the release has rolled out and its previous pods have exited."""
-    manifests.wait_for_deployments(bed, charts.NAMESPACE)
-    terminating = "-o=jsonpath={.items[*].metadata.deletionTimestamp}"
-    poll.until(
-        "the previous pods have exited",
-        lambda: not bed.kubectl("get", "pods", "-n", charts.NAMESPACE, terminating),
-        seconds=120,
-        interval=poll.KUBECTL_INTERVAL,
-    )
 
 
 def wait_for_new_leader(bed):
@@ -148,7 +135,7 @@ def expect_no_disruption(bed, shell, address, *, keep_alive=True):
         loop.run(traffic.start())
         try:
             yield
-            wait_for_release(bed)
+            chart.wait_for_release(bed)
             wait_for_new_leader(bed)
         finally:
             loop.run(traffic.stop())
@@ -183,7 +170,7 @@ def test_on_istio_while_enabling_the_webhooks(bed, shell, install_released):
     install_released("providers={istio},provider=istio")
     with expect_no_disruption(bed, shell, address):
         upgrade(shell)
-        wait_for_release(bed)
+        chart.wait_for_release(bed)
         shell.run(
             "helm upgrade prod templates/chart -n ingressctl --reuse-values "
             "--set webhook.enabled=true"

@@ -3,7 +3,7 @@
 import pytest
 
 from e2e import charts, terminal
-from e2e.addons import manifests
+from e2e.addons import chart, manifests
 from e2e.node import workloads
 from e2e.node.images import catalog
 from e2e.terminal import SCALE_TO_ZERO, Terminal
@@ -67,6 +67,6 @@ def test_uninstalling_keeps_services_and_their_configuration(node, shell):
     listing = "kubectl get ksvc,revisions,isvc -o name; kubectl -n knative-serving get cm -o name"
     before = shell.run(listing)
     shell.run(f"helm uninstall ingressctl -n {charts.NAMESPACE} --wait")
-    workloads.wait_for_release(node)
+    chart.wait_for_release(node, seconds=workloads.SECONDS)
     assert shell.run(listing) == before
     assert node.list_pods("-n", charts.NAMESPACE) == []

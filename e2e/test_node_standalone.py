@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from e2e import charts, terminal
-from e2e.addons import manifests
+from e2e.addons import chart, manifests
 from e2e.bed import poll
 from e2e.node import bucket, sandbox, workloads
 from e2e.node.node import OPEN_FILES
@@ -124,7 +124,7 @@ def test_new_pods_serve_a_model_whose_update_crashes(node, shell):
     )
     for name in ("ingressctl", "ingressctl-gateway"):
         node.kubectl("rollout", "restart", f"deployment/{name}", "-n", charts.NAMESPACE)
-        workloads.wait_for_release(node)
+        chart.wait_for_release(node, seconds=workloads.SECONDS)
     assert workloads.post("wine-demo.example.com").get("version") == "v1"
     assert workloads.post("blue-wine-predictor-demo.example.com").get("version") == "v2"
     shell.run("kubectl -n demo delete isvc/wine")

@@ -5,7 +5,7 @@ import contextlib
 import pytest
 
 from e2e import charts, terminal
-from e2e.addons import manifests
+from e2e.addons import chart, manifests
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.node import workloads
@@ -28,7 +28,7 @@ def shell(node):
         helm install prod templates/chart -n ingressctl --create-namespace {VALUES} \\
             --set image.tag={catalog.RELEASED_COMMIT}
     """)
-    workloads.wait_for_release(node)
+    chart.wait_for_release(node, seconds=workloads.SECONDS)
     manifests.expose(node, charts.NAMESPACE, "prod-ingressctl-gateway")
     node.apply(terminal.read_block("Serve a model", "yaml"))
     spec = {"predictor": workloads.build_predictor()}
@@ -71,7 +71,7 @@ def expect_no_disruption(node):
             loop.run(stream.start())
             started.callback(lambda stream=stream: loop.run(stream.stop()))
         yield
-        workloads.wait_for_release(node)
+        chart.wait_for_release(node, seconds=workloads.SECONDS)
         # A current pod is the leader once it has restored a deleted object.
         node.kubectl("delete", "hpa", "standard-predictor")
         node.kubectl("wait", "hpa", "standard-predictor", "--for=create", "--timeout=55s")
@@ -88,7 +88,7 @@ def test_an_upgrade_to_the_new_defaults_disrupts_nothing(node, shell):
             kubectl apply --server-side --field-manager=ingressctl -f crds/knative/
             helm upgrade prod templates/chart -n ingressctl {VALUES}
         """)
-        workloads.wait_for_release(node)
+        chart.wait_for_release(node, seconds=workloads.SECONDS)
         # Only the second upgrade adds the registry to the names of the runtimes' images.
         shell.run(f"helm upgrade prod templates/chart -n ingressctl {VALUES}")
     assert "docker.io/kserve/" in node.kubectl("get", "clusterservingruntimes", "-o=json")

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import urllib.request
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from e2e import charts, controllers
 from e2e.addons import manifests
+from e2e.bed import poll
 from e2e.bed.bed import Bed
 
 
@@ -30,8 +32,24 @@ def check_controllers(bed: Bed) -> None:
         path = bed.logs / "pods" / f"{charts.NAMESPACE}-{name}-controller.log"
         assert not status["containerStatuses"][0]["restartCount"], f"{name} restarted; see {path}"
         assert "Traceback" not in path.read_text(), f"{name} logged a traceback; see {path}"
-        with urllib.request.urlopen(
-            f"http://{status['podIP']}:9090/metrics", timeout=30
-        ) as metrics:
-            denied = controllers.DENIED_REQUESTS.search(metrics.read().decode())
-        assert not denied, f"the chart's roles lack a permission: {denied[0]}; see {path}"
+        check_permissions(pod, log=path)
+
+
+def check_permissions(pod: Mapping[str, Any], *, log: Path) -> None:
+    """Fail if a controller pod's metrics show a denied request."""
+    url = f"http://{pod['status']['podIP']}:9090/metrics"
+    with urllib.request.urlopen(url, timeout=30) as metrics:
+        denied = controllers.DENIED_REQUESTS.search(metrics.read().decode())
+    assert not denied, f"the chart's roles lack a permission: {denied[0]}; see {log}"
+
+
+def wait_for_release(bed: Bed, *, seconds: float = 120) -> None:
+    """Wait until the release has rolled out, then up to `seconds` for its previous pods to exit."""
+    manifests.wait_for_deployments(bed, charts.NAMESPACE)
+    terminating = "-o=jsonpath={.items[*].metadata.deletionTimestamp}"
+    poll.until(
+        "the previous pods have exited",
+        lambda: not bed.kubectl("get", "pods", "-n", charts.NAMESPACE, terminating),
+        seconds=seconds,
+        interval=poll.KUBECTL_INTERVAL,
+    )

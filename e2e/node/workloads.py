@@ -8,8 +8,8 @@ import urllib.request
 from collections.abc import Mapping
 from typing import Any
 
-from e2e import charts, controllers
-from e2e.addons import manifests
+from e2e import charts
+from e2e.addons import chart, manifests
 from e2e.bed import poll
 from e2e.node.images import catalog
 from e2e.node.node import Node
@@ -70,18 +70,6 @@ def wait_until_ready(node: Node, kind: str, name: str, namespace: str = "default
     )
 
 
-def wait_for_release(node: Node) -> None:
-    """Wait until the release has rolled out and its previous pods have exited."""
-    manifests.wait_for_deployments(node, charts.NAMESPACE)
-    terminating = "-o=jsonpath={.items[*].metadata.deletionTimestamp}"
-    poll.until(
-        "the previous pods have exited",
-        lambda: not node.kubectl("get", "pods", "-n", charts.NAMESPACE, terminating),
-        seconds=SECONDS,
-        interval=1,
-    )
-
-
 def post(host: str, body: str = "{}", headers: Mapping[str, str] = {}) -> Object:
     """Send a prediction request to the gateway and return the response, or {} for an error."""
     url = f"http://{manifests.LOAD_BALANCER}/v1/models/iris:predict"
@@ -107,7 +95,4 @@ def check_pods(node: Node) -> None:
     assert not restarted, f"restarted: {restarted}; see {node.logs}"
     assert "Traceback" not in node.read_pod_logs(charts.NAMESPACE), f"see {node.logs}"
     for pod in node.list_pods("-n", charts.NAMESPACE, "-l=app.kubernetes.io/component=controller"):
-        url = f"http://{pod['status']['podIP']}:9090/metrics"
-        with urllib.request.urlopen(url, timeout=30) as metrics:
-            denied = controllers.DENIED_REQUESTS.search(metrics.read().decode())
-        assert not denied, f"the chart's roles lack a permission: {denied[0]}"
+        chart.check_permissions(pod, log=node.logs)

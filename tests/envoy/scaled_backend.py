@@ -1,4 +1,7 @@
-"""A backend command for the tests of `up --run`. With the argument `grpc`, it echoes gRPC."""
+"""A backend command for the tests of `up --run`. With the argument `grpc`, it echoes gRPC.
+
+While the file that $LOADING names exists, it listens but is not ready.
+"""
 
 from __future__ import annotations
 
@@ -9,12 +12,18 @@ import sys
 PORT = int(os.environ["PORT"])
 
 
+def is_loading():
+    return os.path.exists(os.environ.get("LOADING", ""))
+
+
 async def serve_http():
     from aiohttp import WSMsgType, web  # noqa: PLC0415 - each mode imports only its own library
 
     active = set()
 
     async def handle(request):
+        if is_loading():
+            return web.Response(status=503, text="Loading model")
         active.add(token := object())
         seen = len(active)
         try:
@@ -56,8 +65,15 @@ async def serve_grpc():
         async for message in messages:
             yield message
 
+    async def check(request, context):
+        return b"\x08\x02" if is_loading() or request != b"\x0a\x01m" else b"\x08\x01"
+
     methods = {"Echo": grpc.stream_stream_rpc_method_handler(echo)}
     server = grpc.aio.server(handlers=[grpc.method_handlers_generic_handler("test", methods)])
+    health = {"Check": grpc.unary_unary_rpc_method_handler(check)}
+    server.add_generic_rpc_handlers(
+        [grpc.method_handlers_generic_handler("grpc.health.v1.Health", health)]
+    )
     server.add_insecure_port(f"127.0.0.1:{PORT}")
     await server.start()
     await server.wait_for_termination()

@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import io
+import os
 import shlex
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -218,3 +220,51 @@ async def test_a_client_that_disconnects_leaves_the_queue(tmp_path):
         await client.wait_for_log("from 0 to 1")
         waiting.cancel()
         await client.wait_for_log("from 1 to 0")
+
+
+def probed(**probes):
+    return [{"name": "kserve-container", "image": "m", **probes}]
+
+
+@pytest.mark.parametrize("field", ["readinessProbe", "startupProbe"])
+async def test_requests_wait_until_the_probe_passes(tmp_path, monkeypatch, field):
+    monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)
+    monkeypatch.setenv("LOADING", str(loading := tmp_path / "loading"))
+    loading.touch()
+    containers = probed(**{field: {"httpGet": {"path": "/", "port": 8080}}})
+    async with serving(tmp_path, containers=containers) as client:
+        request = asyncio.create_task(client.get())
+        await client.wait_for_log("is not ready after 0.1s: GET '/' returned 503")
+        assert not request.done()
+        loading.unlink()
+        assert (await request)[0] == 200
+
+
+async def test_a_grpc_probe_delays_the_first_call(tmp_path, monkeypatch):
+    monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)
+    monkeypatch.setenv("LOADING", str(loading := tmp_path / "loading"))
+    loading.touch()
+    containers = probed(readinessProbe={"grpc": {"port": 8080, "service": "m"}})
+    async with (
+        serving(tmp_path, f"{BACKEND} grpc", port_name="grpc", containers=containers) as up,
+        grpc.aio.insecure_channel(
+            f"127.0.0.1:{up.run.port}", [("grpc.default_authority", HOST)]
+        ) as channel,
+    ):
+        call = channel.stream_stream("/test/Echo")(iter([b"one"]))
+        await up.wait_for_log("the gRPC health check did not report SERVING")
+        loading.unlink()
+        assert [message async for message in call] == [b"one"]
+
+
+async def test_a_command_that_never_becomes_ready_fails_its_requests(tmp_path, monkeypatch):
+    containers = probed(readinessProbe={"httpGet": {"path": "/missing", "port": 8080}})
+    monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)
+    async with serving(
+        tmp_path, f"echo $$ >{tmp_path}/pid; exec {BACKEND}", containers=containers
+    ) as client:
+        request = asyncio.create_task(client.get())
+        await client.wait_for_log("GET '/missing' returned 404")
+        os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
+        cause = "the backend command was killed by signal 9 before it was ready"
+        assert await request == (503, f"m-predictor.ns: {cause}")

@@ -9,7 +9,10 @@ import shutil
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NamedTuple
 
+from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.model import Service
@@ -17,7 +20,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import names, snapshot
 from ingressctl.providers.envoy.activation import activator as activator_config
 from ingressctl.providers.envoy.upstream.service_discovery import Address
-from ingressctl.proxy.local import envoy, scaling_specs
+from ingressctl.proxy.local import envoy, probes, scaling_specs, workloads
 from ingressctl.proxy.local.command_process import HOST
 from ingressctl.proxy.local.replica_set import ReplicaSet, Reporter
 
@@ -51,6 +54,11 @@ class Command:
         """Return whether the command serves the Service, or its Knative Service `parent`."""
         is_named = self.name in (service.name, parent)
         return is_named and self.namespace in ("", service.namespace)
+
+
+class _Settings(NamedTuple):
+    spec: ScalingSpec
+    probes: tuple[probes.Probe, ...]
 
 
 @dataclass(slots=True)
@@ -97,21 +105,22 @@ class CommandBackends:
         `namespace` is Knative's. Raises ConfigError before it changes anything.
         """
         config = scaling_specs.load_config(world, namespace)
-        parents = {service: scaling_specs.find_parent_name(service, world) for service in services}
+        parents = {service: workloads.find_parent_name(service, world) for service in services}
         self._parents |= parents
-        specs = {
-            service: scaling_specs.find_spec(service, world, config)
+        settings = {
+            service: _find_settings(service, world, config)
             for service in parents
             if self._find_command(service)
         }
-        if specs and self._directory is None:
+        if settings and self._directory is None:
             await self._start_activator()
         for service, backend in self._backends.items():
             unreachable = replace(backend.spec, is_reachable=False, can_scale_to_zero=True)
-            backend.spec = specs.pop(service, unreachable)
+            unchanged = _Settings(unreachable, backend.replicas.probes)
+            backend.spec, backend.replicas.probes = settings.pop(service, unchanged)
             backend.replicas.revision.update(backend.spec)
-        for service, spec in specs.items():
-            self._add_backend(service, spec)
+        for service, new in settings.items():
+            self._add_backend(service, new)
 
     async def stop(self) -> None:
         """Stop the activator and all commands."""
@@ -133,11 +142,21 @@ class CommandBackends:
         for cluster in activator_config.build_clusters(str(path)):
             self.resources[names.CLUSTER, cluster.name] = cluster.SerializeToString()
 
-    def _add_backend(self, service: Service, spec: ScalingSpec) -> None:
+    def _add_backend(self, service: Service, settings: _Settings) -> None:
         name, address = f"{service.name}.{service.namespace}", Address(HOST, envoy.claim_port(0))
         listener = activator_config.build_listener(name, address)
         self.resources[names.LISTENER, listener.name] = listener.SerializeToString()
-        command = self._find_command(service)
+        command, spec = self._find_command(service), settings.spec
         replicas = ReplicaSet(name, command, spec, self._activator, self._reporter)
+        replicas.probes = settings.probes
         self._backends[service] = _Backend(address, spec, replicas)
         self._reporter.info(f"{name} runs on demand: {spec.min_scale} to {spec.max_scale} replicas")
+
+
+def _find_settings(service: Service, world: Snapshot, config: AutoscalerConfig) -> _Settings:
+    workload = workloads.find_workload(service, world)
+    try:
+        spec = scaling_specs.resolve_spec(workload, config)
+        return _Settings(spec, probes.read_probes(workload.container))
+    except ConfigError as error:
+        raise ConfigError(f"{service.name}.{service.namespace}: {error}") from None

@@ -12,11 +12,13 @@ from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.proxy.local import command_process
 from ingressctl.proxy.local.command_process import HOST, CommandProcess
+from ingressctl.proxy.local.probes import Probe
 
 SLOW_START_SECONDS = 10.0
 START_TIMEOUT_SECONDS = 600.0
 """Knative's default progress deadline, which leaves time to load a large model."""
 
+PROBE_SECONDS = 0.05
 MIN_RESTART_SECONDS = 0.5
 MAX_RESTART_SECONDS = 10.0
 
@@ -32,7 +34,10 @@ class Reporter:
 
 
 class ReplicaSet:
-    """The replicas of one Service. Each is a task that runs the command and restarts it."""
+    """The replicas of one Service. Each is a task that runs the command and restarts it.
+
+    A replica gets requests once it listens and has passed `probes`.
+    """
 
     def __init__(
         self, name: str, command: str, spec: ScalingSpec, activator: Activator, reporter: Reporter
@@ -43,6 +48,7 @@ class ReplicaSet:
         self._endpoints: dict[asyncio.Task[Any] | None, str] = {}
         self._last_warning = ""
         self._is_stopped = False
+        self.probes: tuple[Probe, ...] = ()
         self.revision = activator.add_revision(name, spec, self._scale)
 
     async def stop(self) -> None:
@@ -85,17 +91,33 @@ class ReplicaSet:
 
     async def _supervise(self, process: CommandProcess) -> str:
         """Serve requests with the process until it fails, and return what went wrong."""
-        slow = asyncio.get_running_loop().call_later(SLOW_START_SECONDS, self._report_slow_start)
+        loop, problem = asyncio.get_running_loop(), ""
+        slow_at = loop.time() + SLOW_START_SECONDS
+        warning = loop.call_at(slow_at, self._report_slow_listen)
         try:
             async with asyncio.timeout(START_TIMEOUT_SECONDS):
                 await process.wait_until_listening()
+                warning.cancel()
+                while not process.has_exited and (problem := await self._probe(process)):
+                    if loop.time() > slow_at:
+                        self._warn(f"is not ready after {SLOW_START_SECONDS:g}s: {problem}")
+                    await asyncio.sleep(PROBE_SECONDS)
         except TimeoutError:
-            return f"did not listen within {START_TIMEOUT_SECONDS:g}s"
+            limit = f"within {START_TIMEOUT_SECONDS:g}s"
+            return f"was not ready {limit}: {problem}" if problem else f"did not listen {limit}"
         finally:
-            slow.cancel()
+            warning.cancel()
         if process.has_exited:
-            return f"{await process.wait()} before it listened on $PORT"
+            milestone = "was ready" if problem else "listened on $PORT"
+            return f"{await process.wait()} before it {milestone}"
         return await self._serve(process)
+
+    async def _probe(self, process: CommandProcess) -> str:
+        """Return why the process is not ready, or "" if it is."""
+        for probe in self.probes:
+            if problem := await probe.find_problem(f"{HOST}:{process.port}"):
+                return problem
+        return ""
 
     async def _serve(self, process: CommandProcess) -> str:
         task, endpoint = asyncio.current_task(), f"{HOST}:{process.port}"
@@ -110,7 +132,7 @@ class ReplicaSet:
             if not (process.has_exited or self._is_stopped):
                 await self.revision.wait_until_drained(endpoint)
 
-    def _report_slow_start(self) -> None:
+    def _report_slow_listen(self) -> None:
         self._warn(f"is not listening after {SLOW_START_SECONDS:g}s; {_LISTEN_HINT}")
 
     def _report_failure(self, problem: str, output: Iterable[str] = ()) -> None:

@@ -1,33 +1,21 @@
-"""Find the scaling settings of the workload behind a Service, for running it locally."""
+"""Resolve the scaling settings of a workload that runs locally."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
-from typing import NamedTuple
 
-from ingressctl.api.knative import autoscaler_config, autoscaling, keys
+from ingressctl.api.knative import autoscaler_config, autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
-from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Ref
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.spec import ScalingSpec
-from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Service
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.source.checks import get_spec
-from ingressctl.plan.explain.graph_resolver import strip_revision
+from ingressctl.proxy.local.workloads import Workload
 
 DEFAULT_MAX_REPLICAS = 4
 """Applies if a service sets no maximum, because one machine cannot grow like a cluster."""
-
-
-class _Workload(NamedTuple):
-    annotations: Mapping[str, str]
-    container_concurrency: int | None = None
-    timeout: int | None = None
 
 
 def load_config(world: Snapshot, namespace: str) -> AutoscalerConfig:
@@ -41,12 +29,11 @@ def load_config(world: Snapshot, namespace: str) -> AutoscalerConfig:
     return config if "initial-scale" in data else replace(config, initial_scale=0)
 
 
-def find_spec(service: Service, world: Snapshot, config: AutoscalerConfig) -> ScalingSpec:
-    """Return a Service's settings, or the defaults if it has no workload. Raises ConfigError."""
-    workload = next(_find_workloads(service, world), _Workload({}))
+def resolve_spec(workload: Workload, config: AutoscalerConfig) -> ScalingSpec:
+    """Return a workload's settings. Raises ConfigError."""
     values = _drop_foreign_target(workload.annotations)
     if violations := autoscaling.validate(values, config):
-        raise ConfigError(f"{service.name}.{service.namespace}: {'; '.join(map(str, violations))}")
+        raise ConfigError("; ".join(map(str, violations)))
     result = spec.resolve(
         autoscaling.Annotations(values),
         config,
@@ -55,52 +42,6 @@ def find_spec(service: Service, world: Snapshot, config: AutoscalerConfig) -> Sc
     )
     requested = (result.min_scale, result.initial_scale, result.activation_scale)
     return replace(result, max_scale=result.max_scale or max(DEFAULT_MAX_REPLICAS, *requested))
-
-
-def find_parent_name(service: Service, world: Snapshot) -> str:
-    """Return the name of the Knative Service or Configuration that a revision belongs to."""
-    revision = world.get(Ref(*REVISION.identity, service.namespace, service.name)) or {}
-    if name := labels_of(revision).get(keys.CONFIGURATION):
-        return name
-    for obj in world.list(KNATIVE_SERVICE, service.namespace):
-        spec = get_spec(obj)
-        pinned = (target.get("revisionName") for target in spec.get("traffic") or ())
-        if service.name in (ref_of(spec.get("template") or {}).name, *pinned):
-            return ref_of(obj).name
-    return strip_revision(service).name
-
-
-def _find_workloads(service: Service, world: Snapshot) -> Iterator[_Workload]:
-    """Yield the Service's Revision or Knative Service, then its InferenceService component."""
-    if revision := world.get(Ref(*REVISION.identity, service.namespace, service.name)):
-        yield _read_template(revision)
-    for name in (service.name, find_parent_name(service, world)):
-        if obj := world.get(Ref(*KNATIVE_SERVICE, service.namespace, name)):
-            yield _read_template(get_spec(obj).get("template") or {})
-    for obj in world.list(inferenceservices.KIND, service.namespace):
-        if service.name.startswith(f"{obj['metadata']['name']}-"):
-            yield from _find_component(service.name, inferenceservices.InferenceService(obj))
-
-
-def _read_template(template: Raw) -> _Workload:
-    limits = get_spec(template)
-    return _Workload(
-        annotations_of(template), limits.get("containerConcurrency"), limits.get("timeoutSeconds")
-    )
-
-
-def _find_component(name: str, owner: inferenceservices.InferenceService) -> Iterator[_Workload]:
-    components = {
-        **{owner.canary_name(canary): canary.predictor for canary in owner.canaries},
-        **{owner.object_name(kind): component for kind, component in owner.components},
-    }
-    if (component := components.get(name)) is not None:
-        annotations = {
-            **owner.annotations,
-            **(component.annotations or {}),
-            **autoscaling.build_annotations(component),
-        }
-        yield _Workload(annotations, component.containerConcurrency, component.timeout)
 
 
 def _drop_foreign_target(values: Mapping[str, str]) -> Mapping[str, str]:

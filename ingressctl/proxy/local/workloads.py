@@ -1,0 +1,106 @@
+"""Find the workload that the manifests describe for a Service, for running it locally."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from ingressctl.api.knative import autoscaling, keys
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.inferenceservices import Component
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.model import Service
+from ingressctl.core.serving.resources import REVISION
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.checks import get_spec
+from ingressctl.plan.explain.graph_resolver import strip_revision
+
+_MAIN_CONTAINER = "kserve-container"
+
+
+class Workload(NamedTuple):
+    """The settings of a revision or a component. `container` is the one that serves requests."""
+
+    annotations: Mapping[str, str]
+    container: Raw
+    container_concurrency: int | None = None
+    timeout: int | None = None
+
+
+def find_workload(service: Service, world: Snapshot) -> Workload:
+    """Return the workload behind a Service, or an empty one if no manifest describes it."""
+    return next(_iter_workloads(service, world), Workload({}, {}))
+
+
+def find_parent_name(service: Service, world: Snapshot) -> str:
+    """Return the name of the Knative Service or Configuration that a revision belongs to."""
+    revision = world.get(Ref(*REVISION.identity, service.namespace, service.name)) or {}
+    if name := labels_of(revision).get(keys.CONFIGURATION):
+        return name
+    for obj in world.list(KNATIVE_SERVICE, service.namespace):
+        spec = get_spec(obj)
+        pinned = (target.get("revisionName") for target in spec.get("traffic") or ())
+        if service.name in (ref_of(spec.get("template") or {}).name, *pinned):
+            return ref_of(obj).name
+    return strip_revision(service).name
+
+
+def _iter_workloads(service: Service, world: Snapshot) -> Iterator[Workload]:
+    """Yield the Service's Revision or Knative Service, then its InferenceService component."""
+    if revision := world.get(Ref(*REVISION.identity, service.namespace, service.name)):
+        yield _read_template(revision)
+    for name in (service.name, find_parent_name(service, world)):
+        if obj := world.get(Ref(*KNATIVE_SERVICE, service.namespace, name)):
+            yield _read_template(get_spec(obj).get("template") or {})
+    for obj in world.list(inferenceservices.KIND, service.namespace):
+        if service.name.startswith(f"{obj['metadata']['name']}-"):
+            yield from _iter_component(service, inferenceservices.InferenceService(obj), world)
+
+
+def _read_template(template: Raw) -> Workload:
+    spec = get_spec(template)
+    return Workload(
+        annotations_of(template),
+        _select_serving_container(spec.get("containers")),
+        spec.get("containerConcurrency"),
+        spec.get("timeoutSeconds"),
+    )
+
+
+def _iter_component(
+    service: Service, owner: inferenceservices.InferenceService, world: Snapshot
+) -> Iterator[Workload]:
+    components = {
+        **{owner.canary_name(canary): canary.predictor for canary in owner.canaries},
+        **{owner.object_name(kind): component for kind, component in owner.components},
+    }
+    if (component := components.get(service.name)) is not None:
+        annotations = {
+            **owner.annotations,
+            **(component.annotations or {}),
+            **autoscaling.build_annotations(component),
+        }
+        container = _find_container(component, service.namespace, world)
+        yield Workload(annotations, container, component.containerConcurrency, component.timeout)
+
+
+def _find_container(component: Component, namespace: str, world: Snapshot) -> Raw:
+    """Return the component's container. A model's fields override those of the runtime it names."""
+    if component.model is None:
+        return _select_serving_container(component.containers)
+    group, name = inferenceservices.KIND[0], str(component.model.get("runtime") or "")
+    runtime = world.get(Ref(group, "ServingRuntime", namespace, name)) or world.get(
+        Ref(group, "ClusterServingRuntime", "", name)
+    )
+    base = _select_serving_container(get_spec(runtime or {}).get("containers"))
+    return {**base, **component.model}
+
+
+def _select_serving_container(containers: Sequence[Raw] | None) -> Raw:
+    """Prefer KServe's main container, then the one with a port, as Knative does."""
+    return min(
+        (container for container in containers or () if isinstance(container, dict)),
+        key=lambda one: (one.get("name") != _MAIN_CONTAINER, not one.get("ports")),
+        default={},
+    )

@@ -106,6 +106,20 @@ async def test_a_command_starts_on_demand_scales_with_load_and_stops_when_idle(t
     assert not is_running(body["pid"])
 
 
+async def test_an_affinity_key_keeps_its_replica(tmp_path):
+    async with serving(tmp_path, minReplicas=2, maxReplicas=2) as client:
+
+        async def list_pids(key):
+            headers = {"X-Ingressctl-Affinity": key}
+            return {(await client.get(headers=headers))[1]["pid"] for _ in range(4)}
+
+        async with asyncio.timeout(PATIENCE):
+            while len(await list_pids("")) < 2:
+                await asyncio.sleep(0.1)
+        pids = [await list_pids(f"key-{number}") for number in range(24)]
+        assert (set(map(len, pids)), len(set.union(*pids))) == ({1}, 2)
+
+
 async def test_streams_occupy_a_slot_until_they_end(tmp_path):
     async with serving(tmp_path, containerConcurrency=1) as client:
         async with client.session.ws_connect("/ws") as channel:

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import Literal
 
+from ingressctl.core.serving.activator import affinity
 from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler, UnavailableError
@@ -22,12 +23,20 @@ _NEGLIGIBLE_WAIT = 0.1
 class Admission:
     """A request's claim on a slot, from its arrival until its response ends."""
 
-    __slots__ = ("_awaits_start", "_has_ended", "_throttler", "_timeouts", "endpoint", "result")
+    __slots__ = (
+        "_awaits_start",
+        "_has_ended",
+        "_key",
+        "_throttler",
+        "_timeouts",
+        "endpoint",
+        "result",
+    )
 
     def __init__(self, throttler: Throttler, timeouts: Timeouts) -> None:
         self._throttler, self._timeouts = throttler, timeouts
         self._awaits_start = self._has_ended = False
-        self.endpoint = ""
+        self.endpoint = self._key = ""
         self.result: Result = "canceled"
 
     async def serve(
@@ -35,11 +44,12 @@ class Admission:
     ) -> None:
         """Hold the request, forward it and wait for its end, or answer it with the cause."""
         limit, once_started = self._timeouts
+        self._key = request.headers.get(affinity.HEADER, "")
         now = asyncio.get_running_loop().time
         end = now() + limit
         try:
             async with asyncio.timeout_at(end - _compute_margin(limit)) as deadline:
-                self.endpoint = await self._throttler.acquire()
+                self.endpoint = await self._throttler.acquire(self._key)
                 self.result, forwarded = "forwarded", now()
                 last = forwarded + once_started if once_started else end
                 self._awaits_start = bool(once_started) and _needs_own_timer(limit, end - forwarded)
@@ -62,7 +72,7 @@ class Admission:
     async def reassign(self) -> None:
         """Exchange the slot for one at another endpoint. Raises UnavailableError."""
         self._release()
-        self.endpoint = await self._throttler.acquire(is_retry=True)
+        self.endpoint = await self._throttler.acquire(self._key, is_retry=True)
         if self._has_ended:
             self._release()
             raise UnavailableError("the request has ended")

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
+
+from ingressctl.core.serving.activator import affinity
 
 _MAX_PACKED_CONCURRENCY = 3
 
@@ -32,6 +35,7 @@ class LoadBalancer:
     def __init__(self, policy: Policy) -> None:
         self._policy = policy
         self._turn = 0
+        self._hashed: tuple[Sequence[str], affinity.MaglevTable] | None = None
 
     def pick(self, endpoints: Sequence[str], running: Mapping[str, int], limit: int) -> str | None:
         """Return an endpoint with fewer than `limit` running requests. 0 means no limit."""
@@ -48,3 +52,20 @@ class LoadBalancer:
         chosen = min(free, key=running.__getitem__)
         self._turn = endpoints.index(chosen) + 1
         return chosen
+
+    def pick_by_key(
+        self, key: str, endpoints: Sequence[str], running: Mapping[str, int], limit: int
+    ) -> str | None:
+        """Return the first of the key's endpoints that has a free slot and is not overloaded."""
+        if not endpoints:
+            return None
+        mean = (sum(running[one] for one in endpoints) + 1) / len(endpoints)
+        bound = min(math.ceil(mean * affinity.BALANCE_PERCENT / 100), limit or math.inf)
+        free = {one for one in endpoints if running[one] < bound}
+        if len(free) > 1:
+            if self._hashed is None or self._hashed[0] != endpoints:
+                self._hashed = endpoints, affinity.MaglevTable(endpoints)
+            for endpoint in self._hashed[1].list_choices(key):
+                if endpoint in free:
+                    return endpoint
+        return min(free, default=None)

@@ -27,7 +27,8 @@ class Throttler:
         self.limit = 0
         self._max_requests = max_requests
         self._balancer = LoadBalancer(policy)
-        self._queue: OrderedDict[asyncio.Future[str], None] = OrderedDict()
+        self._queue: OrderedDict[asyncio.Future[str], str] = OrderedDict()
+        """The waiting requests, each with its affinity key or an empty string."""
         self._running: Counter[str] = Counter()
         self._drained = asyncio.Event()
 
@@ -51,25 +52,28 @@ class Throttler:
         self.endpoints, self.limit = tuple(endpoints), limit
         self._dispatch()
 
-    def try_acquire(self) -> str | None:
+    def try_acquire(self, key: str = "") -> str | None:
         """Take a slot if one is free, and return its endpoint.
 
         This never overtakes the queue, because a slot that becomes free is passed on at once.
         """
-        endpoint = self._balancer.pick(self.endpoints, self._running, self.limit)
+        if key:
+            endpoint = self._balancer.pick_by_key(key, self.endpoints, self._running, self.limit)
+        else:
+            endpoint = self._balancer.pick(self.endpoints, self._running, self.limit)
         if endpoint is not None:
             self._running[endpoint] += 1
         return endpoint
 
-    async def acquire(self, *, is_retry: bool = False) -> str:
+    async def acquire(self, key: str = "", *, is_retry: bool = False) -> str:
         """Wait for a slot and return its endpoint. A retry goes first. Raises UnavailableError."""
         is_unlimited = self.endpoints and not self.limit
         if not (is_retry or is_unlimited) and self.waiting + self.running >= self._max_requests:
             raise UnavailableError(f"pending request queue full ({self._max_requests} requests)")
-        if endpoint := self.try_acquire():
+        if endpoint := self.try_acquire(key):
             return endpoint
         waiter: asyncio.Future[str] = asyncio.get_running_loop().create_future()
-        self._queue[waiter] = None
+        self._queue[waiter] = key
         self._queue.move_to_end(waiter, last=not is_retry)
         try:
             return await waiter
@@ -102,9 +106,9 @@ class Throttler:
 
     def _dispatch(self) -> None:
         while self._queue:
-            waiter = next(iter(self._queue))
+            waiter, key = next(iter(self._queue.items()))
             if not waiter.cancelled():
-                endpoint = self.try_acquire()
+                endpoint = self.try_acquire(key)
                 if endpoint is None:
                     return
                 waiter.set_result(endpoint)

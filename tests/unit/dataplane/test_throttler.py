@@ -63,3 +63,38 @@ async def test_without_a_concurrency_limit_running_requests_are_not_bounded():
     throttler = Throttler(1)
     throttler.configure(["a", "b"], 0)
     assert [await throttler.acquire() for _ in range(3)] == ["a", "b", "a"]
+
+
+def place_keys(endpoints):
+    throttler, places = Throttler(10), []
+    throttler.configure(endpoints, 0)
+    for number in range(400):
+        places.append(throttler.try_acquire(f"key-{number}"))
+        throttler.release(places[-1])
+    return places
+
+
+def test_keys_spread_evenly_whatever_the_order_and_few_move_to_a_new_endpoint():
+    pods = [f"10.0.0.{number}:8012" for number in range(5)]
+    before, after = place_keys(pods[:4]), place_keys(pods)
+    assert before == place_keys(pods[3::-1])
+    assert all(70 < before.count(pod) < 130 for pod in pods[:4])
+    assert sum(old != new != pods[4] for old, new in zip(before, after, strict=True)) < 12
+
+
+def test_a_hot_key_loads_no_endpoint_beyond_150_percent_of_the_mean():
+    throttler = Throttler(10)
+    throttler.configure(["a", "b", "c", "d"], 0)
+    places = [throttler.try_acquire("hot") for _ in range(80)]
+    assert places.count(places[0]) == max(map(places.count, "abcd")) == 30
+
+
+async def test_a_held_request_keeps_its_key_and_takes_any_free_slot():
+    pods = ["a", "b", "c"]
+    for number, own in enumerate(place_keys(pods)[:10]):
+        throttler = Throttler(10)
+        tasks = [asyncio.create_task(throttler.acquire(f"key-{number}")) for _ in pods]
+        await asyncio.sleep(0)
+        throttler.configure(pods, 1)
+        places = await asyncio.gather(*tasks)
+        assert (places[0], sorted(places)) == (own, pods)

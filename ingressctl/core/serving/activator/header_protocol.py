@@ -8,6 +8,7 @@ from http import HTTPStatus
 from types import MappingProxyType
 from typing import NamedTuple
 
+from ingressctl.core.serving.activator import affinity
 from ingressctl.core.serving.activator.state import RevisionKey, RevisionState
 
 Headers = Mapping[str, str]
@@ -31,7 +32,7 @@ _CONTENT_TYPE = "content-type"
 
 INSPECTED = (
     *(HOST, UPGRADE, _USER_AGENT, _ORIGINAL_HOST, REQUEST_ID, _CONTENT_LENGTH, _CONTENT_TYPE),
-    *(PROBE, _HASH, _KUBELET_PROBE, _NAMESPACE, _REVISION),
+    *(PROBE, _HASH, _KUBELET_PROBE, _NAMESPACE, _REVISION, affinity.HEADER),
 )
 """The only request headers that Envoy shows to the activator."""
 

@@ -20,6 +20,7 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
 from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
 
 from ingressctl.core.autoscaling import interface
+from ingressctl.core.serving.activator import affinity
 from ingressctl.providers.envoy.listener import listeners
 from ingressctl.providers.envoy.options import DEFAULTS
 from ingressctl.providers.envoy.upstream import backpressure, clusters
@@ -46,8 +47,7 @@ def build_clusters(socket_path: str) -> tuple[cluster_pb2.Cluster, ...]:
 
 def build_listener(revision: str, address: Address) -> listener_pb2.Listener:
     """Return the listener that accepts a revision's requests under ``up --run``."""
-    # No header is needed, but an empty list would pass all of them.
-    processor = build_processor({interface.REVISION_METADATA: revision}, [":method"])
+    processor = build_processor({interface.REVISION_METADATA: revision}, [affinity.HEADER])
     http = build_connection_manager({PROCESSOR_FILTER: processor}, [build_route(_REPLICAS)])
     listener = wrap_in_listener(f"{_PROCESSOR}/{revision}", http)
     listener.address.socket_address.address = address.host

@@ -249,6 +249,46 @@ class Cors(Value, frozen=True):
     max_age: int = 0
 
 
+class Jwt(Value, frozen=True):
+    """The bearer tokens to accept. Their signing keys are in a Secret or at a URL."""
+
+    issuer: str
+    audiences: tuple[str, ...]
+    client_claim: str = "sub"
+    jwks_secret: str = ""
+    jwks_uri: str = ""
+
+
+class RateLimit(Value, frozen=True):
+    """A number of requests per second, minute or hour."""
+
+    requests: int
+    seconds: int
+
+
+class Access(Value, frozen=True):
+    """Who may call a service, and how often. It names Secrets and never contains a key.
+
+    `holder` is the object that declares the policy. The Secrets are in its namespace, and all
+    routes with the same holder count toward the same limits. A client needs one of the keys in the
+    Secret `api_keys`, or a token. With an `error`, every request is denied.
+    """
+
+    holder: Ref
+    api_keys: str = ""
+    jwt: Jwt | None = None
+    limit: RateLimit | None = None
+    client_limit: RateLimit | None = None
+    in_cluster: bool = False
+    """Whether the policy also applies on cluster-local gateways."""
+    error: str = ""
+
+    @property
+    def requires_credentials(self) -> bool:
+        """Whether anonymous requests are denied."""
+        return bool(self.api_keys or self.jwt or self.error)
+
+
 ACME_PATH = "/.well-known/acme-challenge"
 """The path prefix of ACME HTTP-01 challenges, which is never redirected to HTTPS."""
 
@@ -273,6 +313,8 @@ class Route(Value, frozen=True):
     """Whether public gateways redirect plain HTTP requests to HTTPS, except below `ACME_PATH`."""
     cors: Cors | None = None
     """The CORS policy on public gateways. It never applies to in-cluster traffic."""
+    access: Access | None = None
+    """Set by the pipeline for all routes of an owner; see `reconcile.access`."""
 
     def hosts(self) -> Iterator[Host]:
         """Yield the hosts of all groups, in order."""

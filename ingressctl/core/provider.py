@@ -124,6 +124,10 @@ class Traits(Value, frozen=True):
     """Whether each route brings its own certificate (`Route.tls`), instead of the Gateway."""
     has_start_timeout: bool = False
     """Whether the gateway can limit the wait for a response without limiting its duration."""
+    enforces_access: bool = False
+    """Whether the gateway enforces `Route.access`. If not, such routes get no public hosts."""
+    access_resources: str = "your gateway's own policy resources"
+    """What to use for authentication and rate limits on a gateway without `enforces_access`."""
 
 
 _DEFAULT_TRAITS = Traits()

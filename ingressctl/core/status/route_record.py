@@ -85,9 +85,12 @@ def _decompress(text: str | None) -> bytes:
 
 
 def _drop_metadata(route: Route) -> Route:
-    """Envoy has no use for labels and annotations. The mass-change guard reads one."""
+    """Envoy has no use for labels and annotations. The mass-change guard reads one.
+
+    A missing access policy is left out, so that every release writes the same record.
+    """
     kept = tuple(item for item in route.annotations if item[0] == PROVISIONAL_HOSTS)
-    return replace(route, labels=(), annotations=kept)
+    return replace(route, labels=(), annotations=kept, access=route.access or msgspec.UNSET)
 
 
 def _belongs_to(route: Route, owner: Owner) -> bool:

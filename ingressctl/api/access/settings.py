@@ -1,0 +1,160 @@
+"""The annotations that require authentication and limit the request rate."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from functools import lru_cache
+from typing import Annotated, NamedTuple, Self
+
+from pydantic import AfterValidator, Field, StrictStr, ValidationError, model_validator
+
+from ingressctl.api import dns
+from ingressctl.api.access import key_servers
+from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.kserve.closed_model import ClosedModel
+
+_PREFIX = "ingressctl.dev/"
+API_KEYS = f"{_PREFIX}api-keys"
+JWT = f"{_PREFIX}jwt"
+RATE_LIMIT = f"{_PREFIX}rate-limit"
+CLIENT_RATE_LIMIT = f"{_PREFIX}client-rate-limit"
+IN_CLUSTER = f"{_PREFIX}protect-in-cluster"
+ANNOTATIONS = (API_KEYS, JWT, RATE_LIMIT, CLIENT_RATE_LIMIT, IN_CLUSTER)
+
+MAX_LENGTH = 8192
+MAX_REQUESTS = 1_000_000
+PERIODS = {"second": 1, "minute": 60, "hour": 3600}
+
+_UNITS = {"s": 1, "m": 60, "min": 60, "h": 3600, **PERIODS}
+_RATE = re.compile(r"([1-9][0-9]{0,6}) ?/ ?([a-z]+)")
+
+
+class SettingError(ValueError):
+    """An annotation is invalid. The message includes the fix."""
+
+    def __init__(self, annotation: str, problem: str) -> None:
+        super().__init__(problem)
+        self.annotation = annotation
+
+
+def _check_secret_name(name: str) -> str:
+    # The value is not repeated, in case it is a key that was pasted in place of the name.
+    if dns.subdomain_fault(name):
+        raise ValueError("not the name of a Secret; name one Secret in the same namespace")
+    return name
+
+
+def _check_uri(uri: str) -> str:
+    key_servers.parse_url(uri)
+    return uri
+
+
+_Text = Annotated[StrictStr, Field(pattern=r"^[!-~]+( [!-~]+)*$", max_length=512)]
+
+
+class JwtConfig(ClosedModel):
+    """The tokens that a service accepts. `clientClaim` holds the client's name."""
+
+    issuer: _Text
+    audiences: Annotated[tuple[_Text, ...], Field(min_length=1, max_length=16)]
+    jwksUri: Annotated[StrictStr, AfterValidator(_check_uri)] = ""
+    jwksSecret: Annotated[StrictStr, AfterValidator(_check_secret_name)] = ""
+    clientClaim: _Text = "sub"
+
+    @model_validator(mode="after")
+    def _require_one_key_source(self) -> Self:
+        if bool(self.jwksUri) == bool(self.jwksSecret):
+            raise ValueError("set either jwksUri or jwksSecret")
+        return self
+
+
+class AccessSettings(NamedTuple):
+    """An object's parsed annotations. A limit is a number of requests and a period in seconds."""
+
+    api_keys: str | None
+    jwt: JwtConfig | None
+    limit: tuple[int, int] | None
+    client_limit: tuple[int, int] | None
+    in_cluster: bool | None
+
+
+def parse(annotations: Mapping[str, object]) -> AccessSettings | None:
+    """Return the settings, or None if there are none. Raises SettingError."""
+    found = tuple(_select_annotations(annotations))
+    return _parse(found) if found else None
+
+
+def _select_annotations(annotations: Mapping[str, object]) -> Iterator[tuple[str, str]]:
+    """A near miss such as ``api-key`` is an error, since ignoring it would leave a model open."""
+    for key, value in annotations.items():
+        if not str(key).startswith(_PREFIX):
+            continue
+        meant = _BY_SPELLING.get(_normalize_spelling(key))
+        if meant is None:
+            continue
+        if key != meant:
+            raise SettingError(key, f"unknown annotation; did you mean {meant}?")
+        if not isinstance(value, str) or len(value) > MAX_LENGTH:
+            raise SettingError(key, f"use a string of at most {MAX_LENGTH:,} characters")
+        yield key, value
+
+
+def _normalize_spelling(key: str) -> str:
+    return key.lower().replace("-", "").replace("_", "").removesuffix("s")
+
+
+@lru_cache(maxsize=1024)
+def _parse(pairs: tuple[tuple[str, str], ...]) -> AccessSettings | None:
+    values = {}
+    for key, text in pairs:
+        try:
+            values[key] = _PARSERS[key](text.strip())
+        except ValueError as error:
+            raise SettingError(key, str(error)) from None
+    settings = AccessSettings(*map(values.get, ANNOTATIONS))  # type: ignore[arg-type]
+    if settings.api_keys or settings.jwt:
+        return settings
+    if settings.client_limit:
+        raise SettingError(CLIENT_RATE_LIMIT, f"clients have no names; add {API_KEYS} or {JWT}")
+    if settings.in_cluster and not settings.limit:
+        raise SettingError(IN_CLUSTER, f"nothing to enforce; add {API_KEYS}, {JWT} or {RATE_LIMIT}")
+    return settings if settings.limit else None
+
+
+def _parse_jwt(text: str) -> JwtConfig:
+    try:
+        return JwtConfig.model_validate_json(text)
+    except ValidationError as error:
+        detail = error.errors(include_url=False)[0]
+        field = f"{detail['loc'][0]}: " if detail["loc"] else ""
+        raise ValueError(
+            f"{field}{pydantic_errors.get_message(detail)} (expected a JSON object with issuer, "
+            "audiences, and jwksUri or jwksSecret)"
+        ) from None
+
+
+def _parse_rate(text: str) -> tuple[int, int]:
+    match = _RATE.fullmatch(text)
+    if match is None or match[2] not in _UNITS or int(match[1]) > MAX_REQUESTS:
+        raise ValueError(
+            f"{text[:100]!r} is not a rate; use 1 to {MAX_REQUESTS} requests per second, minute "
+            "or hour, such as 600/minute"
+        )
+    return int(match[1]), _UNITS[match[2]]
+
+
+def _parse_boolean(text: str) -> bool:
+    if text.lower() not in ("true", "false"):
+        raise ValueError(f'{text[:100]!r} is not a boolean; use "true" or "false"')
+    return text.lower() == "true"
+
+
+_BY_SPELLING = {_normalize_spelling(key): key for key in ANNOTATIONS}
+_PARSERS: Mapping[str, Callable[[str], object]] = {
+    API_KEYS: _check_secret_name,
+    JWT: _parse_jwt,
+    RATE_LIMIT: _parse_rate,
+    CLIENT_RATE_LIMIT: _parse_rate,
+    IN_CLUSTER: _parse_boolean,
+}

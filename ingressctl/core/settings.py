@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ingressctl.api.formats.selectors import EVERYTHING, Selector
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.compat.differences import BETTER, Compat
 
 Assume = Literal["ready", "observed"]
@@ -50,8 +50,16 @@ class Settings:
     """Whether the snapshot has all ConfigMaps of a cluster where ingressctl replaces Serving."""
     watched_namespaces: frozenset[str] | None = None
     """The namespaces that a controller watches; empty means all. None outside of a controller."""
+    predicted: frozenset[Ref] = frozenset()
+    """The objects that a simulation of Serving leaves out. Their routes are predicted instead."""
 
     @property
     def replaces_serving(self) -> bool:
         """Whether ingressctl runs in place of Knative Serving's controllers."""
         return "serving" in self.write
+
+    def is_predicted(self, obj: Raw) -> bool:
+        """Return whether a simulation of Serving leaves out an object or its owner."""
+        return bool(self.predicted) and not self.predicted.isdisjoint(
+            (ref_of(obj), controller_ref(obj))
+        )

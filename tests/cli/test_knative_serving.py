@@ -182,14 +182,13 @@ def test_revisions_that_are_not_in_the_files_are_predicted(files):
 @pytest.mark.parametrize(
     ("text", "reason"),
     [
-        (SPLIT, "KService demo/hello needs Revision hello-00001, which is not in the input"),
-        (HELLO + MAPPING, "DomainMapping demo/hello.org needs ClusterDomainClaim hello.org"),
-        (f"{HELLO}---\n{MODEL}", "InferenceService demo/iris is not part of"),
+        (SPLIT, "it needs Revision hello-00001, which is not in the input"),
+        (f"{SPLIT}---\n{MODEL}", "it needs Revision hello-00001"),
     ],
 )
 def test_a_notice_says_why_serving_is_not_simulated(files, text, reason):
     notice = run("get", "revisions", *files(text)).err
-    assert f"not simulating Knative Serving, because {reason}" in notice
+    assert f"not simulating Knative Serving for KService demo/hello, because {reason}" in notice
     assert "use --knative-serving" in notice
 
 

@@ -34,7 +34,7 @@ from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Assume, Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.plan.installation import controllers
-from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests import knative_operator, overlay
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
@@ -167,7 +167,10 @@ class _Loader:
 
     def detect_serving(self, *, reconciles_base: bool) -> None:
         if not self.on_cluster:
-            objects = (*self.baseline.world, *(item.obj for item in self.sources.documents))
+            documents, _ = overlay.default_namespaces(
+                tuple(self.sources.documents), namespace=self.namespace, is_explicit=True
+            )
+            objects = (*self.baseline.world, *(item.obj for item in documents))
             self.settings = knative_serving.detect_in_files(objects, self.settings, self.printer)
         elif reconciles_base or self.sources.documents or self.reconcile_flags.set:
             self.baseline, self.settings = knative_serving.detect_in_cluster(
@@ -214,7 +217,9 @@ class _Loader:
         return config_location.select(settings, objects, flag=self.reconcile_flags.config_namespace)
 
     def _overlay_inputs(self) -> Overlay:
-        files = self.sources.documents
+        files = knative_operator.add_config_maps(
+            self.sources.documents, self.settings.knative_namespace, self.baseline.world
+        )
         documents, notices = overlay.default_namespaces(
             (*files, *build_overrides(self.reconcile_flags, self.baseline, files, self.settings)),
             namespace=self.namespace,
@@ -456,8 +461,9 @@ def load_base(
 def _build_file_base(
     sources: manifest_files.LoadedManifests, settings: Settings, printer: Printer, namespace: str
 ) -> tuple[BaseSnapshot, tuple[Diagnostic, ...]]:
+    files = knative_operator.add_config_maps(sources.documents, settings.knative_namespace)
     documents, notices = overlay.default_namespaces(
-        tuple(config_location.default_namespace(sources.documents, settings.config_namespace)),
+        tuple(config_location.default_namespace(files, settings.config_namespace)),
         namespace=namespace or "default",
         is_explicit=bool(namespace),
     )

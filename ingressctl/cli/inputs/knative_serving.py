@@ -5,34 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from ingressctl.api.refs import Raw, controller_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
-from ingressctl.reconcile.resources import kind_names, kinds
+from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import kind_names
 
 _TEMPLATES = (resources.KSERVICE.identity, resources.CONFIGURATION.identity)
-_COMPANIONS = frozenset(
-    (
-        *_TEMPLATES,
-        resources.ROUTE.identity,
-        resources.DOMAIN_MAPPING.identity,
-        resources.DOMAIN_CLAIM.identity,
-        CONFIG_MAP,
-        SECRET,
-        ("", "Namespace"),
-    )
-)
-"""The kinds that the manifests of a plain Knative application consist of."""
+_SIMULATED = frozenset((*_TEMPLATES, resources.ROUTE.identity, resources.DOMAIN_MAPPING.identity))
+_RECONCILED = frozenset((*pipeline.SOURCES, *pipeline.SERVING, resources.DOMAIN_CLAIM.identity))
+_ORDER = {"Route": 1, "DomainMapping": 2}
 
 
 def enable(settings: Settings) -> Settings:
@@ -41,18 +32,24 @@ def enable(settings: Settings) -> Settings:
 
 
 def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer) -> Settings:
-    """Simulate Serving if the manifests are a complete Knative application and nothing else."""
-    known = [obj for obj in objects if kinds.is_known(ref_of(obj)[:2])]
-    if not any(map(_is_new_workload, known)):
-        return settings
-    if obstacle := next(_find_obstacles(known), ""):
+    """Simulate Serving for each Knative manifest whose dependencies are in the files.
+
+    The decision is made per object, so that no object changes the result for an unrelated one.
+    """
+    objects = [obj for obj in objects if ref_of(obj)[:2] in _RECONCILED]
+    obstacles = _find_obstacles(objects)
+    written = {ref_of(obj): None for obj in objects if _is_new_workload(obj)}
+    if left_out := [ref for ref in written if ref in obstacles]:
+        others = f" and {len(left_out) - 1} more" if left_out[1:] else ""
         printer.info(
-            f"notice: not simulating Knative Serving, because {obstacle}; "
-            "use --knative-serving to see Revisions, Deployments and KIngresses"
+            f"notice: not simulating Knative Serving for {left_out[0]}{others}, because it "
+            f"{obstacles[left_out[0]]}; use --knative-serving to see Revisions, Deployments and "
+            "KIngresses"
         )
+    if len(left_out) == len(written):
         return settings
     printer.info("notice: simulating Knative Serving; use --no-knative-serving to disable")
-    return enable(settings)
+    return replace(enable(settings), predicted=frozenset(obstacles))
 
 
 def _is_new_workload(obj: Raw) -> bool:
@@ -62,29 +59,41 @@ def _is_new_workload(obj: Raw) -> bool:
     return bool(get_spec(obj).get("template"))
 
 
-def _find_obstacles(objects: list[Raw]) -> Iterator[str]:
-    """Yield why the objects are not a complete Knative application. Read only the first."""
-    yield from (f"{ref_of(obj)} {text}" for obj in objects if (text := _describe_foreign(obj)))
-    present = {(obj["kind"], ref_of(obj).name) for obj in objects}
-    for obj in objects:
-        if ref_of(obj)[:2] in _TEMPLATES:
-            if not (template := get_spec(obj).get("template")):
-                yield f"{ref_of(obj)} has no spec.template"
-            present.add(("Revision", ref_of(template or {}).name))
-    for obj in objects:
+def _find_obstacles(objects: list[Raw]) -> dict[Ref, str]:
+    """Return the objects that cannot be simulated, each with the reason."""
+    obstacles = {ref_of(obj): text for obj in objects if (text := _describe_foreign(obj))}
+    candidates = [obj for obj in objects if ref_of(obj) not in obstacles]
+    providers: dict[tuple[str, str, str], Ref] = {}
+    for obj in candidates:
+        ref = ref_of(obj)
+        providers[ref.kind, ref.namespace, ref.name] = ref
+        if ref[:2] in _TEMPLATES:
+            providers["Configuration", ref.namespace, ref.name] = ref
+            providers["Revision", ref.namespace, ref_of(get_spec(obj)["template"]).name] = ref
+    # A DomainMapping depends on a Route, which depends on a Service, so the order matters.
+    for obj in sorted(candidates, key=lambda item: _ORDER.get(item["kind"], 0)):
+        ref = ref_of(obj)
         for kind, name in _iter_references(obj):
-            if (kind, name) not in present:
-                yield f"{ref_of(obj)} needs {kind} {name}, which is not in the input"
+            namespace = "" if kind == resources.DOMAIN_CLAIM.kind else ref.namespace
+            provider = providers.get((kind, namespace, name))
+            if provider is None or provider in obstacles:
+                obstacles.setdefault(ref, f"needs {kind} {name}, which is not in the input")
+    return obstacles
 
 
 def _describe_foreign(obj: Raw) -> str:
     """Return why an object is not a manifest of a plain Knative application, or ""."""
-    if ref_of(obj)[:2] not in _COMPANIONS:
+    kind = ref_of(obj)[:2]
+    if kind == resources.DOMAIN_CLAIM.identity:
+        return ""
+    if kind not in _SIMULATED:
         return "is not part of a plain Knative application"
     if shapes.find_type_error(obj):
         return "has a field of the wrong type"
     if overlay.is_live(obj) or controller_of(obj):
         return "was exported from a cluster"
+    if kind in _TEMPLATES and not get_spec(obj).get("template"):
+        return "has no spec.template"
     return ""
 
 

@@ -118,8 +118,13 @@ def _read_one(name: str, recursive: bool, loaded: LoadedManifests, *, allow_empt
 
 
 def _parse(data: bytes, name: str, loaded: LoadedManifests, *, in_directory: bool = False) -> None:
-    parsed = loader.parse(data, name)
-    is_invalid = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
+    if in_directory and folder_filter.is_other_json(data):
+        loaded.skipped.append(name)
+        return
+    is_optional = folder_filter.is_optional if in_directory else None
+    parsed = loader.parse(data, name, is_optional=is_optional)
+    has_errors = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
+    is_invalid = has_errors or (parsed.notices and not parsed.documents)
     if in_directory and is_invalid and not folder_filter.is_broken_manifest(data):
         loaded.skipped.append(name)
         return

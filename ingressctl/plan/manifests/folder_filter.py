@@ -9,26 +9,46 @@ from __future__ import annotations
 import os.path
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from pathlib import PurePath
 from typing import Any
 
-from ingressctl.api.refs import group_of
-from ingressctl.plan.manifests import yaml_parser
+import orjson
+
+from ingressctl.api.refs import Kind, Raw, group_of, ref_of
+from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.plan.manifests import encoding, variables, yaml_parser
+from ingressctl.plan.manifests.knative_operator import KNATIVE_SERVING
 from ingressctl.reconcile.resources import kinds
 
-KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml")
-_TYPE_KEY = re.compile(rb"""(?:^|[{,])[ \t]*["']?(?:apiVersion|kind)["']?[ \t]*:""", re.MULTILINE)
+KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+
+_CHART_DIRECTORIES = ("templates", "charts", "ci", "tests")
+_SUPPORTING_GROUPS = ("", "apps", "autoscaling", "discovery.k8s.io", "keda.sh", "opentelemetry.io")
+"""The groups of the known kinds that define no route themselves."""
+_ROUTING_CONFIG = re.compile(
+    r"inferenceservice-config|config-(?:autoscaler|contour|defaults|deployment|domain|features"
+    r"|gateway|gc|istio|kourier|network)"
+)
+_KIND_NAMES = frozenset((KNATIVE_SERVING[1], *(item.kind for item in kinds.RESOURCES)))
+_GROUPS = frozenset(item.group for item in kinds.RESOURCES)
+_TYPE_FIELD = re.compile(
+    rb"""(?:^|[{,])[ \t-]*["']?(apiVersion|kind)["']?[ \t]*:[ \t]*["']?([\w./-]+)""", re.MULTILINE
+)
 _TEMPLATE = re.compile(
     rb"\{\{[^{}\n]*\.(?:Values|Release|Chart|Capabilities|Files)\b"
     rb'|\{\{-? *(?:include|template|define) "'
+    rb"|\{%-? *(?:if|for|set|include)\b|: \{\{ *[a-z_][\w.]* *(?:\}\}|\|)|^#@ ",
+    re.MULTILINE,
 )
-"""Helm syntax. Braces alone prove nothing, because domain templates contain them too."""
+"""Helm, Jinja and ytt. Braces alone prove nothing, because domain templates contain them too."""
 
 
 def find_tool_files(files: Mapping[str, bytes]) -> set[str]:
-    """Return the kustomizations, their patches and the templates of Helm charts."""
+    """Return the kustomizations, their patches, and the templates and values of Helm charts."""
     paths = {name: PurePath(os.path.normpath(name)) for name in files}
-    templates = {path.parent / "templates" for path in paths.values() if path.name == "Chart.yaml"}
+    charts = {path.parent for path in paths.values() if path.name == "Chart.yaml"}
+    inside = {chart / name for chart in charts for name in _CHART_DIRECTORIES}
     patches = {
         PurePath(os.path.normpath(path.parent / patch))
         for name, path in paths.items()
@@ -38,18 +58,68 @@ def find_tool_files(files: Mapping[str, bytes]) -> set[str]:
     return {
         name
         for name, path in paths.items()
-        if path.name in KUSTOMIZATIONS or path in patches or not templates.isdisjoint(path.parents)
+        if path.name in KUSTOMIZATIONS
+        or path in patches
+        or (path.name.startswith("values") and path.parent in charts)
+        or (inside and not inside.isdisjoint(path.parents))
     }
+
+
+def defines_routing(obj: Raw) -> bool:
+    """Return whether an object is a route, a gateway, a served model or configuration for them."""
+    ref = ref_of(obj)
+    if ref[:2] == CONFIG_MAP:
+        return bool(_ROUTING_CONFIG.fullmatch(str(ref.name)))
+    return _is_read(ref[:2]) and ref.group not in _SUPPORTING_GROUPS
+
+
+def is_optional(value: Any) -> bool:
+    """Return whether a folder can be read without this invalid document.
+
+    That applies to other tools' kinds, and to workloads that still contain a variable.
+    """
+    if not isinstance(value, dict):
+        return False
+    version, kind = value.get("apiVersion"), value.get("kind")
+    if not (version and kind and isinstance(version, str) and isinstance(kind, str)):
+        return False
+    if not _is_read((group_of(version), kind)):
+        return kind != "List"
+    has_variable = any(variables.iter_unsubstituted(value))
+    return has_variable and isinstance(value.get("metadata"), dict) and not defines_routing(value)
+
+
+def is_other_json(data: bytes) -> bool:
+    """Recognize data such as a tokenizer vocabulary quickly, however large it is."""
+    if data.lstrip()[:1] in (b"{", b"[") and not re.search(rb'"apiVersion"\s*:\s*"', data):
+        with suppress(orjson.JSONDecodeError):
+            return not _resembles_object(orjson.loads(data))
+    return False
 
 
 def is_broken_manifest(data: bytes) -> bool:
     """Return whether a file that failed to load was meant as a plain manifest."""
+    data = encoding.normalize_spaces(encoding.to_utf8(data))
     if _TEMPLATE.search(data):
         return False
     try:
-        return any(_resembles_object(item.value) for item in yaml_parser.load(data))
+        values = [item.value for item in yaml_parser.load(data)]
     except yaml_parser.YamlError:
-        return bool(_TYPE_KEY.search(data.replace(b"\0", b"")))
+        return any(
+            _is_known_type(key.decode(), text.decode())
+            for key, text in _TYPE_FIELD.findall(data.replace(b"\0", b""))
+        )
+    return any(map(_resembles_object, values))
+
+
+def _is_known_type(key: str, text: str) -> bool:
+    if key == "kind":
+        return text in _KIND_NAMES
+    return "/" in text and group_of(text) in _GROUPS
+
+
+def _is_read(kind: Kind) -> bool:
+    return kinds.is_known(kind) or kind == KNATIVE_SERVING or bool(kinds.suggest_kind(*kind))
 
 
 def _resembles_object(value: Any) -> bool:
@@ -57,17 +127,17 @@ def _resembles_object(value: Any) -> bool:
         return any(_resembles_object(item) for item in value if isinstance(item, dict))
     if not isinstance(value, dict):
         return False
-    group, kind = group_of(str(value.get("apiVersion"))), str(value.get("kind"))
-    if group == "kustomize.config.k8s.io":
-        return False
-    if kind.endswith("List") or any(kind == item.kind for item in kinds.RESOURCES):
-        return (
-            "apiVersion" in value
-            or "metadata" in value
-            or value.keys() <= {"kind", "spec", "items"}
-        )
-    keys = value.keys() & {"apiVersion", "kind", "metadata", "spec"}
-    return len(keys) > 1 and keys != {"apiVersion", "kind"}
+    version, kind = value.get("apiVersion"), value.get("kind")
+    has_metadata = isinstance(value.get("metadata"), dict)
+    if isinstance(kind, str) and kind.endswith("List"):
+        return "apiVersion" in value or value.keys() <= {"kind", "items", "metadata"}
+    if isinstance(version, str) and isinstance(kind, str):
+        return _is_read((group_of(version), kind))
+    if isinstance(version, str):
+        return _is_known_type("apiVersion", version) or (version == "v1" and has_metadata)
+    if isinstance(kind, str) and kind in _KIND_NAMES:
+        return "apiVersion" in value or "metadata" in value or value.keys() <= {"kind", "spec"}
+    return has_metadata and isinstance(value.get("spec"), dict)
 
 
 def _list_patches(data: bytes) -> Iterator[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -17,10 +17,11 @@ import orjson
 
 from ingressctl.api import dns, limits
 from ingressctl.api.formats import integers
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import yaml_parser, yaml_size
+from ingressctl.plan.manifests import encoding, variables, yaml_parser, yaml_size
+from ingressctl.reconcile.resources import kinds
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +30,8 @@ class Document:
 
     obj: Raw
     origin: Origin
+    location: tuple[str, ...] = ()
+    """Under -R, the path of the overlay or file that deploys it, which shows its environment."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,6 +68,8 @@ LineFinder = Callable[[FieldPath], int]
 @dataclass(slots=True)
 class _Collector:
     file: str
+    prepare: Callable[[Raw], Raw] | None
+    is_optional: Callable[[Any], bool] | None
     documents: list[Document] = field(default_factory=list)
     notices: list[Diagnostic] = field(default_factory=list)
     errors: list[Diagnostic] = field(default_factory=list)
@@ -78,20 +83,53 @@ class _Collector:
         self.errors.extend(other.errors)
 
 
-def parse(data: bytes, file: str) -> ParseResult:
-    """Parse the contents of a file into objects, in order."""
-    collector = _Collector(file)
-    text = data.removeprefix(b"\xef\xbb\xbf")
-    error = _check_encoding(text)
-    if error:
+def parse(
+    data: bytes,
+    file: str,
+    *,
+    prepare: Callable[[Raw], Raw] | None = None,
+    is_optional: Callable[[Any], bool] | None = None,
+) -> ParseResult:
+    """Parse the contents of a file into objects, in order.
+
+    `prepare` transforms each object before it is validated. An invalid object that `is_optional`
+    is left out with a notice.
+    """
+    collector = _Collector(file, prepare, is_optional)
+    text = encoding.to_utf8(data)
+    if error := encoding.describe_error(text):
         collector.add_error(error, "provide YAML or JSON manifests in UTF-8", 0)
     elif not _parse_json(text, collector):
         _parse_yaml(text, collector)
-    if not collector.documents and not collector.errors:
+        _name_no_break_space(text, collector)
+    if not (collector.documents or collector.errors or collector.notices):
         collector.add_error(EMPTY_FILE_MESSAGE, "add a manifest or omit the file", 0)
-    return ParseResult(
-        tuple(collector.documents), tuple(collector.notices), tuple(collector.errors)
-    )
+    lines = text.split(b"\n") if collector.errors and b"${" in text else []
+    errors = tuple(_name_variable(item, lines) for item in collector.errors)
+    return ParseResult(tuple(collector.documents), tuple(collector.notices), errors)
+
+
+def _name_no_break_space(data: bytes, collector: _Collector) -> None:
+    """Report a no-break space in place of the errors that follow from it."""
+    found = encoding.find_no_break_space(data)
+    if found is None:
+        return
+    text = f"contains a no-break space ({found[1]}), which YAML does not treat as white space"
+    note = Diagnostic(text, "replace it with an ordinary space", Origin(collector.file, found[0]))
+    if collector.errors or any(encoding.has_no_break_key(item.obj) for item in collector.documents):
+        collector.errors[:] = [note]
+    else:
+        collector.notices.append(note)
+
+
+def _name_variable(error: Diagnostic, lines: list[bytes]) -> Diagnostic:
+    """Name an unsubstituted variable on the line of an error as its cause."""
+    number = error.origin.line
+    line = lines[number - 1].decode(errors="replace") if 0 < number <= len(lines) else ""
+    if match := variables.VARIABLE.search(line):
+        text = f"the variable {match[0]} is not substituted: {error.text}"
+        return replace(error, text=text, remedy=variables.REMEDY)
+    return error
 
 
 def find_field_line(data: bytes, line: int, path: str) -> int:
@@ -110,7 +148,7 @@ def find_field_line(data: bytes, line: int, path: str) -> int:
 def _load_nodes(data: bytes) -> list[Any]:
     """Findings are sorted by object, so those of one file mostly follow each other."""
     try:
-        return [parsed.node for parsed in yaml_parser.load(data)]
+        return [parsed.node for parsed in yaml_parser.load(encoding.to_utf8(data))]
     except yaml_parser.YamlError:
         return []
 
@@ -127,17 +165,6 @@ def parse_path(path: str) -> FieldPath:
         index = match["index"]
         found.append(int(index) if index else match["quoted"] or match["name"])
     return tuple(found)
-
-
-def _check_encoding(data: bytes) -> str:
-    if b"\0" in data:
-        return "is a binary file"
-    try:
-        data.decode()
-    except UnicodeDecodeError as error:
-        line = data.count(b"\n", 0, error.start) + 1
-        return f"is not UTF-8 text (line {line})"
-    return ""
 
 
 def _parse_json(data: bytes, collector: _Collector) -> bool:
@@ -164,7 +191,7 @@ def _find_json_line(data: bytes, path: FieldPath) -> int:
 
 def _parse_yaml(data: bytes, collector: _Collector) -> None:
     """Parse the stream. On a syntax error, parse each document to report all errors."""
-    whole = _Collector(collector.file)
+    whole = _Collector(collector.file, collector.prepare, collector.is_optional)
     try:
         _read_yaml(data, 0, whole)
     except yaml_parser.YamlError:
@@ -243,15 +270,36 @@ def _with_kind(item: Any, parent: Mapping[str, Any]) -> Any:
 def _add_object(
     value: Any, line: int, collector: _Collector, lines: LineFinder, prefix: FieldPath
 ) -> None:
+    origin = Origin(collector.file, line)
+    if isinstance(value, dict) and isinstance(value.get("sops"), dict):
+        collector.notices.append(Diagnostic("skipped an object encrypted with SOPS", "", origin))
+        return
+    if collector.prepare and isinstance(value, dict):
+        value = collector.prepare(value)
     value = _generate_name(value)
     errors = tuple(_validate_common_fields(value)) or tuple(_validate_kind_fields(value))
+    if errors and collector.is_optional and collector.is_optional(value):
+        cause = ": ".join(filter(None, (format_path(errors[0].path), errors[0].text)))
+        if unsubstituted := next(variables.iter_unsubstituted(value), None):
+            cause += f"; the variable {unsubstituted[1]} is not substituted"
+        collector.notices.append(Diagnostic(f"skipped a {value['kind']}: {cause}", "", origin))
+        return
     for error in errors:
         error_line = lines((*prefix, *error.path))
         collector.add_error(error.text, error.remedy, error_line, format_path(error.path))
     if not errors:
         is_oversized = limits.applies_to(value["apiVersion"]) and limits.find_violation(value)
         stored = value if is_oversized else integers.normalize_document(value)
-        collector.documents.append(Document(stored, Origin(collector.file, line)))
+        collector.documents.append(Document(_drop_ignored_namespace(stored), origin))
+
+
+def _drop_ignored_namespace(obj: Raw) -> Raw:
+    """Kustomize sets a namespace on custom resources of any scope. The API server drops it."""
+    ref = ref_of(obj)
+    if not ref.namespace or kinds.is_namespaced(ref[:2]) or not kinds.is_known(ref[:2]):
+        return obj
+    metadata = {key: value for key, value in obj["metadata"].items() if key != "namespace"}
+    return {**obj, "metadata": metadata}
 
 
 def _generate_name(value: Any) -> Any:

@@ -34,7 +34,10 @@ class YamlEditError(ValueError):
 def edit_objects(data: bytes, transform: Callable[[Raw], Raw]) -> bytes:
     """Apply `transform` to each document and List item. Raises YamlEditError."""
     bom = _BOM if data.startswith(_BOM) else b""
-    text = data.removeprefix(_BOM).decode()
+    try:
+        text = data.removeprefix(_BOM).decode()
+    except UnicodeDecodeError:
+        raise YamlEditError("only UTF-8 files can be edited") from None
     try:
         before = _load(text)
         after = [_transform_items(value, transform) for value in before]

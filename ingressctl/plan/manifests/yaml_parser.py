@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import yaml
+from yaml.composer import Composer
 
 from ingressctl.plan.manifests import yaml_size
 
@@ -73,12 +74,30 @@ for _tag, _pattern, _first in (
     )
 
 
+class _RedefiningLoader(Composer, _Loader):
+    """Lets an anchor be defined again, as YAML does. PyYAML's faster C composer does not."""
+
+    def __init__(self, data: bytes) -> None:
+        _Loader.__init__(self, data)
+        Composer.__init__(self)
+
+    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+        event: Any = self.peek_event()
+        if not isinstance(event, yaml.AliasEvent):
+            self.anchors.pop(event.anchor, None)
+        return super().compose_node(parent, index)
+
+
+_ANCHOR = re.compile(rb"[\s\[{,]&([\w-]+)")
+
+
 def load(data: bytes) -> Iterator[YamlDocument]:
     """Yield the documents of a YAML stream. Raises YamlError at the first syntax error."""
     if excess := yaml_size.find_excess(data):
         raise OversizedError(excess)
+    anchors = _ANCHOR.findall(b" " + data) if b"&" in data else []
     try:
-        loader = _Loader(data)
+        loader = (_Loader if len(set(anchors)) == len(anchors) else _RedefiningLoader)(data)
     except yaml.YAMLError as error:
         raise _convert_error(error) from None
     try:

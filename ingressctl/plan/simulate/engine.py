@@ -141,6 +141,8 @@ def run(
         if only is not None and settings.replaces_serving:
             only = only.union(serving_storage.list_descendants(only, world))
         pending = _list_pending(world, sources, only, steps, changes)
+        if settings.predicted:
+            pending = [obj for obj in pending if not _is_left_out(obj, settings)]
         before = world
         world, changes = _run_pass(
             pending, world, settings, now=now, sources=sources, steps=steps, providers=providers
@@ -150,6 +152,10 @@ def run(
         if settings.replaces_serving:
             settings = _assume_new_specs_ready(settings, changes, before, world)
     return Simulation(world, tuple(steps.values()), passes, start, now)
+
+
+def _is_left_out(obj: Raw, settings: Settings) -> bool:
+    return ref_of(obj)[:2] not in SOURCES and settings.is_predicted(obj)
 
 
 def _assume_new_specs_ready(

@@ -56,7 +56,9 @@ def build_report(
     reads, is_serving = Reader(base, settings, providers=providers), settings.replaces_serving
     before = snapshots.simulate_base(preview, reads, now)
     after = snapshots.restore_unreconciled(preview)
-    after = snapshots.apply_knative_changes(before, after, is_serving=is_serving)
+    after = snapshots.apply_knative_changes(
+        before, after, is_serving=is_serving, is_predicted=settings.is_predicted
+    )
     followed = snapshots.list_followed(preview, after, is_serving=is_serving)
 
     def read(simulation: Simulation) -> RoutingState:

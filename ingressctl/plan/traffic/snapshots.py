@@ -6,7 +6,7 @@ a proxy. These are derived from the base's own specs, or they would all appear t
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator
+from collections.abc import Callable, Container, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -132,7 +132,11 @@ def _collect_workloads(simulation: Simulation) -> dict[Ref, Raw]:
 
 
 def apply_knative_changes(
-    before: Simulation, after: Simulation, *, is_serving: bool = False
+    before: Simulation,
+    after: Simulation,
+    *,
+    is_serving: bool = False,
+    is_predicted: Callable[[Raw], bool] = lambda _: False,
 ) -> Simulation:
     """Update Knative Services as KServe and Knative would. The simulation leaves that to them.
 
@@ -145,7 +149,7 @@ def apply_knative_changes(
     for stored in after.world.list(KNATIVE_SERVICE):
         ref, obj = ref_of(stored), stored
         previous = before.world.get(ref) or obj
-        if is_serving and previous.get("spec") != stored.get("spec"):
+        if is_serving and not is_predicted(stored) and previous.get("spec") != stored.get("spec"):
             continue
         if ref in old and ref in new and old[ref] != new[ref]:
             metadata = {**obj["metadata"], "labels": new[ref]["metadata"].get("labels") or {}}

@@ -115,6 +115,9 @@ _IGNORED_KINDS: Mapping[str, str] = {
 }
 """Valid kinds in the routing API groups that ingressctl does not read."""
 
+_FORMER_KSERVE_GROUPS = ("serving.kubeflow.org", "")
+"""KFServing's group, and the one that remains if apiVersion has only a version."""
+
 _LEGACY_VERSIONS: Mapping[str, tuple[str, ...]] = {
     "gateway.networking.k8s.io": ("v1alpha2", "v1alpha3"),
 }
@@ -133,8 +136,9 @@ def suggest_kind(group: str, kind: str) -> str:
     groups = {
         item.group for item in RESOURCES if item.kind == kind and item.group in _IGNORED_KINDS
     }
-    fallback = KSERVE if KSERVE in groups else ""  # these kind names are unique to KServe
-    closest = spelling.suggest(group, groups) or fallback
+    # Other products reuse these kind names, so only a misspelled or former group counts.
+    is_former = KSERVE in groups and (group in _FORMER_KSERVE_GROUPS or "kserve" in group)
+    closest = spelling.suggest(group, groups) or (KSERVE if is_former else "")
     return f"{kind} ({closest})" if closest else ""
 
 

@@ -46,7 +46,8 @@ def build_route(obj: Raw, *, reads: Reader) -> model.Route | None:
 
 def is_known_to_be_unserved(obj: Raw, reads: Reader) -> bool:
     """Return whether Serving's own reconcilers have run on an object and created no KIngress."""
-    if not reads.settings.replaces_serving or not obj.get("status"):
+    settings = reads.settings
+    if not settings.replaces_serving or not obj.get("status") or settings.is_predicted(obj):
         return False
     return not reads.exists(Ref(*ingresses.KIND, *ref_of(obj)[2:]))
 

@@ -1,0 +1,80 @@
+"""Find and substitute ``${VAR}``, as used by envsubst and by Flux's ``postBuild``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+VARIABLE = re.compile(r"(?<!\$)\$\{(?P<name>[A-Za-z_]\w*)(?P<operator>[:=/-][^{}]*)?\}", re.ASCII)
+REMEDY = "substitute it first, for example with envsubst, or pass -R to apply Flux's postBuild"
+
+_DEFAULT = re.compile(r":?[=-](.*)", re.DOTALL)
+_REPLACEMENT = re.compile(r"/(/?)([^/]+)/(.*)")
+_NUMBER = re.compile(r"0|[1-9][0-9]{0,17}")
+_NAME_LIKE = re.compile(r"domain|host|name", re.IGNORECASE)
+_EXPANDED_AT_RUN_TIME = frozenset(("args", "command", "env", "_example", "status"))
+_ROUTING_ANNOTATION = re.compile(r"(?:kserve\.io|knative\.dev|ingressctl\.dev)/")
+
+
+@dataclass(frozen=True, slots=True)
+class Substitution:
+    """The known values. `is_partial` means that a Secret or another repository has more."""
+
+    values: Mapping[str, str]
+    is_partial: bool = False
+    assumed: dict[str, str] = field(default_factory=dict)
+    """The placeholders used so far for variables whose value is unknown."""
+
+    def apply(self, value: Any) -> Any:
+        """Return a copy of a YAML value with the variables replaced."""
+        if isinstance(value, dict):
+            return {self._expand(key): self.apply(item) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self.apply(item) for item in value]
+        if not isinstance(value, str) or "${" not in value:
+            return value
+        text = self._expand(value)
+        # Flux substitutes in the YAML text, so a variable alone can become a number or a Boolean.
+        if VARIABLE.fullmatch(value) and _NUMBER.fullmatch(text):
+            return int(text)
+        return {"true": True, "false": False}.get(text, text)
+
+    def _expand(self, text: str) -> str:
+        return VARIABLE.sub(self._resolve, text)
+
+    def _resolve(self, match: re.Match[str]) -> str:
+        name, operator = match["name"], match["operator"] or ""
+        value = self.values.get(name)
+        if not value and (default := _DEFAULT.fullmatch(operator)):
+            return default[1].strip("\"'")
+        if value is None:
+            may_be_number = match[0] == match.string and not _NAME_LIKE.search(name)
+            if may_be_number or not self.is_partial:
+                return match[0]
+            return self.assumed.setdefault(name, name.lower().strip("_").replace("_", "-"))
+        if replacement := _REPLACEMENT.fullmatch(operator):
+            return value.replace(replacement[2], replacement[3], -1 if replacement[1] else 1)
+        return value
+
+
+def iter_unsubstituted(
+    value: Any, path: tuple[str | int, ...] = ()
+) -> Iterator[tuple[tuple[str | int, ...], str]]:
+    """Yield each variable with its field, except where a shell or another controller expands it."""
+    if isinstance(value, str):
+        if "${" in value:
+            yield from ((path, match[0]) for match in VARIABLE.finditer(value))
+    elif isinstance(value, list):
+        for index, item in enumerate(value):
+            yield from iter_unsubstituted(item, (*path, index))
+    elif isinstance(value, dict):
+        is_annotations = path[-1:] == ("annotations",)
+        for key, item in value.items():
+            if key in _EXPANDED_AT_RUN_TIME or (
+                is_annotations and not _ROUTING_ANNOTATION.search(key)
+            ):
+                continue
+            yield from iter_unsubstituted(key, path)
+            yield from iter_unsubstituted(item, (*path, key))

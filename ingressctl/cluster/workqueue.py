@@ -107,8 +107,8 @@ class WorkQueue:
         return len(self._active)
 
     def is_bulk(self, ref: Ref) -> bool:
-        """Return whether an object is being processed as bulk work."""
-        return ref in self._active_bulk
+        """Return whether an object's current or latest run is bulk work."""
+        return ref in self._last_run_bulk
 
     def list_active(self) -> tuple[tuple[Ref, float], ...]:
         """Return each object being processed, with the seconds since it was dequeued."""

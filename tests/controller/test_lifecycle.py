@@ -19,6 +19,7 @@ from ingressctl.cluster.controller import status_delay
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.reconcile import pipeline
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
@@ -51,6 +52,50 @@ async def test_a_service_becomes_ready_by_six_writes(server: ApiServer, kubeconf
             "iris",
             True,
         )
+
+
+async def start_without_gateway(server: ApiServer) -> None:
+    """Create a service, and make its Deployment available once the first status is stored."""
+    server.put(builders.service("iris"))
+    await eventually("first status", lambda: server.get("InferenceService", "iris").get("status"))
+    server.patch("Deployment", "iris-predictor", builders.AVAILABLE, subresource="status")
+    await eventually("route", lambda: server.get("HTTPRoute", "iris"))
+    await wait_until_stable(lambda: len(server.written))
+
+
+def count_writes(server: ApiServer) -> tuple[int, int]:
+    plurals = [request.plural for request in server.written]
+    return plurals.count("inferenceservices"), len(server.list_events())
+
+
+async def test_new_service_does_not_report_a_short_wait_for_the_gateway(
+    server: ApiServer, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(status_delay, "MIN_SECONDS", 60.0)
+    async with running_replica(kubeconfig, build_config(options=ControllerOptions(settle=0.0))):
+        await start_without_gateway(server)
+        assert server.get("InferenceService", "iris")["status"]["deploymentMode"] == "Standard"
+        async with fake_controllers.run(server):
+            await eventually("ready", lambda: ready(server, "iris"))
+            await wait_until_stable(lambda: len(server.written))
+    assert count_writes(server) == (2, 1)
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+async def test_new_service_reports_a_gateway_that_stays_silent(
+    server: ApiServer, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch, restarts: bool
+) -> None:
+    monkeypatch.setattr(status_delay, "MIN_SECONDS", 60.0 if restarts else 0.3)
+    if restarts:
+        async with running_replica(kubeconfig):
+            await start_without_gateway(server)
+    async with running_replica(kubeconfig):
+        if not restarts:
+            await start_without_gateway(server)
+        await eventually("status and Warning", lambda: count_writes(server) == (2, 1))
+    status = server.get("InferenceService", "iris")["status"]
+    assert conditions.get_reason(status, "IngressReady") == "ParentStatusNotAvailable"
+    assert conditions.get_status(status, "PredictorReady") == "True"
 
 
 async def test_deleted_route_is_recreated(server: ApiServer, kubeconfig: Path) -> None:

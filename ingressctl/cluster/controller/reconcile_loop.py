@@ -65,7 +65,7 @@ STALE_RETRY_SECONDS = 1.0
 """Maximum backoff after losing a race to another writer, such as for a shared Gateway."""
 
 DEBOUNCE_SECONDS = 0.5
-"""Window for coalescing updates while an object's status is deferred.
+"""Window for coalescing updates while bulk work defers an object's status.
 
 Gateways accept its routes one at a time, and each would otherwise trigger a reconcile.
 """
@@ -207,8 +207,8 @@ class Controller:
         self.queue.add(ref, Priority.CHANGE)
 
     def _enqueue(self, ref: Ref, priority: Priority) -> None:
-        """Enqueue an object after a cache change, debouncing it if its status is deferred."""
-        if ref in self._status_delay and priority is not Priority.EDIT:
+        """Enqueue an object after a cache change, debouncing it if bulk work defers its status."""
+        if ref in self._status_delay and priority is not Priority.EDIT and self.queue.is_bulk(ref):
             self.queue.add_after(ref, DEBOUNCE_SECONDS, priority)
         else:
             self.queue.add(ref, priority)
@@ -350,9 +350,9 @@ class Controller:
         return self._rollouts.advance(obj, result, plan, delay=delay, now=now)
 
     def _should_defer_status(self, ref: Ref, plan: planner.WritePlan) -> bool:
-        """Return whether to hold back the status while gateways process a bulk update."""
+        """Return whether to hold back the status while gateways process new or many routes."""
         waits = plan.is_transient and (plan.writes_routes or ref in self._status_delay)
-        if waits and self.queue.is_bulk(ref):
+        if waits and (plan.is_starting or self.queue.is_bulk(ref)):
             return self._status_delay.defer(ref)
         self._status_delay.forget(ref)
         return False

@@ -1,7 +1,8 @@
-"""Delay status updates while gateways process a bulk update.
+"""Delay status updates while gateways process a bulk update or a new service's routes.
 
 When thousands of routes are rewritten, gateways need time to accept them all. That is normal and
-should not make their owners' statuses flap.
+should not make their owners' statuses flap. A new service would report the same wait with a write
+and a Warning, only to replace them a moment later.
 """
 
 from __future__ import annotations

@@ -211,6 +211,8 @@ def _plan(
         is_pruning=is_pruning,
         restart_wait=bool(pruned_routes),
     )
+    is_starting = status_writes.is_starting(obj, status, result)
+    is_transient = is_starting or status_writes.is_transient(obj, status, result)
     return WritePlan(
         stages=tuple(_order_stages(result, allowed)),
         status=status,
@@ -222,7 +224,8 @@ def _plan(
         ready_condition=result.outcome.ready_condition,
         delays_ready=reported.delays_ready,
         writes_routes=routed,
-        is_transient=not (deletes or waiting) and status_writes.is_transient(obj, status, result),
+        is_transient=is_transient and not (deletes or waiting),
+        is_starting=is_starting,
     )
 
 

@@ -12,6 +12,7 @@ from datetime import datetime, timedelta
 from typing import Any
 from urllib.parse import urlsplit
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
@@ -145,8 +146,8 @@ def keep_old_urls(
     stored = obj.get("status") or {}
     served = {host.name for route in result.outcome.routes for host in route.hosts()}
     parts = {
-        name: _keep_old_url(part, (stored.get("components") or {}).get(name) or {}, served)
-        for name, part in (status.get("components") or {}).items()
+        name: _keep_old_url(part, get_mapping(stored.get("components"), name), served)
+        for name, part in get_mapping(status, "components").items()
     }
     status = _keep_old_url(status, stored, served)
     return {**status, "components": parts} if parts else status

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.settings import Settings
@@ -91,6 +92,34 @@ def is_transient(obj: Raw, status: Mapping[str, Any] | None, result: ReconcileRe
     return conditions.omit_conditions(status, route_conditions) == conditions.omit_conditions(
         stored, route_conditions
     )
+
+
+def is_starting(obj: Raw, status: Mapping[str, Any] | None, result: ReconcileResult) -> bool:
+    """Return whether an owner without a URL only reports progress, and now waits for its routes.
+
+    A restart can lose such a status without effect. That is not true of the first status, which
+    pins the deployment mode and the runtime, nor of a URL, which gives a host claim priority.
+    """
+    stored, kind = obj.get("status") or {}, result.outcome.ready_condition
+    if status is None or not stored or "url" in stored or result.errors:
+        return False
+    pending = {
+        item.get("type")
+        for item in status.get("conditions") or ()
+        if item.get("status") != "True" and item not in (stored.get("conditions") or ())
+    }
+    return (
+        conditions.get_status(status, kind) in ("False", "Unknown")
+        and pending <= {kind, "Ready"}
+        and stored.get("observedGeneration") in (None, status.get("observedGeneration"))
+        and _omit_progress(status) == _omit_progress(stored)
+    )
+
+
+def _omit_progress(status: Mapping[str, Any]) -> Mapping[str, Any]:
+    components = get_mapping(status, "components")
+    parts = {name: {**get_mapping(components, name), "url": ""} for name in components}
+    return {**status, "conditions": (), "observedGeneration": 0, "components": parts}
 
 
 def _set_settled_condition(

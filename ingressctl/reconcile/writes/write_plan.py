@@ -54,9 +54,9 @@ class WritePlan(Value, frozen=True):
 
     `waiting` lists deferred deletions, and `requeue_after` is the requeue delay in seconds.
     `delays_ready` means that the first Ready is waiting for gateways, `writes_routes` that routes
-    are written, and `is_transient` that only gateway-reported conditions change. `ready_condition`
-    is the condition to set to False if a write is rejected. With `beside_kserve`, only the route
-    part of `status` is written, as status annotations.
+    are written, and `is_transient` that the status can wait for the gateway's report.
+    `ready_condition` is the condition to set to False if a write is rejected. With `beside_kserve`,
+    only the route part of `status` is written, as status annotations.
     """
 
     stages: tuple[tuple[Apply, ...], ...] = ()
@@ -79,6 +79,8 @@ class WritePlan(Value, frozen=True):
     """The owner's finalizers to add first and to remove last."""
     report_rejection: ReportRejection | None = None
     """Builds the status for a rejected write, instead of setting `ready_condition` to False."""
+    is_starting: bool = False
+    """Whether `status` only reports the progress of an owner that has no URL yet."""
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""

@@ -353,6 +353,34 @@ def test_status_is_transient_if_only_gateway_acceptance_is_pending() -> None:
     assert not planned(leaving, backend, owner=before).is_transient
 
 
+def test_only_the_progress_of_a_service_without_a_url_can_wait() -> None:
+    route = obj("HTTPRoute", "r")
+    ingress = {"type": "IngressReady", "status": "False", "reason": "ParentStatusNotAvailable"}
+    first = {"deploymentMode": "Standard", "components": {"predictor": {}}}
+    second = {
+        **first,
+        "components": {"predictor": {"url": "http://p"}},
+        "conditions": [ingress, {"type": "PredictorReady", "status": "True"}],
+        "observedGeneration": 2,
+    }
+
+    def can_wait(stored, **changes) -> bool:
+        given = step(routes=[route], created=[route], status=second | changes)
+        plan = planned(given, owner=OWNER | {"status": stored}, bearings=ApplyContext(settle=0.0))
+        return plan.is_starting and plan.is_transient
+
+    assert can_wait(first)
+    assert not can_wait({})
+    assert not can_wait(first | {"url": "http://r"}, url="http://r")
+    assert not can_wait(first | {"observedGeneration": 1})
+    assert not can_wait(first | {"components": "malformed"})
+    assert not can_wait(first, url="http://r")
+    assert not can_wait(first, servingRuntimeName="sklearn")
+    assert not can_wait(first, components={"predictor": {"latestRolledoutRevision": "p-1"}})
+    assert not can_wait(first, conditions=[ingress, {"type": "ExplainerReady", "status": "False"}])
+    assert not can_wait(first, conditions=[{"type": "IngressReady", "status": "True"}])
+
+
 def test_a_condition_that_turns_false_is_an_event_once() -> None:
     failed = {
         "conditions": [

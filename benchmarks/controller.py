@@ -7,7 +7,6 @@ run.
 from __future__ import annotations
 
 import asyncio
-import compileall
 import json
 import os
 import signal
@@ -20,10 +19,9 @@ from typing import Any
 
 import yaml
 
-import ingressctl
 from e2e import charts, controllers
 from e2e.bed import bed as beds
-from e2e.bed import prerequisites
+from e2e.bed import prerequisites, releases
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
@@ -36,6 +34,12 @@ from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 from tests.apiserver import builders
 
 TIMEOUT_SECONDS = 900.0
+NEW_DOMAIN = "new.example.org"
+HEADLESS = {"data": {"service": '{"serviceClusterIPNone": true}'}}
+"""For each cluster IP that it allocates, kube-apiserver counts all others twice. That quadratic
+cost would dominate a large set-up.
+"""
+CONFIG_PATH = "/api/v1/namespaces/kserve/configmaps/inferenceservice-config"
 
 
 def main() -> None:
@@ -51,8 +55,7 @@ def main() -> None:
 
 def run(size: int) -> dict[str, float]:
     """Take all measurements on a new cluster. Raises UnavailableError."""
-    # Precompile as pip does; otherwise each start recompiles if bytecode cannot be written.
-    compileall.compile_dir(Path(ingressctl.__file__).parent, quiet=1)
+    releases.compile_package(releases.ROOT)
     with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
         prepare(bed)
         return asyncio.run(measure_all(bed, size))
@@ -79,13 +82,18 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
         marker = cluster.ReadinessMarker(client)
         marking = asyncio.create_task(marker.run())
         try:
-            await populate(bed, client, size, figures)
+            await client.send("PATCH", CONFIG_PATH, None, HEADLESS, MERGE_PATCH)
+            await measure_new_services(bed, client, size, figures)
+            log_figures(figures)
             await measure_restart(bed, size, figures)
             log_figures(figures)
-            await measure_cold_start(bed, client, size, figures)
+            routes = await delete_routes(client, marker)
+            await measure_cold_start(bed, marker, size, figures)
             log_figures(figures)
-            await marker.wait_until_idle()
-            await measure_edits(bed, client, size, figures)
+            await measure_edits(bed, client, marker, size, figures)
+            log_figures(figures)
+            marker.skip_backlog()
+            await measure_plain_loop(bed, routes, figures)
         finally:
             marking.cancel()
     return figures
@@ -101,23 +109,28 @@ def log_progress(text: str) -> None:
     print(f"{time.strftime('%H:%M:%S')} {text}", file=sys.stderr, flush=True)
 
 
-async def populate(bed: Bed, client: RestClient, size: int, figures: dict[str, float]) -> None:
-    """Create the services and let the controller create their child objects."""
-    log_progress(f"creating {size} services")
-    await cluster.run_concurrently(
-        cluster.create(client, cluster.build_service(number)) for number in range(size)
+async def start_controller(bed: Bed, *flags: str) -> Controller:
+    """Start a controller and wait until it has listed everything."""
+    return await asyncio.to_thread(
+        controllers.start_controller, bed, *FLAGS, *flags, values=VALUES, seconds=TIMEOUT_SECONDS
     )
-    log_progress("creating their child objects")
-    controller = await asyncio.to_thread(controllers.start_controller, bed, *FLAGS, values=VALUES)
-    await wait_for_routes(client, 2 * size)
-    await wait_until_idle(controller)
+
+
+async def measure_new_services(
+    bed: Bed, client: RestClient, size: int, figures: dict[str, float]
+) -> None:
+    """Measure the time from creating the services until all are Ready."""
+    log_progress(f"creating {size} services")
+    controller = await start_controller(bed)
+    figures["new_wall"] = await cluster.time_new_services(client, size)
+    figures["new_cpu"], _ = await wait_until_idle(controller)
     await stop_controller(bed, controller)
 
 
 async def measure_restart(bed: Bed, size: int, figures: dict[str, float]) -> None:
     """Measure a restart and a resync when all objects are up to date."""
     log_progress("restarting with all objects up to date")
-    controller = await asyncio.to_thread(controllers.start_controller, bed, *FLAGS, values=VALUES)
+    controller = await start_controller(bed)
     cpu, wall = await wait_until_idle(controller)
     figures["start_cpu"], figures["start_wall"] = cpu, wall
     figures["start_mb"] = processes.read_peak_rss(controller.pid)
@@ -148,40 +161,51 @@ def measure_baseline(bed: Bed, *files: Path) -> dict[str, float]:
 
 
 async def measure_cold_start(
-    bed: Bed, client: RestClient, size: int, figures: dict[str, float]
+    bed: Bed, marker: cluster.ReadinessMarker, size: int, figures: dict[str, float]
 ) -> None:
-    """Measure recreating all routes, against a plain loop that sends the same writes."""
-    log_progress("deleting all routes")
-    bodies = await delete_routes(client)
-    controller = await asyncio.to_thread(controllers.start_controller, bed, *FLAGS, values=VALUES)
+    """Measure recreating all routes."""
+    log_progress("recreating all routes")
+    controller = await start_controller(bed)
     began = time.monotonic()
-    await wait_for_routes(client, 2 * size)
+    await cluster.wait_for_count(lambda: len(marker.hosts), 2 * size, "routes exist")
     figures["cold_wall"] = time.monotonic() - began
     figures["cold_cpu"] = processes.read_cpu_seconds(controller.pid)
-    cpu, _ = await wait_until_idle(controller)
-    figures["cold_idle_cpu"] = cpu
+    await marker.wait_until_idle()
+    figures["cold_idle_cpu"], _ = await wait_until_idle(controller)
     figures["cold_writes"] = controller.value("ingressctl_writes_total")
     figures["cold_mb"] = processes.read_peak_rss(controller.pid)
     await stop_controller(bed, controller)
-    await delete_routes(client)
+
+
+async def measure_plain_loop(
+    bed: Bed, routes: list[dict[str, Any]], figures: dict[str, float]
+) -> None:
+    """Measure the cold start's writes without a controller. New names save a second deletion."""
     log_progress("applying the same routes in a plain loop")
+    for route in routes:
+        route["metadata"]["name"] += "-copy"
     file = bed.logs / "routes.jsonl"
-    file.write_text("".join(json.dumps(body) + "\n" for body in bodies))
+    file.write_text("".join(json.dumps(route) + "\n" for route in routes))
     loop = await asyncio.to_thread(measure_baseline, bed, file)
     figures["loop_wall"], figures["loop_cpu"] = loop["seconds"], loop["cpu"]
     figures["cold_cpu_to_writes"] = figures["cold_cpu"] / figures["loop_cpu"]
     figures["cold_to_loop"] = figures["cold_wall"] / figures["loop_wall"]
 
 
-async def measure_edits(bed: Bed, client: RestClient, size: int, figures: dict[str, float]) -> None:
+async def measure_edits(
+    bed: Bed,
+    client: RestClient,
+    marker: cluster.ReadinessMarker,
+    size: int,
+    figures: dict[str, float],
+) -> None:
     """Measure edit latency, both when idle and during a domain change."""
     rounds = min(size, cluster.CANARIES)
     written = sorted(
         [await time_direct_writes(client, number, 50 + number % 49) for number in range(rounds)]
     )
     figures["both_writes_ms"] = written[rounds // 2] * 1000
-    flags = (*FLAGS, "--no-mass-change-guard")  # the domain of every service changes below
-    controller = await asyncio.to_thread(controllers.start_controller, bed, *flags, values=VALUES)
+    controller = await start_controller(bed, "--no-mass-change-guard")  # for the domain change
     await wait_until_idle(controller)
     log_progress("edits")
     before = processes.read_cpu_seconds(controller.pid)
@@ -194,17 +218,12 @@ async def measure_edits(bed: Bed, client: RestClient, size: int, figures: dict[s
     log_figures(figures)
     log_progress("changing the domain")
     began = time.monotonic()
-    await client.send(
-        "PATCH",
-        "/api/v1/namespaces/kserve/configmaps/inferenceservice-config",
-        None,
-        {"data": builders.config(ingressDomain="new.example.org")["data"]},
-        MERGE_PATCH,
-    )
+    config = {"data": builders.config(ingressDomain=NEW_DOMAIN)["data"]}
+    await client.send("PATCH", CONFIG_PATH, None, config, MERGE_PATCH)
     await asyncio.sleep(1)
     during = [await time_edit(client, number, 50 + number) for number in range(20)]
     figures["edit_during_domain_p50_ms"] = sorted(during)[10] * 1000
-    await wait_for_domain(client, 2 * size, "new.example.org")
+    await cluster.wait_for_count(lambda: count_moved(marker), 2 * size, "routes have moved")
     figures["domain_wall"] = time.monotonic() - began
     await stop_controller(bed, controller)
 
@@ -279,42 +298,24 @@ async def time_direct_writes(client: RestClient, number: int, percent: int) -> f
     return await time_edit(client, number, percent, updated_route=route)
 
 
-async def wait_for_domain(client: RestClient, expected: int, domain: str) -> None:
-    """Wait until `expected` routes use the domain."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while time.monotonic() < deadline:
-        number = 0
-        async for items, _ in client.list_pages(
-            cluster.get_list_path(BY_IDENTITY[cluster.HTTP_ROUTE]), codec.decode_object
-        ):
-            number += sum(
-                any(host.endswith(domain) for host in item["spec"]["hostnames"]) for item in items
-            )
-        if number >= expected:
-            return
-        await asyncio.sleep(2)
-    raise TimeoutError(f"{number} of {expected} routes have the domain {domain}")
+def count_moved(marker: cluster.ReadinessMarker) -> int:
+    """Return the number of routes that have a host in the new domain."""
+    return sum(NEW_DOMAIN in " ".join(hosts) for hosts in marker.hosts.values())
 
 
-async def wait_for_routes(client: RestClient, expected: int) -> None:
-    """Wait until `expected` HTTPRoutes exist."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while (number := await cluster.count(client, cluster.HTTP_ROUTE)) < expected:
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"{number} of {expected} routes")
-        await asyncio.sleep(0.2)
-
-
-async def delete_routes(client: RestClient) -> list[dict[str, Any]]:
+async def delete_routes(
+    client: RestClient, marker: cluster.ReadinessMarker
+) -> list[dict[str, Any]]:
     """Delete all HTTPRoutes and return their manifests."""
+    log_progress("deleting all routes")
     resource = BY_IDENTITY[cluster.HTTP_ROUTE]
     found: list[dict[str, Any]] = []
     async for items, _ in client.list_pages(cluster.get_list_path(resource), codec.decode_object):
-        found += items
+        found += map(strip_server_fields, items)
     for number in range(cluster.NAMESPACES):
         await client.send("DELETE", cluster.get_list_path(resource, cluster.get_namespace(number)))
-    await asyncio.sleep(1)
-    return [strip_server_fields(item) for item in found]
+    marker.hosts.clear()
+    return found
 
 
 def strip_server_fields(item: Raw) -> dict[str, Any]:

@@ -42,6 +42,7 @@ class Controller:
         kubeconfig: Path,
         log: Path,
         environment: Mapping[str, str],
+        checkout: Path | None = None,
     ) -> None:
         self.health, self.metrics_port = ports.allocate(2)
         command = [
@@ -55,18 +56,18 @@ class Controller:
             *arguments,
         ]
         self.log = log
-        self._process = Process(self.name, command, log=log, environment=environment)
+        self._process = Process(
+            self.name, command, log=log, environment=environment, folder=checkout
+        )
 
     @property
     def pid(self) -> int:
         """The process ID, or 0 if it is not running."""
         return self._process.pid
 
-    def start(self) -> None:
+    def start(self, seconds: float = READY_SECONDS) -> None:
         """Start, and wait until it is ready."""
-        self._process.start(
-            lambda: _fetch(self.health, "/readyz") is not None, seconds=READY_SECONDS
-        )
+        self._process.start(lambda: _fetch(self.health, "/readyz") is not None, seconds=seconds)
 
     def check(self) -> None:
         """Raise ProcessExitedError if it exited, or MissingPermissionError if it was denied."""
@@ -104,11 +105,13 @@ def start_controller(
     values: Mapping[str, Any] | None = None,
     pod: str = "controller-0",
     through: Callable[[Path], Path] | None = None,
+    checkout: Path | None = None,
+    seconds: float = READY_SECONDS,
 ) -> Controller:
     """Start a replica with the RBAC of these chart values and wait until it is ready.
 
-    The cluster stops it. `through` may map its kubeconfig to one that goes through a proxy. Call
-    `charts.make_namespaces` first.
+    The cluster stops it. `through` may map its kubeconfig to one that goes through a proxy.
+    `checkout` is a release to run instead of the working tree. Call `charts.make_namespaces` first.
     """
     kubeconfig = create_account(bed, values or {})
     controller = Controller(
@@ -117,8 +120,9 @@ def start_controller(
         kubeconfig=through(kubeconfig) if through else kubeconfig,
         log=bed.logs / f"{pod}.log",
         environment={"POD_NAMESPACE": charts.NAMESPACE, "POD_NAME": pod},
+        checkout=checkout,
     )
-    controller.start()
+    controller.start(seconds)
     bed.processes.append(controller)
     return controller
 

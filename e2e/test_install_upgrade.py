@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import json
-import subprocess
 import sys
-import tomllib
 
 import pytest
 
 from e2e import charts, terminal
 from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
+from e2e.bed import prerequisites, releases
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.terminal import Terminal
@@ -21,7 +20,6 @@ pytestmark = pytest.mark.full
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 HOST = "model-default.example.com"
-RELEASED = "5e5c837"
 VALUES = {
     "write": ["routes", "workloads"],
     "beside": "",
@@ -55,22 +53,11 @@ spec:
 
 
 @pytest.fixture(scope="module")
-def released(tmp_path_factory):
-    """Extract the released commit, with the metadata that declares its providers."""
-    folder = tmp_path_factory.mktemp("released")
-    command = ["git", "archive", RELEASED, "ingressctl", "templates", "crds", "pyproject.toml"]
-    archive = subprocess.run(command, cwd=terminal.ROOT, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"commit {RELEASED} is not in this checkout")
-    subprocess.run(["tar", "-x"], cwd=folder, input=archive.stdout, check=True)
-    project = tomllib.loads((folder / "pyproject.toml").read_text())["project"]
-    providers = project["entry-points"]["ingressctl.providers"]
-    metadata = folder / "ingressctl-0.1.0.dist-info"
-    metadata.mkdir()
-    (metadata / "METADATA").write_text("Metadata-Version: 2.1\nName: ingressctl\nVersion: 0.1.0\n")
-    lines = (f"{name} = {target}" for name, target in providers.items())
-    (metadata / "entry_points.txt").write_text("\n".join(["[ingressctl.providers]", *lines]))
-    return folder
+def released():
+    try:
+        return releases.ensure_checkout(releases.FIRST)
+    except prerequisites.UnavailableError as error:
+        pytest.skip(str(error))
 
 
 @pytest.fixture(scope="module")

@@ -6,6 +6,7 @@ import pytest
 
 from e2e import charts, terminal
 from e2e.addons import chart, manifests
+from e2e.bed import releases
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
 from e2e.node import workloads
@@ -22,11 +23,11 @@ def shell(node):
     """Install the previous release as `prod`: as `ingressctl`, its service links crash it."""
     shell = Terminal(node)
     shell.run(f"""
-        cd {catalog.ensure_released_checkout()}
+        cd {releases.ensure_checkout(releases.PREVIOUS)}
         kubectl apply --server-side -f crds/
         kubectl apply --server-side --field-manager=ingressctl -f crds/knative/
         helm install prod templates/chart -n ingressctl --create-namespace {VALUES} \\
-            --set image.tag={catalog.RELEASED_COMMIT}
+            --set image.tag={releases.PREVIOUS}
     """)
     chart.wait_for_release(node, seconds=workloads.SECONDS)
     manifests.expose(node, charts.NAMESPACE, "prod-ingressctl-gateway")

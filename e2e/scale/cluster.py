@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-from collections.abc import AsyncIterator, Iterable
+import time
+from collections.abc import AsyncIterator, Callable, Iterable
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +20,7 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient, TransportError
 from ingressctl.core.kinds import Resource
+from ingressctl.core.status.conditions import get_status
 from ingressctl.core.store import serialization
 from ingressctl.reconcile.resources.kinds import BY_IDENTITY
 from tests.apiserver import builders
@@ -28,6 +30,8 @@ TLS_CLOSE_SECONDS = 0.25
 """Time for TLS connections to close, so that they do not outlive their event loop."""
 STATUS_WORKERS = 8
 """Kept low so that the fake status updates do not saturate the API server."""
+STALL_SECONDS = 600.0
+"""Time without progress after which a wait fails."""
 NAMESPACES = 20
 CANARIES = 100
 """The number of services that have a canary."""
@@ -148,21 +152,65 @@ async def _send_with_retry(client: RestClient, *request: Any) -> None:
             return
 
 
-async def count(client: RestClient, kind: tuple[str, str]) -> int:
-    """Return the number of objects of a kind."""
-    body = await client.get(get_list_path(BY_IDENTITY[kind]), {"limit": "1", "resourceVersion": ""})
-    meta = body.get("metadata") or {}
-    return len(body.get("items") or ()) + int(meta.get("remainingItemCount") or 0)
+class _Watcher:
+    """The part of an `InformerHandler` that caches nothing."""
+
+    def remove(self, ref: Ref, version: str) -> None:
+        """Ignore deletions."""
+
+    def known(self, resource: Resource, space: str, label: str) -> tuple[Ref, ...]:
+        """Return nothing, as no objects are cached."""
+        return ()
+
+    def state(self, informer: Informer, state: InformerState, message: str) -> None:
+        """Ignore informer state changes."""
 
 
-class ReadinessMarker:
+class _ReadyServices(_Watcher):
+    """An `InformerHandler` that collects the InferenceServices that became Ready."""
+
+    def __init__(self) -> None:
+        self.refs: set[Ref] = set()
+
+    def put(self, item: serialization.StoreItem, *, whatever_was: bool = False) -> None:
+        """Record a service if it is Ready."""
+        obj = serialization.deserialize(item)
+        if get_status(obj.get("status") or {}, "Ready") == "True":
+            self.refs.add(ref_of(obj))
+
+
+async def time_new_services(client: RestClient, size: int) -> float:
+    """Create services and return the seconds until all are Ready. Raises TimeoutError."""
+    ready, began = _ReadyServices(), time.monotonic()
+    informer = Informer(client, BY_IDENTITY[INFERENCE_SERVICE], "", ready, InformerTiming())
+    watching = asyncio.create_task(informer.run(asyncio.Event()))
+    try:
+        await run_concurrently(create(client, build_service(number)) for number in range(size))
+        await wait_for_count(lambda: len(ready.refs), size, "services are Ready")
+    finally:
+        watching.cancel()
+    return time.monotonic() - began
+
+
+async def wait_for_count(count: Callable[[], int], expected: int, description: str) -> None:
+    """Wait until a count reaches `expected`. Raises TimeoutError if it stops growing."""
+    highest, grew_at = 0, time.monotonic()
+    while (number := count()) < expected:
+        if number > highest:
+            highest, grew_at = number, time.monotonic()
+        elif time.monotonic() - grew_at > STALL_SECONDS:
+            raise TimeoutError(f"only {number} of {expected} {description}")
+        await asyncio.sleep(0.2)
+
+
+class ReadinessMarker(_Watcher):
     """An `InformerHandler` that marks every Deployment and HTTPRoute as ready."""
 
     def __init__(self, client: RestClient) -> None:
         self._client = client
-        self._seen: set[Ref] = set()
         self._queue: asyncio.Queue[Raw] = asyncio.Queue()
-        self.marked = 0
+        self.hosts: dict[Ref, tuple[str, ...]] = {}
+        """The hostnames of each HTTPRoute, so that waiting for routes needs no lists."""
 
     async def run(self) -> None:
         """Watch and mark objects until cancelled."""
@@ -179,19 +227,16 @@ class ReadinessMarker:
         obj = serialization.deserialize(item)
         status = obj.get("status") or {}
         is_deployment = ref_of(obj)[:2] == DEPLOYMENT
+        if not is_deployment:
+            self.hosts[ref_of(obj)] = tuple(obj["spec"].get("hostnames") or ())
         ready = status.get("conditions") if is_deployment else _is_status_current(obj)
         if not ready:
             self._queue.put_nowait(obj)
 
-    def remove(self, ref: Ref, version: str) -> None:
-        """Ignore deletions."""
-
-    def known(self, resource: Resource, space: str, label: str) -> tuple[Ref, ...]:
-        """Return nothing, as no objects are cached."""
-        return ()
-
-    def state(self, informer: Informer, state: InformerState, message: str) -> None:
-        """Ignore informer state changes."""
+    def skip_backlog(self) -> None:
+        """Leave the queued objects unmarked."""
+        while not self._queue.empty():
+            self._queue.get_nowait()
 
     async def wait_until_idle(self) -> None:
         """Wait until every queued object has been marked."""
@@ -208,7 +253,6 @@ class ReadinessMarker:
                 await self._client.send(
                     "PATCH", f"{get_object_path(ref)}/status", None, {"status": status}, MERGE_PATCH
                 )
-                self.marked += 1
 
 
 def _is_status_current(route: Raw) -> bool:

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import re
 import shutil
-import subprocess
 from pathlib import Path
 
 import yaml
 
-from e2e.bed import gateways, go_build, helm, programs
-from e2e.bed.prerequisites import UnavailableError
+from e2e.bed import gateways, go_build, helm, programs, releases
 from e2e.node import packages, registry
 from e2e.node.images.builder import ensure_image
 from e2e.pods.images import kserve_home
@@ -18,7 +16,6 @@ from e2e.pods.images import kserve_home
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 
-RELEASED_COMMIT = "1b727284"
 REPOSITORY = "registry.example.com/ingressctl"
 PAUSE = "registry.k8s.io/pause:3"
 MODEL = "registry.example.com/model:1"
@@ -38,24 +35,11 @@ def ensure_all() -> None:
     values = yaml.safe_load((helm.CHART / "values.yaml").read_text("utf-8"))
     _ensure_stand_ins(values)
     _ensure_kserve_image(values)
-    for tag, checkout in (("0.1.0", ROOT), (RELEASED_COMMIT, ensure_released_checkout())):
+    released = releases.ensure_checkout(releases.PREVIOUS)
+    for tag, checkout in (("0.1.0", ROOT), (releases.PREVIOUS, released)):
         names = (*_SOURCES, *(path.name for path in checkout.glob("NOTICE")))
         context = {name: checkout / name for name in names}
         ensure_image(f"{REPOSITORY}:{tag}", checkout / "Containerfile", context)
-
-
-def ensure_released_checkout() -> Path:
-    """Return a directory with the sources of the previous release. Raises UnavailableError."""
-    folder = go_build.get_cache_dir() / "node" / RELEASED_COMMIT
-    with go_build.lock("released"):
-        if not folder.exists():
-            command = ("git", "archive", RELEASED_COMMIT, *_SOURCES)
-            archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
-            if archive.returncode:
-                raise UnavailableError(f"{RELEASED_COMMIT} is missing", "run git fetch --unshallow")
-            folder.mkdir(parents=True)
-            subprocess.run(("tar", "-x"), cwd=folder, input=archive.stdout, check=True)
-    return folder
 
 
 def _ensure_stand_ins(values: helm.Values) -> None:

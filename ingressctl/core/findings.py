@@ -10,6 +10,7 @@ from ingressctl.core.finding_codes import (
     graphs,
     hosts,
     inputs,
+    models,
     providers,
     rollouts,
     traffic,
@@ -32,6 +33,7 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
     *cluster.DEFINITIONS,
     *graphs.DEFINITIONS,
     *rollouts.DEFINITIONS,
+    *models.DEFINITIONS,
 )
 
 

@@ -122,7 +122,33 @@ class Redirect(Value, frozen=True, tag=True):
     path: str = ""
 
 
-Filter = SetHeaders | RewriteHost | RewritePath | Redirect
+class ModelHost(Value, frozen=True):
+    """The administrator's settings for the host that all language models share."""
+
+    name: str
+    max_request_mib: int
+    https_redirect: bool = False
+    cors: Cors | None = None
+
+
+class DispatchModels(Value, frozen=True, tag=True):
+    """Hand the requests for these models to the rules of `host`, with `path_prefix` prepended."""
+
+    names: tuple[str, ...]
+    host: str
+    settings: ModelHost
+    path_prefix: str = ""
+    has_affinity: bool = False
+    has_stream_usage: bool = False
+
+
+class ServeModels(Value, frozen=True, tag=True):
+    """Marks a rule that dispatched requests can reach, so that their usage is recorded."""
+
+    has_affinity: bool = False
+
+
+Filter = SetHeaders | RewriteHost | RewritePath | Redirect | DispatchModels | ServeModels
 
 
 class Service(Value, frozen=True, tag=True):
@@ -224,6 +250,11 @@ class HostGroup(Value, frozen=True):
         """The port if the group intercepts one port of its host's Service in a mesh, else 0."""
         entries = self.entries
         return entries[0].port if len(entries) == 1 and entries[0].kind == "mesh" else 0
+
+    @property
+    def dispatch(self) -> DispatchModels | None:
+        """The owner's models, if this is its group on the model host."""
+        return self.rules[0].filter(DispatchModels) if self.rules else None
 
 
 class Tls(Value, frozen=True):

@@ -128,6 +128,8 @@ class Traits(Value, frozen=True):
     """Whether the gateway enforces `Route.access`. If not, such routes get no public hosts."""
     access_resources: str = "your gateway's own policy resources"
     """What to use for authentication and rate limits on a gateway without `enforces_access`."""
+    has_model_host: bool = False
+    """Whether the gateway can route by the `model` of a request's body."""
 
 
 _DEFAULT_TRAITS = Traits()

@@ -35,7 +35,7 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import Value, replace
-from ingressctl.reconcile import registry
+from ingressctl.reconcile import model_host, registry
 from ingressctl.reconcile.diff import exact_updates, external_weights, shared_sync
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes
 from ingressctl.reconcile.retention import removed_domains, retained_routes, visibility_labels
@@ -142,6 +142,7 @@ def reconcile_one(
     kinds = registry.list_routing_kinds(providers)
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
     emission = retained_routes.add(obj, outcome, emission, reads, policy)
+    outcome, emission = model_host.apply(obj, outcome, emission, reads)
     if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
         outcome = replace(outcome, status=route_record.with_text(outcome.status, record))
     changes = sync_managed_parts(owner, outcome, emission, kinds=kinds, reads=reads, policy=policy)

@@ -87,7 +87,9 @@ class IngressConfig(ConfigModel):
     `gatewayCertificates`: the TLS Secrets (``namespace/name``) of the Envoy gateway.
     `httpsRedirect`: whether public hosts redirect plain HTTP to HTTPS.
     `cors`: the CORS policy of public hosts.
-    `tenants`: the hosts and annotations that namespaces may use.
+    `tenants`: the hosts, model names and annotations that namespaces may use.
+    `modelHost`: the host at which the Envoy gateway serves all language models.
+    `modelMaxRequestMiB`: the largest request body that the model host accepts.
     """
 
     enableGatewayApi: StrictBool = False
@@ -120,6 +122,8 @@ class IngressConfig(ConfigModel):
     httpsRedirect: StrictBool = False
     cors: CorsConfig | None = None
     tenants: tuple[TenantPolicy, ...] = ()
+    modelHost: StrictStr = ""
+    modelMaxRequestMiB: int = Field(default=16, strict=True, ge=1, le=256)
 
     @property
     def gateways(self) -> tuple[str, ...]:
@@ -148,6 +152,10 @@ class _GatewayConfig(ConfigModel):
 
 class _TenantsConfig(ConfigModel):
     tenants: tuple[TenantPolicy, ...] = ()
+
+
+class _ModelHostConfig(ConfigModel):
+    modelHost: StrictStr = ""
 
 
 class DeployConfig(ConfigModel):
@@ -340,6 +348,7 @@ def parse_ingress(text: str | None, *, gateway_optional: bool) -> IngressConfig:
             raise ConfigError("invalid ingress config - ingressGateway is required")
         _check_path_template(config)
         _check_gateway_certificates(config)
+        _check_model_host(config)
         if not config.knativeLocalGatewayService:
             config = config.model_copy(
                 update={"knativeLocalGatewayService": config.localGatewayService}
@@ -368,6 +377,15 @@ def parse_tenants(text: str | None) -> tuple[TenantPolicy, ...]:
 
 
 @lru_cache(maxsize=64)
+def find_model_host(text: str | None) -> str:
+    """Return the model host in the `ingress` key, or "" if it is unset or unreadable."""
+    try:
+        return "" if text is None else _load(_ModelHostConfig, text, key="ingress").modelHost
+    except ConfigError:
+        return ""
+
+
+@lru_cache(maxsize=64)
 def find_gateway_implementation(text: str | None, gateway: str) -> str:
     """Return the implementation that the `ingress` key names for a Gateway, or "".
 
@@ -387,6 +405,15 @@ def _check_gateway_certificates(config: IngressConfig) -> None:
                 f"invalid ingress config - gatewayCertificates: {item[:100]!r} must name a Secret "
                 "as <namespace>/<name>"
             )
+
+
+def _check_model_host(config: IngressConfig) -> None:
+    host, prefix = config.modelHost, "invalid ingress config - modelHost"
+    if host and (problem := dns.subdomain_fault(host)):
+        raise ConfigError(f"{prefix}: {host[:100]!r} is not a host name: {problem}")
+    shared = (config.pathTemplateHosts or (config.ingressDomain,)) if config.pathTemplate else ()
+    if host in map(str.lower, shared):
+        raise ConfigError(f"{prefix}: {host} also serves pathTemplate; use a host of its own")
 
 
 def _check_gateway_api(config: IngressConfig) -> None:

@@ -1,4 +1,4 @@
-"""Tenant policies: the hosts and route annotations that a namespace may use."""
+"""Tenant policies: the hosts, model names and route annotations that a namespace may use."""
 
 from __future__ import annotations
 
@@ -32,13 +32,14 @@ class TenantPolicy(ClosedModel):
     """The limits for a set of namespaces. A limit that is None does not apply.
 
     Unknown fields are errors, because a misspelled limit would otherwise allow everything.
-    Namespaces and annotations are glob patterns.
+    Namespaces, annotations and models are glob patterns.
     """
 
     namespaces: Annotated[tuple[StrictStr, ...], Field(min_length=1)]
     hostSuffixes: tuple[Annotated[StrictStr, AfterValidator(_normalize_suffix)], ...] | None = None
     allowedAnnotations: tuple[StrictStr, ...] | None = None
     deniedAnnotations: tuple[StrictStr, ...] = ()
+    allowedModels: tuple[StrictStr, ...] | None = None
 
     def is_for_namespace(self, namespace: str) -> bool:
         """Return whether the policy lists the namespace."""
@@ -54,6 +55,14 @@ class TenantPolicy(ClosedModel):
             return True
         name = host.lower().removesuffix(".")
         return any(_has_suffix(name, suffix) for suffix in self.list_suffixes(namespace))
+
+    def list_model_patterns(self, namespace: str) -> list[str]:
+        """Return the patterns of model names with the namespace filled in."""
+        return [item.replace(NAMESPACE_PLACEHOLDER, namespace) for item in self.allowedModels or ()]
+
+    def is_model_allowed(self, name: str, namespace: str) -> bool:
+        """Return whether objects in `namespace` may publish a model name."""
+        return self.allowedModels is None or _has_match(name, self.list_model_patterns(namespace))
 
     def is_annotation_allowed(self, key: str) -> bool:
         """Return whether an annotation may be copied to routes."""

@@ -12,6 +12,8 @@ from typing import Annotated
 
 import typer
 
+from ingressctl.api import dns
+from ingressctl.api.kserve import configmaps
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import command_context, manifest_files
@@ -77,6 +79,15 @@ def command(
         bool,
         typer.Option("--stub", help="Start an echo server for each Service that has no --backend."),
     ] = False,
+    model_host: Annotated[
+        str,
+        typer.Option(
+            "--model-host",
+            metavar="HOST",
+            help="Serve the models in ingressctl.dev/models annotations as one OpenAI endpoint at "
+            "this host, such as localhost. Overrides ingress.modelHost.",
+        ),
+    ] = "",
     dump: Annotated[
         bool, typer.Option("--dump", help="Print the xDS resources as JSON and exit.")
     ] = False,
@@ -103,6 +114,7 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         if port and port == https_port:
             raise CommandError.of(f"--https-port and --port are both {port}", "use two ports")
+        reconcile_flags = _set_model_host(reconcile_flags, model_host)
         run = UpRunner(
             UpOptions(
                 load=_Loader(input_flags, reconcile_flags, output_flags),
@@ -148,6 +160,16 @@ class _Loader:
             reasons = (InputProblem(item.cause, item.remedy, item.where) for item in error.problems)
             raise InvalidInputError(tuple(reasons)) from None
         return LoadedInput(context.overlay, context.settings, context.providers)
+
+
+def _set_model_host(flags: options.SimulationFlags, host: str) -> options.SimulationFlags:
+    if not host:
+        return flags
+    if dns.subdomain_fault(host):
+        raise CommandError.of(
+            f"invalid --model-host value {host!r}", "use a host without a port, such as localhost"
+        )
+    return replace(flags, set=[*flags.set, f"{configmaps.NAME}.ingress.modelHost={host}"])
 
 
 def _list_watched_paths(input_flags: options.InputFlags) -> tuple[str, ...]:

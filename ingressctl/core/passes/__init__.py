@@ -19,7 +19,11 @@ Pass = Callable[[Routes, Reader], tuple[Routes, tuple[Finding, ...]]]
 
 ORDER: tuple[Pass, ...] = (tenancy.apply, ownership.apply, visibility.apply, weights.apply)
 
-_REMOVAL_REASONS = {tenancy.CODE: "HostNotAllowed", ownership.CODE: "HostInUse"}
+_REMOVAL_REASONS = {
+    tenancy.CODE: "HostNotAllowed",
+    tenancy.RESERVED: "HostNotAllowed",
+    ownership.CODE: "HostInUse",
+}
 
 
 def apply(routes: Routes, reads: Reader) -> tuple[Routes, tuple[Finding, ...]]:

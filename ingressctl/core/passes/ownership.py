@@ -135,11 +135,11 @@ def _rank_own_claims(host: str, reads: Reader) -> tuple[Claim, ...]:
     ]
     return (
         *(replace(claim, is_serving_host=True) for claim in first),
-        *(claim for claim in claims if claim not in first and _is_eligible(claim, reads)),
+        *(claim for claim in claims if claim not in first and is_eligible(claim, reads)),
     )
 
 
-def _is_eligible(claim: Claim, reads: Reader) -> bool:
+def is_eligible(claim: Claim, reads: Reader) -> bool:
     """Return whether the claim counts.
 
     An owner outside the selector may never be reconciled, so it can only claim hosts that it

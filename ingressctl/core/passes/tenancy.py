@@ -16,15 +16,18 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 
 CODE = "IC2701"
+RESERVED = "IC8104"
 
 
 def apply(
     routes: tuple[Route, ...], reads: Reader
 ) -> tuple[tuple[Route, ...], tuple[Finding, ...]]:
     """Remove the public hosts that the owner's namespace may not use."""
-    if not routes or find_policy(routes[0].owner.ref.namespace, reads) is None:
+    if not routes:
         return routes, ()
     owner = routes[0].owner.ref
+    if find_policy(owner.namespace, reads) is None and not get_model_host(reads):
+        return routes, ()
     denied = {
         name: finding
         for route in routes
@@ -43,8 +46,15 @@ def find_policy(namespace: str, reads: Reader) -> TenantPolicy | None:
     return next((policy for policy in policies if policy.is_for_namespace(namespace)), None)
 
 
+def get_model_host(reads: Reader) -> str:
+    """Return the model host, or "". No object may have it, or it would get every model's keys."""
+    return reads.derived(("model-host-name", reads.settings.config_namespace), _load_model_host)
+
+
 def check_host(host: str, owner: Ref, reads: Reader) -> Finding | None:
     """Return a finding if the owner's namespace may not use a public host."""
+    if _is_model_host(host, reads):
+        return Finding.of(RESERVED, owner, host=host)
     policy = find_policy(owner.namespace, reads)
     if policy is None or policy.is_host_allowed(host, owner.namespace):
         return None
@@ -54,6 +64,8 @@ def check_host(host: str, owner: Ref, reads: Reader) -> Finding | None:
 
 def can_claim(host: str, namespace: str, reads: Reader) -> bool:
     """Return whether a claim counts. All do while the policies are invalid and routes are kept."""
+    if _is_model_host(host, reads):
+        return False
     try:
         policy = find_policy(namespace, reads)
     except configmaps.ConfigError:
@@ -74,6 +86,16 @@ def filter_annotations(
 def _load_policies(reads: Reader) -> tuple[TenantPolicy, ...]:
     namespace = reads.settings.config_namespace
     return configmaps.parse_tenants(reads.config(namespace, configmaps.NAME, "ingress"))
+
+
+def _load_model_host(reads: Reader) -> str:
+    namespace = reads.settings.config_namespace
+    return configmaps.find_model_host(reads.config(namespace, configmaps.NAME, "ingress"))
+
+
+def _is_model_host(host: str, reads: Reader) -> bool:
+    name = get_model_host(reads)
+    return bool(name) and host.lower().removesuffix(".") == name
 
 
 def _is_restricted(host: Host) -> bool:

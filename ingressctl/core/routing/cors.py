@@ -4,11 +4,26 @@ from __future__ import annotations
 
 import re
 
+from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.core.model import Cors, HeaderMatch
 
 ANY_ORIGIN = "*"
 
 _SUBDOMAINS = r"[a-z0-9-]+(?:\.[a-z0-9-]+)*"
+
+
+def build_policy(config: CorsConfig | None) -> Cors | None:
+    """Return the policy for a configuration, or None if it allows no origin."""
+    if config is None or not config.allowOrigins:
+        return None
+    return Cors(
+        origins=config.allowOrigins,
+        methods=config.allowMethods,
+        headers=config.allowHeaders,
+        expose_headers=config.exposeHeaders,
+        credentials=config.allowCredentials,
+        max_age=config.maxAge,
+    )
 
 
 def match_origins(policy: Cors) -> tuple[HeaderMatch, ...]:

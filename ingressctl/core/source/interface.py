@@ -17,6 +17,7 @@ from ingressctl.core.snapshot import Claimant, Reader, Snapshot
 from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
+from ingressctl.core.source.model_host import Join
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.core.source.pod_mutation import PodMutator
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
@@ -79,6 +80,8 @@ class Source:
     """Derives the xDS routes that an object was last served with, if they were not recorded."""
     list_canary_services: Callable[[Raw, Reader], Collection[str]] | None = None
     """Returns the names of the Services that may leave a route temporarily."""
+    join_model_host: Join | None = None
+    """Adds the object's models to the xDS routes that it serves."""
 
     admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission for `resource` and the related kinds."""

@@ -21,6 +21,7 @@ from ingressctl.core.model import (
     Redirect,
     RewriteHost,
     RewritePath,
+    SetHeaders,
     Target,
 )
 from ingressctl.core.provider import Provider
@@ -227,4 +228,5 @@ def _format_filter(item: Filter) -> str:
         return f"path {item.kind} {item.value}"
     if isinstance(item, Redirect):
         return f"redirect {item.status}"
+    assert isinstance(item, SetHeaders)  # route tables have no filters of the model host
     return "headers " + ", ".join(f"{name}={value}" for name, value in item.headers)

@@ -12,7 +12,7 @@ from datetime import datetime
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import naming
+from ingressctl.core import naming, values
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput
@@ -26,7 +26,7 @@ from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy.knative import gateways
 from ingressctl.reconcile import pipeline
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative import model_host, traffic
 
 UNSUPPORTED_FEATURE_CODE = "IC4001"
 """The finding code for a feature that a provider cannot express."""
@@ -70,10 +70,12 @@ def compute_routes(
     errors = [(result.ref, error) for result in steps for error in result.errors]
     reads = Reader(simulation.world, settings, providers=providers)
     emissions = {result.ref: result.emission for result in simulation.steps}
-    emissions.update(_emit_knative_routes(reads, providers[provider], errors))
+    modelled = dict(_emit_knative_routes(reads, providers[provider], errors))
+    emissions.update(modelled)
     findings = (
         *inputs.check_objects(unadmitted),
         *(finding for result in steps for finding in result.findings),
+        *(finding for emission in modelled.values() for finding in emission.findings),
     )
     routes = {ref: emission.routes for ref, emission in emissions.items() if emission.routes}
     return ServedRoutes(
@@ -173,6 +175,9 @@ def _emit_knative_routes(
 
     The provider that --provider selects also routes those whose KIngress another gateway serves.
     """
+    claiming = Reader(
+        reads.world, reads.settings, providers=reads.providers, claimants=pipeline.CLAIMANTS
+    )
     for obj in reads.world.list(KNATIVE_SERVICE):
         other = knative_ingresses.find_provider(ref_of(obj), reads, followed)
         if other == provider.name or (other and reads.settings.provider != provider.name):
@@ -183,4 +188,6 @@ def _emit_knative_routes(
             errors.append((ref_of(obj), ReconcileFailure(str(error), "routes")))
             continue
         if route is not None:
-            yield ref_of(obj), provider.emit((route,), reads=reads)
+            joined = model_host.join(obj, (route,), claiming)
+            emission = provider.emit(joined.routes, reads=reads)
+            yield ref_of(obj), values.replace(emission, findings=joined.findings)

@@ -33,6 +33,7 @@ class GatewayConfig:
         classes = settings.ingress_classes
         self._serves_knative = classes is None or gateways.INGRESS_CLASS in classes
         self._certificates: tuple[Ref, ...] = ()
+        self._has_model_host = False
         self._kourier: config.Data = {}
         self._trust_bundle = b""
 
@@ -63,8 +64,13 @@ class GatewayConfig:
         """Return the current options. Reconcilers report the errors in a ConfigMap."""
         reads = Reader(world, self._settings, providers={})
         with suppress(configmaps.ConfigError):
-            self._certificates = _read_certificates(reads)
-        options = replace(self._flags, certificates=self._certificates)
+            ingress = _read_ingress(reads)
+            listed = ingress.gatewayCertificates
+            self._certificates = tuple(Ref(*SECRET, *item.split("/")) for item in listed)
+            self._has_model_host = bool(ingress.modelHost)
+        options = replace(
+            self._flags, certificates=self._certificates, has_model_host=self._has_model_host
+        )
         if not self._serves_knative:
             return options
         self._trust_bundle = trust.read_bundle(reads) or self._trust_bundle
@@ -83,7 +89,6 @@ class GatewayConfig:
         return options
 
 
-def _read_certificates(reads: Reader) -> tuple[Ref, ...]:
+def _read_ingress(reads: Reader) -> configmaps.IngressConfig:
     text = reads.config(reads.settings.config_namespace, KSERVE_CONFIG, "ingress")
-    listed = configmaps.parse_ingress(text, gateway_optional=True).gatewayCertificates
-    return tuple(Ref(*SECRET, *item.split("/")) for item in listed)
+    return configmaps.parse_ingress(text, gateway_optional=True)

@@ -73,6 +73,8 @@ def _select_listeners(entries: Iterable[GatewayRef], host: Host) -> tuple[str, .
 def admit_bindings(bindings: Iterable[HostBinding]) -> tuple[HostBinding, ...]:
     """Return the bindings that may use the host, in evaluation order."""
     candidates = sorted(bindings, key=_rank_by_age)
+    if members := [binding for binding in candidates if binding.group.dispatch]:
+        return tuple(members)  # the model host is reserved
     holder = candidates[0].route.owner.ref
     admitted = [
         binding

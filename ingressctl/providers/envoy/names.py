@@ -29,6 +29,7 @@ ANY_SERVER_NAME = "*"
 
 CORS_FILTER = "envoy.filters.http.cors"
 AUTHZ_FILTER = "envoy.filters.http.ext_authz"
+MODELS_FILTER = "ingressctl.models"
 
 TRUST_BUNDLE = "trust-bundle"
 """The SDS resource with the authorities of TLS backends."""
@@ -61,7 +62,7 @@ _EXTERNAL = "external"
 _DNS = "_dns"
 _UPSTREAM = re.compile(
     r"(?P<namespace>[^/]*)/(?P<host>[^/@]*):(?P<port>\d+)"
-    r"(?P<h2>/h2)?(?P<tls>/tls)?(?:@(?P<entry>.*))?"
+    r"(?P<h2>/h2)?(?P<tls>/tls)?(?P<hash>/hash)?(?:@(?P<entry>.*))?"
 )
 
 
@@ -73,14 +74,16 @@ class Upstream(NamedTuple):
     h2: bool
     tls: bool = False
     dns: bool = False
+    has_affinity: bool = False
 
     @property
     def name(self) -> str:
-        """``NAMESPACE/NAME:PORT[/h2][/tls]``, or ``external/HOST:PORT[@GATEWAY]``.
+        """``NAMESPACE/NAME:PORT[/h2][/tls][/hash]``, or ``external/HOST:PORT[@GATEWAY]``.
 
         A target that Envoy resolves has ``_dns`` in place of the namespace.
         """
         port = f"{self.port}{'/h2' if self.h2 else ''}{'/tls' if self.tls else ''}"
+        port += "/hash" if self.has_affinity else ""
         if isinstance(self.target, External):
             entry = f"@{self.target.entry}" if self.target.entry else ""
             return f"{_DNS if self.dns else _EXTERNAL}/{self.target.host}:{port}{entry}"
@@ -92,9 +95,9 @@ def parse_upstream(name: str) -> Upstream:
     match = _UPSTREAM.fullmatch(name)
     if match is None:
         raise ValueError(f"cluster {name!r} is not named NAMESPACE/NAME:PORT")
-    namespace, host, port, h2, tls, entry = match.groups("")
+    namespace, host, port, h2, tls, hashed, entry = match.groups("")
     target = External(host, entry) if namespace in (_EXTERNAL, _DNS) else Service(namespace, host)
-    return Upstream(target, int(port), bool(h2), bool(tls), dns=namespace == _DNS)
+    return Upstream(target, int(port), bool(h2), bool(tls), namespace == _DNS, bool(hashed))
 
 
 def parse_upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:

@@ -76,5 +76,8 @@ class GatewayOptions:
     max_backend_uploads: int = 512
     """Concurrent requests per backend, without and with a large body. 0 means no limit."""
 
+    has_model_host: bool = False
+    """Whether the public listener has the model host's scripts and metrics."""
+
 
 DEFAULTS = GatewayOptions()

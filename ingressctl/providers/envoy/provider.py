@@ -47,6 +47,7 @@ class Envoy:
         in_cluster_split="gateway",
         route_certificates=True,
         has_start_timeout=True,
+        has_model_host=True,
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 

@@ -134,7 +134,7 @@ def _build_filters(rule: Rule) -> list[dict[str, Any]]:
             rewrite["hostname"] = item.host
         elif isinstance(item, RewritePath):
             rewrite["path"] = _build_path_modifier(item)
-        else:
+        elif isinstance(item, Redirect):
             filters.append(build_redirect_filter(item))
     if rewrite:
         filters.append({"type": "URLRewrite", "urlRewrite": rewrite})

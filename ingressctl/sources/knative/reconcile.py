@@ -8,15 +8,16 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Owner, Raw, owner_of
+from ingressctl.api.model_host import MODELS
+from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.model import Host
 from ingressctl.core.passes import ownership
 from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Claim, Claimant, Reader
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative import model_host, traffic
 
 PROVIDER = "envoy"
 
@@ -36,6 +37,14 @@ def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
 
 
 def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
+    """Claim the hosts and model names of a Knative Service that has no KIngress to claim them."""
+    hosts = _list_host_claims(obj, reads)
+    if MODELS not in annotations_of(obj) or reads.exists(Ref(*KNATIVE_INGRESS, *ref_of(obj)[2:])):
+        return hosts
+    return (*hosts, *model_host.list_claims(obj, reads, is_public=True))
+
+
+def _list_host_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Claim the public hosts of a Knative Service that Envoy routes without a KIngress."""
     settings, owner = reads.settings, owner_of(obj)
     is_second_hop = settings.provider == PROVIDER and settings.ingress_classes == frozenset()

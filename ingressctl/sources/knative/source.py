@@ -11,7 +11,14 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
-from ingressctl.sources.knative import admission, checks, reconcile, resolution_checks, visibility
+from ingressctl.sources.knative import (
+    admission,
+    checks,
+    model_host,
+    reconcile,
+    resolution_checks,
+    visibility,
+)
 from ingressctl.sources.knative.canary_edits import actions
 from ingressctl.sources.knative.service import reconcile as service_reconcile
 from ingressctl.sources.knative.service.source import PERMISSIONS
@@ -36,6 +43,7 @@ SERVICE = Source(
     check_visibility=visibility.check_object,
     is_second_hop=True,
     claimant=reconcile.CLAIMANT,
+    join_model_host=model_host.join,
     edit_canaries=actions.apply,
     columns=(
         Column("URL", build_status_cell("url")),

@@ -24,6 +24,7 @@ from ingressctl.sources.kserve.inferenceservice import (
     claims,
     inference_paths,
     last_applied,
+    model_host,
     reconcile,
     views,
 )
@@ -94,6 +95,7 @@ INFERENCE_SERVICE = Source(
     pod_mutator=mutator.MUTATOR,
     claimant=claims.CLAIMANT,
     recover_routes=last_applied.recover_routes,
+    join_model_host=model_host.join,
     list_canary_services=_list_canary_services,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check, replacement.check),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import timedelta
 
 from envoy.config.accesslog.v3 import accesslog_pb2
@@ -50,10 +51,12 @@ def apply_limits(manager: hcm.HttpConnectionManager, options: GatewayOptions) ->
     manager.http2_protocol_options.max_concurrent_streams.value = HTTP2_MAX_STREAMS
 
 
-def build_access_log(listener: str) -> accesslog_pb2.AccessLog:
+def build_access_log(
+    listener: str, extra: Mapping[str, str] | None = None
+) -> accesslog_pb2.AccessLog:
     """Build a logger that writes one JSON line per request to stdout."""
     stdout = stream_pb2.StdoutAccessLog()
-    stdout.log_format.json_format.update({**_LOG_FIELDS, "listener": listener})
+    stdout.log_format.json_format.update({**_LOG_FIELDS, **(extra or {}), "listener": listener})
     log = accesslog_pb2.AccessLog(name="envoy.access_loggers.stdout")
     log.typed_config.Pack(stdout, deterministic=True)
     return log

@@ -29,6 +29,8 @@ from google.protobuf import any_pb2, message
 
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.listener import downstream
+from ingressctl.providers.envoy.models import scripts as model_scripts
+from ingressctl.providers.envoy.models import telemetry
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.security import authorization
 from ingressctl.providers.envoy.upstream import backpressure, clusters
@@ -141,8 +143,12 @@ def _build_chain(
         lift_limits(http)  # the first hop has already enforced them
     else:
         downstream.apply_limits(http, options)
+    has_models = options.has_model_host and name == names.PUBLIC
     if options.access_log:
-        http.access_log.append(downstream.build_access_log(name))
+        extra = telemetry.LOG_FIELDS if has_models else {}
+        http.access_log.append(downstream.build_access_log(name, extra))
+    if has_models:
+        http.access_log.extend(telemetry.build_metrics())
     return listener_components_pb2.FilterChain(
         filters=[listener_components_pb2.Filter(name="http", typed_config=_pack_any(http))]
     )
@@ -204,6 +210,8 @@ def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
 def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.HttpFilter]:
     scripts = map(_build_lua_filter, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT))
     filters: dict[str, message.Message] = dict(zip(names.FALLBACKS, scripts, strict=True))
+    if listener == names.PUBLIC and options.has_model_host:
+        filters[names.MODELS_FILTER] = model_scripts.build_filter()
     if listener == names.PUBLIC:
         filters[names.CORS_FILTER] = cors_pb2.Cors()
     if options.authorization:

@@ -23,11 +23,14 @@ from ingressctl.core.model import (
     RewriteHost,
     RewritePath,
     Rule,
+    ServeModels,
+    Service,
     SetHeaders,
     WeightedBackend,
 )
 from ingressctl.providers.envoy import matches, names
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
+from ingressctl.providers.envoy.models import host_table, members
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.routing import rewrites
 from ingressctl.providers.envoy.security import authorization, public_access
@@ -63,7 +66,9 @@ def build_route_configuration(
     )
     for name, bindings in hosts:
         host = configuration.virtual_hosts.add(name=name, domains=[name if is_wildcard else "*"])
-        for binding in bindings:
+        if bindings[0].group.dispatch:
+            host_table.add_routes(host, bindings, options)
+        for binding in () if host.routes else bindings:
             routes = _build_routes(binding, resolver, options)
             if host_key.listener == names.PUBLIC:
                 routes = _apply_public_access(routes, binding, options)
@@ -160,6 +165,8 @@ def _build_route(
     )
     if any(split.response_headers or split.cookie for split in splits):
         _add_response_headers(route, splits)
+    if mark := rule.filter(ServeModels):
+        members.configure_route(route, mark, is_hop=_is_hop_only(rule))
     roles = [split.role for split in splits]
     if any(role != "stable" for role in roles):
         route.metadata.filter_metadata[METADATA]["roles"] = ",".join(roles)
@@ -253,6 +260,15 @@ def resolve_upstream(
     split: WeightedBackend, rule: Rule, resolver: BackendResolver
 ) -> names.Upstream:
     """Return a backend's cluster. By default an h2c port or a gRPC-only rule uses HTTP/2."""
+    upstream, mark = _select_upstream(split, rule, resolver), rule.filter(ServeModels)
+    if mark and mark.has_affinity and isinstance(split.target, Service):
+        return upstream._replace(has_affinity=True)
+    return upstream
+
+
+def _select_upstream(
+    split: WeightedBackend, rule: Rule, resolver: BackendResolver
+) -> names.Upstream:
     target = split.target
     if split.protocol and not (isinstance(target, External) and target.entry):
         h2, tls = split.protocol in ("h2c", "h2"), split.protocol in ("https", "h2")

@@ -8,7 +8,7 @@ from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.extensions.filters.http.cors.v3 import cors_pb2
 from envoy.type.matcher.v3 import string_pb2
 
-from ingressctl.core.model import ACME_PATH, Cors, HeaderMatch, Match
+from ingressctl.core.model import ACME_PATH, Cors, HeaderMatch, Match, PathMatch
 from ingressctl.core.routing import cors
 from ingressctl.providers.envoy import matches, names
 from ingressctl.providers.envoy.host_bindings import HostBinding
@@ -30,13 +30,24 @@ def build_redirects(binding: HostBinding, port: int) -> Iterator[components.Rout
     # A 301 turns a POST into a GET, but it is what Knative specifies.
     code = "MOVED_PERMANENTLY" if binding.is_kingress else "PERMANENT_REDIRECT"
     for path in dict.fromkeys(paths) if binding.host.origin == "shared" else (None,):
-        match = matches.build_route_match(Match(path, (names.PLAIN_HTTP, _ACME)))
-        match.headers[-1].invert_match = True
-        yield components.Route(
-            name=names.format_route(binding.route.owner.ref, REDIRECT_RULE),
-            match=match,
-            redirect={"scheme_redirect": "https", "port_redirect": port, "response_code": code},
-        )
+        name = names.format_route(binding.route.owner.ref, REDIRECT_RULE)
+        yield build_redirect(port, name, path, code)
+
+
+def build_redirect(
+    port: int,
+    name: str = REDIRECT_RULE,
+    path: PathMatch | None = None,
+    code: str = "PERMANENT_REDIRECT",
+) -> components.Route:
+    """Return a route that redirects plain HTTP requests, except ACME challenges."""
+    match = matches.build_route_match(Match(path, (names.PLAIN_HTTP, _ACME)))
+    match.headers[-1].invert_match = True
+    return components.Route(
+        name=name,
+        match=match,
+        redirect={"scheme_redirect": "https", "port_redirect": port, "response_code": code},
+    )
 
 
 def allow_cross_origin(route: components.Route, policy: Cors) -> None:

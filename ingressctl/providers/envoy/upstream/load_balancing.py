@@ -12,6 +12,8 @@ from envoy.config.cluster.v3 import cluster_pb2, outlier_detection_pb2
 from envoy.config.route.v3 import route_components_pb2
 from envoy.extensions.retry.host.previous_hosts.v3 import previous_hosts_pb2
 
+from ingressctl.core.serving.activator import affinity
+
 RETRIES = 3
 
 CHOICE_COUNT = 3
@@ -50,6 +52,14 @@ def configure_cluster(cluster: cluster_pb2.Cluster) -> None:
     # By default, workers learn of an ejection up to a second late.
     cluster.common_lb_config.update_merge_window.SetInParent()
     cluster.outlier_detection.CopyFrom(_OUTLIER_DETECTION)
+
+
+def enable_affinity(cluster: cluster_pb2.Cluster) -> None:
+    """Choose by consistent hash with bounded load, and choose the same pod as the activator."""
+    cluster.lb_policy = cluster_pb2.Cluster.MAGLEV
+    cluster.maglev_lb_config.table_size.value = affinity.TABLE_SIZE
+    hashing = cluster.common_lb_config.consistent_hashing_lb_config
+    hashing.hash_balance_factor.value = affinity.BALANCE_PERCENT
 
 
 @cache

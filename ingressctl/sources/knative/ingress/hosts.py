@@ -16,6 +16,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
+from ingressctl.sources.knative import model_host
 from ingressctl.sources.knative.ingress import problems, status
 from ingressctl.sources.knative.ingress.problems import Problem
 
@@ -53,9 +54,8 @@ def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     def add(keys: Iterable[str], *, holds: bool, serves: bool) -> None:
         claims.update((key, Claim(owner.ref, key, holds, owner.created, serves)) for key in keys)
 
-    for rule in (
-        () if reason == problems.INVALID_SPEC and not serves else ingresses.parse_rules(obj)
-    ):
+    rules = () if reason == problems.INVALID_SPEC and not serves else ingresses.parse_rules(obj)
+    for rule in rules:
         for host in rule.hosts or _ANY_HOST:
             if _is_permitted(host, rule, owner.ref.namespace, reads):
                 keys = _list_claim_keys(ingress_class, host, owner.ref.namespace, reads)
@@ -64,7 +64,8 @@ def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
         for host in sorted(hosts):
             keys = _list_claim_keys(_CLASSES.get(kind, ""), host, owner.ref.namespace, reads)
             add(keys, holds=True, serves=True)
-    return tuple(claims.values())
+    is_public = not all(rule.is_local for rule in rules)
+    return (*claims.values(), *model_host.list_claims(obj, reads, is_public=is_public))
 
 
 CLAIMANT = Claimant(ingresses.KIND, list_claims)

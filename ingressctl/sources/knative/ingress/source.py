@@ -13,6 +13,7 @@ from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.store import withheld_secrets
+from ingressctl.sources.knative import model_host
 from ingressctl.sources.knative.ingress import checks, hosts, readiness, reconcile
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
@@ -53,6 +54,7 @@ INGRESS = Source(
     cache_transforms={SECRET: _trim_secret},
     short_names=("kingress", "king"),
     claimant=hosts.CLAIMANT,
+    join_model_host=model_host.join,
     list_served_hosts=hosts.list_served_hosts,
     checks=(checks.check_classes,),
     check_manifest=checks.check_fields,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api import model_host
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
@@ -20,6 +21,7 @@ _SET_BY_USERS = (
     control_annotations.PAUSED,
     control_annotations.WEIGHTS,
     in_cluster.ANNOTATION,
+    *model_host.ANNOTATIONS,
     public_access.CORS,
     public_access.HTTPS_REDIRECT,
     rollouts.PLAN_ANNOTATION,

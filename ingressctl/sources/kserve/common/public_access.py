@@ -15,6 +15,7 @@ from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.model import Cors, Route, Tls
 from ingressctl.core.provider import get_traits
+from ingressctl.core.routing.cors import build_policy
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 
@@ -70,13 +71,4 @@ def _select_cors(annotations: Mapping[str, str], ingress: IngressConfig) -> Cors
         config = cors.parse_annotation(annotations[CORS]) if CORS in annotations else ingress.cors
     except cors.CorsError:
         return None
-    if config is None or not config.allowOrigins:
-        return None
-    return Cors(
-        origins=config.allowOrigins,
-        methods=config.allowMethods,
-        headers=config.allowHeaders,
-        expose_headers=config.exposeHeaders,
-        credentials=config.allowCredentials,
-        max_age=config.maxAge,
-    )
+    return build_policy(config)

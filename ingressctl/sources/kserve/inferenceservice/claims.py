@@ -15,6 +15,7 @@ from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, Infere
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.model import Host
+from ingressctl.core.model_host import model_names
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.sources.kserve.common import (
@@ -31,7 +32,12 @@ from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, t
 
 
 def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
-    """Return a claim for each public host of the service."""
+    """Return a claim for each public host of the service, and for each of its model names."""
+    hosts = _list_host_claims(obj, reads)
+    return (*hosts, *model_names.list_claims(obj, reads, is_public=bool(hosts)))
+
+
+def _list_host_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     try:
         config, ingress = configuration.load(reads), configuration.load_ingress(reads)
         service = views.get_view(obj, reads.world)

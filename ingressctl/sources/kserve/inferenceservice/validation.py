@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api import admission
+from ingressctl.api import admission, model_host
 from ingressctl.api.admission import FieldError, canaries, size
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION, InferenceService
@@ -46,6 +46,7 @@ def find_errors(service: InferenceService, mode: str, reads: Reader) -> tuple[Fi
         or tuple(check_split(service, reads))
         or tuple(rollout_target.find_errors(service, mode))
         or tuple(public_access.find_errors(service.annotations))
+        or model_host.find_errors(service.annotations)
         or variant_validation.find_errors(service, mode, reads)
     )
 

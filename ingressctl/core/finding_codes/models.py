@@ -1,0 +1,37 @@
+"""Findings IC81xx: the model host."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC8101",
+        "error",
+        "model name conflict",
+        "model {model} belongs to {holder}",
+        "choose another name in the annotation ingressctl.dev/models",
+    ),
+    FindingDefinition(
+        "IC8102",
+        "error",
+        "model name not allowed in the namespace",
+        "namespace {namespace} may not use the model name {model}; its allowed names are: "
+        "{allowed}",
+        "use an allowed name, or ask an administrator to extend ingress.tenants",
+    ),
+    FindingDefinition(
+        "IC8103",
+        "warning",
+        "models not published",
+        "the models in the annotation ingressctl.dev/models are not published: {text}",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        "IC8104",
+        "error",
+        "host reserved for models",
+        "host {host} is reserved as ingress.modelHost",
+        "rename the service or change its domain",
+    ),
+)

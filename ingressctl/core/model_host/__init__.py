@@ -1,0 +1,1 @@
+"""Membership in the model host, and the ownership of model names."""

@@ -1,0 +1,95 @@
+"""Ensure that each model name has one owner, and that tenant policies allow it.
+
+As with hosts, the object that serves a name keeps it. Otherwise the older object wins.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+
+from ingressctl.api import model_host as api
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.passes import ownership, tenancy
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Claim, Reader
+from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.status import route_record
+
+IN_USE, NOT_ALLOWED = "IC8101", "IC8102"
+
+_PREFIX = "model "
+"""Keeps the claims on model names apart from those on hosts, which have no space."""
+
+
+def list_claims(obj: Raw, reads: Reader, *, is_public: bool) -> tuple[Claim, ...]:
+    """Claim the names that an object still serves and, if it is public, those that it lists."""
+    annotations = annotations_of(obj)
+    if not (api.MODELS in annotations or tenancy.get_model_host(reads)) or is_marked_private(obj):
+        return ()
+    desired = None
+    with suppress(api.MembershipError):
+        desired = api.parse(annotations) if is_public else None
+    owner, served = owner_of(obj), _list_names(read_served(obj))
+    return tuple(
+        Claim(owner.ref, _PREFIX + name, name in served, owner.created)
+        for name in dict.fromkeys((*served, *_list_names(desired)))
+        if _can_claim(name, owner.ref, reads)
+    )
+
+
+def select(
+    names: Iterable[str], owner: Ref, reads: Reader
+) -> tuple[tuple[str, ...], tuple[Finding, ...]]:
+    """Return the names that the owner may use, and a finding for each of the others."""
+    checked = {
+        name: _check_policy(name, owner, reads) or _check_claims(name, owner, reads)
+        for name in names
+    }
+    kept = tuple(name for name, finding in checked.items() if finding is None)
+    return kept, tuple(filter(None, checked.values()))
+
+
+def read_served(obj: Raw) -> api.Membership | None:
+    """Return the membership in the object's record of served routes."""
+    for route in route_record.read(obj) or ():
+        for served in filter(None, (group.dispatch for group in route.groups)):
+            return api.Membership(
+                served.names, served.path_prefix, served.has_affinity, served.has_stream_usage
+            )
+    return None
+
+
+def _list_names(membership: api.Membership | None) -> tuple[str, ...]:
+    return membership.names if membership else ()
+
+
+def _can_claim(name: str, owner: Ref, reads: Reader) -> bool:
+    """All claims count while the policies are invalid, because routes are kept."""
+    try:
+        return _check_policy(name, owner, reads) is None
+    except configmaps.ConfigError:
+        return True
+
+
+def _check_policy(name: str, owner: Ref, reads: Reader) -> Finding | None:
+    policy = tenancy.find_policy(owner.namespace, reads)
+    if policy is None or policy.is_model_allowed(name, owner.namespace):
+        return None
+    allowed = ", ".join(policy.list_model_patterns(owner.namespace)) or "none"
+    return Finding.of(NOT_ALLOWED, owner, model=name, namespace=owner.namespace, allowed=allowed)
+
+
+def _check_claims(name: str, owner: Ref, reads: Reader) -> Finding | None:
+    claims = (one for one in reads.claims(_PREFIX + name) if ownership.is_eligible(one, reads))
+    holder = next((claim.holder for claim in claims), owner)
+    if holder == owner or _is_same_knative_service(holder, owner):
+        return None
+    return Finding.of(IN_USE, owner, holder, model=name, holder=str(holder))
+
+
+def _is_same_knative_service(first: Ref, second: Ref) -> bool:
+    """A prediction for a Knative Service can stand in for its KIngress."""
+    return first[2:] == second[2:] and {first[:2], second[:2]} == {KNATIVE_INGRESS, KNATIVE_SERVICE}

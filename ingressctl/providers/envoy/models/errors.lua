@@ -1,0 +1,59 @@
+-- Format errors as OpenAI's API does. All other scripts follow this one.
+
+local METADATA = "ingressctl.models"
+local JSON = "application/json"
+
+local ERROR_TYPES = {
+  [401] = "authentication_error", [403] = "permission_error", [429] = "rate_limit_error",
+}
+
+local function quote(text)
+  local printable = string.gsub(text, "[^ -~]", function(c) return c < " " and " " or "?" end)
+  return '"' .. string.gsub(printable, '["\\]', "\\%0") .. '"'
+end
+
+local function format_error(failure)
+  local status, message, code = failure.status, failure.message, failure.code
+  local kind = ERROR_TYPES[status] or (status < 500 and "invalid_request_error" or "server_error")
+  return string.format(
+    '{"error":{"message":%s,"type":"%s","param":null,"code":%s}}',
+    quote(message), kind, code and quote(code) or "null"
+  )
+end
+
+local function describe_missing(model)
+  local message = "The model '" .. string.sub(model, 1, 200) .. "' does not exist."
+  return { status = 404, code = "model_not_found", message = message }
+end
+
+local function replace_response(handle, status, body)
+  handle:body(true):setBytes(body)
+  local headers = handle:headers()
+  headers:replace(":status", tostring(status))
+  headers:replace("content-type", JSON)
+  headers:replace("content-length", tostring(#body))
+end
+
+local function send_error(handle, failure)
+  replace_response(handle, failure.status, format_error(failure))
+end
+
+-- Return whether the response is the one that the model host's own routes end in.
+local function is_placeholder(handle)
+  local headers = handle:headers()
+  return headers:get(":status") == "500" and not headers:get("content-type")
+end
+
+-- Wrap a short plain error, such as one of Envoy or of the activator. Others pass unchanged.
+local function convert_error(handle)
+  local headers = handle:headers()
+  local status = tonumber(headers:get(":status"))
+  local length = tonumber(headers:get("content-length") or "")
+  if status < 400 then return end
+  local is_json = string.find(headers:get("content-type") or "", "json", 1, true)
+  if is_json or headers:get("content-encoding") or (length and length > 4096) then return end
+  if not length and headers:get("content-type") then return end -- a body of unknown size
+  local buffer = handle:body(true)
+  local text = string.match(buffer:getBytes(0, buffer:length()), "^.*%S")
+  send_error(handle, { status = status, message = text or "HTTP status " .. status })
+end

@@ -1,0 +1,84 @@
+"""Add a reconciled object to the model host, and report the result in its status.
+
+This runs on the routes that proxies will serve, including retained ones, so a service that is
+unready or failing still follows changes to its model names and to tenant policies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ingressctl.api import limits
+from ingressctl.api import model_host as api
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core import findings
+from ingressctl.core.model_host import model_names
+from ingressctl.core.provider import ProviderOutput, get_traits
+from ingressctl.core.results.outcome import Event, Finding, Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.model_host import Joined
+from ingressctl.core.status import conditions
+from ingressctl.core.values import replace
+from ingressctl.sources import registry
+
+_REASONS = {model_names.IN_USE: "ModelInUse", model_names.NOT_ALLOWED: "ModelNotAllowed"}
+
+
+def apply(
+    obj: Raw, outcome: Outcome, emission: ProviderOutput, reads: Reader
+) -> tuple[Outcome, ProviderOutput]:
+    """Return the outcome with the ModelsPublished condition, and the routes with their models."""
+    source = registry.find_source(obj)
+    if source is None or source.join_model_host is None:
+        return outcome, emission
+    if not (outcome.provider or emission.routes):
+        return outcome, emission
+    joined = source.join_model_host(obj, emission.routes, reads)
+    provider = reads.providers.get(outcome.provider)
+    if provider is not None and not get_traits(provider).has_model_host:
+        joined = replace(joined, findings=_report_unsupported(obj, outcome.provider))
+    if joined.findings or joined.routes is not emission.routes:
+        found = (*emission.findings, *joined.findings)
+        emission = replace(emission, routes=joined.routes, findings=found)
+    return _report(obj, outcome, joined), emission
+
+
+def _report_unsupported(obj: Raw, provider: str) -> tuple[Finding, ...]:
+    if not annotations_of(obj).get(api.MODELS):
+        return ()
+    what, remedy = "routing by model name", "use the envoy provider, or call the service's own URL"
+    return (Finding.of("IC4001", ref_of(obj), provider=provider, what=what, remedy=remedy),)
+
+
+def _report(obj: Raw, outcome: Outcome, joined: Joined) -> Outcome:
+    if outcome.status is None:
+        return outcome
+    if not (joined.names or joined.findings):
+        if conditions.get_status(outcome.status, api.CONDITION):
+            status = conditions.omit_conditions(outcome.status, (api.CONDITION,))
+            return replace(outcome, status=status)
+        return outcome
+    condition, events = _build_condition(joined), outcome.events
+    stored = conditions.get_condition(obj.get("status") or {}, api.CONDITION)
+    if joined.findings and stored.get("message") != condition["message"]:
+        events += (Event("Warning", condition["reason"], condition["message"]),)
+    return replace(outcome, status=_with_condition(outcome.status, condition), events=events)
+
+
+def _build_condition(joined: Joined) -> dict[str, str]:
+    condition = {"type": api.CONDITION, "status": "True", "severity": "Info"}
+    if not joined.findings:
+        return condition
+    return {
+        **condition,
+        "status": "False",
+        "reason": _REASONS.get(joined.findings[0].code, "ModelsNotPublished"),
+        "message": limits.shorten("; ".join(map(findings.format_message, joined.findings))),
+    }
+
+
+def _with_condition(status: Mapping[str, Any], condition: Mapping[str, str]) -> Mapping[str, Any]:
+    """Ready is left alone, because only the source knows what it depends on."""
+    others = conditions.omit_conditions(status, (api.CONDITION,))["conditions"]
+    return {**status, "conditions": sorted((*others, condition), key=lambda item: item["type"])}

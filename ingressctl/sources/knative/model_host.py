@@ -1,0 +1,64 @@
+"""Add a Knative Service to the model host, through its KIngress or its predicted routes.
+
+A Service that is a component of an InferenceService is no member itself. It is the second hop of
+that member's requests, where the revision and the pod are chosen.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from ingressctl.api import model_host as api
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.core.model_host import membership, model_names
+from ingressctl.core.passes import tenancy
+from ingressctl.core.snapshot import Claim, Reader
+from ingressctl.core.source.model_host import Joined, Routes
+from ingressctl.sources.knative.route import kingress
+
+_SERVICE_LABEL = "serving.kserve.io/inferenceservice"
+
+
+def join(obj: Raw, routes: Routes, reads: Reader) -> Joined:
+    """Send the object's models to its public host, or mark its routes as a second hop."""
+    if _SERVICE_LABEL in labels_of(obj):
+        return Joined(_mark_second_hop(obj, routes, reads))
+    if api.MODELS not in annotations_of(obj) and not membership.has_models(routes):
+        return Joined(routes)
+    tagged = {host for hosts in kingress.read_tag_hosts(obj).values() for host in hosts}
+    return membership.join(obj, routes, reads, is_main=lambda _, host: host.name not in tagged)
+
+
+def list_claims(obj: Raw, reads: Reader, *, is_public: bool) -> tuple[Claim, ...]:
+    """Claim the object's model names."""
+    if _SERVICE_LABEL in labels_of(obj):
+        return ()
+    return model_names.list_claims(obj, reads, is_public=is_public)
+
+
+def _mark_second_hop(obj: Raw, routes: Routes, reads: Reader) -> Routes:
+    if membership.has_models(routes):
+        routes = tuple(map(membership.remove_models, routes))
+    desired = _find_membership(obj, reads) if routes and tenancy.get_model_host(reads) else None
+    if desired is None:
+        return routes
+    return tuple(
+        route.with_groups(
+            tuple(
+                membership.mark_rules(group, has_affinity=desired.has_affinity)
+                if all(entry.reach == "local" for entry in group.entries)
+                else group
+                for group in route.groups
+            )
+        )
+        for route in routes
+    )
+
+
+def _find_membership(obj: Raw, reads: Reader) -> api.Membership | None:
+    name = str(labels_of(obj)[_SERVICE_LABEL])
+    service = reads.get(Ref(*inferenceservices.KIND, ref_of(obj).namespace, name)) or {}
+    with suppress(api.MembershipError):
+        return api.parse(annotations_of(service))
+    return model_names.read_served(service)

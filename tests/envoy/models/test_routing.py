@@ -1,0 +1,172 @@
+"""Requests to the model host, through `up` and a real Envoy."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+
+import pytest
+
+from ingressctl.core.settings import Settings
+from ingressctl.providers.envoy.models import scripts
+from tests.envoy.models.host import CHAT, serve
+from tests.model_manifests import HOST, domain, knative_service, service, with_metadata
+
+WITH_SERVING = frozenset({"routes", "workloads", "serving"})
+
+
+@pytest.mark.parametrize("write", [frozenset({"routes"}), WITH_SERVING], ids=["beside", "serving"])
+async def test_every_kind_of_service_has_affinity_and_usage(tmp_path, write):
+    objects = (
+        domain(),
+        service("a", "standard", model_affinity="true"),
+        service("b", "knative-mode", mode="Knative", model_affinity="true"),
+        knative_service("c", "knative-service", model_affinity="true"),
+    )
+    backends = {
+        "standard": "a-predictor",
+        "knative-mode": "b-predictor-00001",
+        "knative-service": "c-00001",
+    }
+    settings = Settings(provider="envoy", assume="ready", write=write)
+    pods = dict.fromkeys(backends.values(), 4)
+    async with serve(tmp_path, objects, pods, settings=settings) as host:
+        assert await host.list_models() == sorted(backends)
+        for model, backend in backends.items():
+            assert len({await host.chat(model) for _ in range(8)}) == 1
+            spread = {await host.chat(model, f"question {number}") for number in range(16)}
+            assert {pod.partition("/")[0] for pod in spread} == {backend}
+            assert len(spread) > 1
+            assert "x-ingressctl-backend" not in host.last_headers
+            tokens = await host.get_metric("envoy_model_input_tokens", model=model, backend=backend)
+            assert tokens == 24 * 11
+
+
+async def test_a_model_follows_the_canaries_and_tags_of_its_service(tmp_path):
+    member = service("a", "llm", canary=50)
+    member["metadata"]["annotations"]["serving.kserve.io/enable-tag-routing"] = "true"
+    async with serve(tmp_path, [member], {"a-predictor": 1, "a-next-predictor": 1}) as host:
+        assert {await host.chat("llm") for _ in range(40)} == set(host.pods)
+        tag = {"Knative-Serving-Tag": "next"}
+        assert {await host.chat("llm", **tag) for _ in range(10)} == {"a-next-predictor/0"}
+
+
+async def test_only_inference_requests_for_public_models_are_forwarded(tmp_path):
+    private = with_metadata(
+        service("p", "private"), labels={"networking.kserve.io/visibility": "cluster-local"}
+    )
+    objects = (service("a", "llm", model_path_prefix="/openai"), private)
+    async with serve(tmp_path, objects, {"a-predictor": 1, "p-predictor": 1}) as host:
+        assert await host.list_models() == ["llm"]
+        assert await host.chat("private") == 404
+        for method, path in (
+            ("POST", "/v1/load_lora_adapter"),
+            ("POST", f"{CHAT}/x"),
+            ("POST", "/v1/models"),
+            ("GET", CHAT),
+            ("GET", "/metrics"),
+        ):
+            status, reply = await host.send({"model": "llm"}, path, method)
+            assert (status, reply["error"]["type"]) == (404, "invalid_request_error")
+        assert not host.take_received()
+
+        for spelling in (HOST, HOST.upper(), f"{HOST}.localhost:80"):
+            headers = {"Host": spelling, "x-ingressctl-affinity": "mine"}
+            assert await host.list_models(**headers) == ["llm"]
+            assert await host.chat("other", **headers) == 404
+            assert (await host.send({"model": "llm"}, f"{CHAT}?v=1", **headers))[0] == 200
+            [received] = host.take_received()
+            assert received.path == f"/openai{CHAT}?v=1"
+            assert received.headers["host"] == "a-ns.example.com"
+            assert "x-ingressctl-affinity" not in received.headers
+
+
+async def test_bad_bodies_get_a_clear_error_and_reach_no_backend(tmp_path):
+    objects = [service("a", "llm"), service("b", "down")]
+    async with serve(tmp_path, objects, {"a-predictor": 1}, modelMaxRequestMiB=3) as host:
+
+        def build_body(size):
+            return json.dumps({"model": "llm", "prompt": "x" * size}).encode()
+
+        async def send_chunked(data):
+            yield data
+
+        for body, status, text in (
+            (b"", 400, "not a valid JSON object"),
+            (b'{"model": "llm"', 400, "not a valid JSON object"),
+            (b'{"model": "llm", "model": "llm"}', 400, "more than one"),
+            (b'{"model": "llm", "M\\u006fdel": "x"}', 400, "more than one"),
+            (b'{"model": 1}', 400, "needs a string"),
+            (b'{"model": "llm", "a": %s}' % (b"[" * 200 + b"]" * 200), 400, "128 levels"),
+            (b'{"model": "llm", "a": [%s1]}' % (b"1," * 10**6), 400, "1000000 values"),
+            (build_body(3 << 20), 413, "larger than 3 MiB"),
+            (send_chunked(build_body(3 << 20)), 413, "larger than 3 MiB"),
+            (b'{"model": "down"}', 503, "no healthy upstream"),
+        ):
+            found, reply = await host.send(body)
+            assert (found, text in reply["error"]["message"]) == (status, True), (
+                host.envoy.tail_log()
+            )
+        assert not host.take_received()
+
+        large = build_body(5 << 19)
+        assert (await host.send(send_chunked(large)))[0] == 200
+        assert [item.body for item in host.take_received()] == [large]
+        assert "script log" not in host.envoy.log.read_text()
+
+
+async def test_a_script_error_reaches_no_backend(tmp_path, monkeypatch):
+    load = scripts.load
+    fault = "local fields, problem = find_fields(body)"
+    monkeypatch.setattr(scripts, "load", lambda name: load(name).replace(fault, 'error("bug")'))
+    async with serve(tmp_path, [service("a", "llm")], {"a-predictor": 1}) as host:
+        status, reply = await host.send({"model": "llm"})
+        assert (status, reply["error"]["code"]) == (500, "gateway_error")
+        assert not host.take_received()
+
+
+async def test_affinity_keeps_conversations_together_and_bounds_the_load(tmp_path):
+    objects = [service("a", "llm", model_affinity="true")]
+    async with serve(tmp_path, objects, {"a-predictor": 4}) as host:
+
+        async def get_key(system, *turns, **fields):
+            roles = ("user", "assistant") * len(turns)
+            messages = [{"role": "system", "content": system}]
+            messages += ({"content": text, "role": role} for text, role in zip(turns, roles))  # noqa: B905
+            body = {"model": "llm", "messages": messages, **fields}
+            await host.send(body, **{"x-ingressctl-affinity": "mine"})
+            return host.take_received()[0].headers["x-ingressctl-affinity"]
+
+        long = "rules " * 400
+        assert await get_key("short", "q1") == await get_key("short", "q1", "a1", "q2")
+        assert await get_key("short", "q1") != await get_key("short", "q2")
+        assert await get_key(long, "q1") == await get_key(long, "q2")
+        second_turn = await get_key(long, "q1", "a1", "q2")
+        assert second_turn == await get_key(long, "q1", "a1", "q2", "a2", "q3")
+        assert second_turn != await get_key(long, "other", "a1", "q2")
+        given = await get_key("a", "b", prompt_cache_key="k")
+        assert given == await get_key("c", "d", prompt_cache_key="k")
+        assert given != await get_key("a", "b", prompt_cache_key="other")
+
+        for pod in host.pods.values():
+            pod.delay = 1
+        assert len(set(await asyncio.gather(*(host.chat("llm") for _ in range(24))))) > 1
+
+
+async def test_browsers_get_the_cors_headers_on_every_response(tmp_path):
+    origin = "https://chat.example.com"
+    cors = {"allowOrigins": [origin]}
+    async with serve(tmp_path, [service("a", "llm")], {"a-predictor": 1}, cors=cors) as host:
+        preflight = {"Origin": origin, "Access-Control-Request-Method": "POST"}
+        async with host.session.options(CHAT, headers=preflight) as response:
+            assert (response.status, response.headers["access-control-allow-origin"]) == (
+                200,
+                origin,
+            )
+        for request in (
+            host.list_models(Origin=origin),
+            host.chat("llm", Origin=origin),
+            host.chat("other", Origin=origin),
+        ):
+            await request
+            assert host.last_headers["access-control-allow-origin"] == origin

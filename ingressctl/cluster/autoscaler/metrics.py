@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
+from prometheus_client import CollectorRegistry, Histogram
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
@@ -22,6 +23,14 @@ _GAUGES = {
     "panic": ("1 if the revision is in panic mode.", ()),
     "limited": ("1 for the rule that overrides the size that the load calls for.", ("limit",)),
 }
+_LATENESS_BUCKETS = (0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 0.75, 1, 2, 5, 10)
+
+
+def create_lateness_histogram(registry: CollectorRegistry) -> Histogram:
+    """Register the histogram that shows whether one process keeps up with all revisions."""
+    text = "Time from when a decision was due until it was made, including its scrape."
+    name = f"{_PREFIX}lateness_seconds"
+    return Histogram(name, text, buckets=_LATENESS_BUCKETS, registry=registry)
 
 
 class AutoscalerMetrics(Collector):

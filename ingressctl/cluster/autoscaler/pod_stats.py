@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import math
-import struct
-from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+import operator
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from google.protobuf import descriptor_pb2, message_factory
+from google.protobuf.message import DecodeError
 
 from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling.collector import Usage
@@ -17,9 +20,6 @@ CONTENT_TYPE = "application/protobuf"
 _SAMPLE_ALL = 3
 _SAMPLE_LIMIT = 1.96**2 * 100 / 25
 """The sample size for an infinite population: 95% confidence, variance 100, margin of error 5."""
-
-_VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
-_DOUBLE = struct.Struct("<d")
 
 
 class PodStat(NamedTuple):
@@ -42,16 +42,31 @@ class PodStat(NamedTuple):
         return Usage(concurrency, self.requests - self.proxied_requests)
 
 
+def _define_message() -> Any:
+    """Return the class of Knative's Stat message, with the fields of PodStat."""
+    field = descriptor_pb2.FieldDescriptorProto
+    file = descriptor_pb2.FileDescriptorProto(name="stat.proto", syntax="proto3")
+    message = file.message_type.add(name="Stat")
+    for number, name in enumerate(PodStat._fields, start=1):
+        kind = field.TYPE_STRING if name == "pod" else field.TYPE_DOUBLE
+        message.field.add(name=name, number=number, type=kind)
+    return message_factory.GetMessages([file])["Stat"]
+
+
+_MESSAGE = _define_message()
+_get_fields = operator.attrgetter(*PodStat._fields)
+
+
 def decode(data: bytes) -> PodStat:
     """Parse Knative's Stat message, ignoring unknown fields. Raises ValueError."""
-    fields = dict(_iter_fields(data))
     try:
-        numbers = [_DOUBLE.unpack(fields.get(number, bytes(8)))[0] for number in range(2, 7)]
-    except struct.error:
-        raise ValueError("a field has the wrong type") from None
-    if not all(0 <= number < 2**63 for number in numbers):
+        stat = PodStat._make(_get_fields(_MESSAGE.FromString(data)))
+    except DecodeError:
+        raise ValueError("the message is not protobuf") from None
+    numbers = stat[1:]
+    if not (sum(numbers) < 2**63 and min(numbers) >= 0):  # a NaN makes the sum NaN
         raise ValueError("a number is out of range")
-    return PodStat(fields.get(1, b"").decode(), *numbers)
+    return stat
 
 
 def compute_sample_size(pods: int) -> int:
@@ -65,33 +80,3 @@ def extrapolate(sample: Sequence[PodStat], pods: int) -> PodStat:
     """Return the estimated sum over all pods."""
     columns = zip(*(stat[1:-1] for stat in sample), strict=True)
     return PodStat("", *(sum(column) / len(sample) * pods for column in columns))
-
-
-def _iter_fields(data: bytes) -> Iterator[tuple[int, bytes]]:
-    """Yield the number and bytes of each field that is not an integer."""
-    start = 0
-    while start < len(data):
-        tag, start = _read_varint(data, start)
-        number, wire_type = divmod(tag, 8)
-        if wire_type == _VARINT:
-            _, start = _read_varint(data, start)
-            continue
-        if wire_type == _BYTES:
-            length, start = _read_varint(data, start)
-        elif wire_type in (_FIXED64, _FIXED32):
-            length = 8 if wire_type == _FIXED64 else 4
-        else:
-            raise ValueError("the message is not protobuf")
-        if start + length > len(data):
-            raise ValueError("the message is truncated")
-        yield number, data[start : start + length]
-        start += length
-
-
-def _read_varint(data: bytes, start: int) -> tuple[int, int]:
-    value = 0
-    for index, byte in enumerate(data[start : start + 10]):
-        value |= (byte & 0x7F) << 7 * index
-        if not byte & 0x80:
-            return value, start + index + 1
-    raise ValueError("the message is truncated")

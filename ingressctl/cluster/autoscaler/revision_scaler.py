@@ -25,6 +25,9 @@ SCRAPE_WAIT_SECONDS = 0.5
 PROXIED_SCRAPE_SECONDS = 5
 """The interval between scrapes while they only confirm that no request bypasses the activator."""
 
+PHASES = 100
+"""Revisions tick in this many groups, which spreads the work but wakes the process less often."""
+
 TOLERATED_FAILURES = 2
 """Scrapes fail when a pod has just been removed, which is not worth a status update."""
 
@@ -36,6 +39,7 @@ class Callbacks(NamedTuple):
     on_decision: Callable[[bool], None]
     """Called with whether requests are waiting for the change."""
     on_scrape_status: Callable[[], None]
+    observe_lateness: Callable[[float], None]
 
 
 class RevisionScaler:
@@ -46,7 +50,7 @@ class RevisionScaler:
     ) -> None:
         self.uid, self.request = uid, request
         self._scraper, self._callbacks = scraper, callbacks
-        self._phase = random.random()
+        self._phase = random.randrange(PHASES) / PHASES
         self.collector = Collector(request.spec)
         self.decider = Decider(request.spec, replicas=request.replicas, now=self._now())
         self.load: Load | None = None
@@ -126,6 +130,7 @@ class RevisionScaler:
                 if is_starting or second - decided >= TICK_SECONDS:
                     decided = second
                     self.decide(is_complete=is_complete)
+                    self._callbacks.observe_lateness(self._now() - second)
             except Exception:
                 LOG.exception("internal error in the autoscaler")
         self._task = None

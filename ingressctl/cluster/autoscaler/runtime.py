@@ -16,7 +16,7 @@ from prometheus_client import CollectorRegistry
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.cluster.autoscaler import scraper
 from ingressctl.cluster.autoscaler.activator_streams import ActivatorStreams, list_activators
-from ingressctl.cluster.autoscaler.metrics import AutoscalerMetrics
+from ingressctl.cluster.autoscaler.metrics import AutoscalerMetrics, create_lateness_histogram
 from ingressctl.cluster.autoscaler.revision_scaler import Callbacks, RevisionScaler
 from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.autoscaling.runtime import ScalingRequest, ScalingState, ScrapeFailure
@@ -53,8 +53,10 @@ class AutoscalerRuntime:
         self._session = aiohttp.ClientSession(
             connector=connector, cookie_jar=aiohttp.DummyCookieJar(), auto_decompress=False
         )
+        self._scrape_client = scraper.create_client()
         self._streams = ActivatorStreams(self._session, self._handle_report, self._handle_loss)
         registry.register(AutoscalerMetrics(self.scalers, self._count_streams))
+        self._lateness = create_lateness_histogram(registry)
 
     async def run(self) -> None:
         """Read the activators' streams whenever there are revisions, until cancelled."""
@@ -69,6 +71,7 @@ class AutoscalerRuntime:
             self.reset()
             await self._streams.stop()
             await self._session.close()
+            self._scrape_client.close()
 
     def get_state(self, autoscaler: Raw) -> ScalingState:
         """Return the result. That of a deleted object with the same name does not count."""
@@ -110,8 +113,9 @@ class AutoscalerRuntime:
             has_all_activators=self._has_all_activators,
             on_decision=lambda is_urgent: (self._expedite if is_urgent else self._requeue)(ref),
             on_scrape_status=partial(self._requeue, ref._replace(kind=resources.METRIC.kind)),
+            observe_lateness=self._lateness.observe,
         )
-        pods = scraper.Scraper(partial(scraper.fetch, self._session))
+        pods = scraper.Scraper(partial(scraper.fetch, self._scrape_client))
         return RevisionScaler(uid, request, pods, callbacks)
 
     def _find(self, namespace: str, name: str) -> RevisionScaler | None:

@@ -11,9 +11,6 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import NamedTuple
 
-import aiohttp
-from yarl import URL
-
 from ingressctl.cluster.autoscaler import pod_stats
 from ingressctl.cluster.autoscaler.pod_stats import PodStat
 from ingressctl.core.autoscaling.runtime import (
@@ -24,8 +21,11 @@ from ingressctl.core.autoscaling.runtime import (
     ScrapeFailure,
     ScrapeTarget,
 )
+from ingressctl.dataplane.http.client.http_client import HttpClient
+from ingressctl.dataplane.http.interfaces import Target, UpstreamError
 
 TIMEOUT_SECONDS = 3
+IDLE_SECONDS = 15
 MAX_RESPONSE_BYTES = 4096
 SERVICE_ROUNDS = 10
 """A Service picks the pod, so it can take several attempts to reach enough different ones."""
@@ -33,7 +33,9 @@ SERVICE_ROUNDS = 10
 NO_ADDRESS = ScrapeFailure(NO_ENDPOINTS, "failed to get endpoints")
 TOO_FEW_PODS = ScrapeFailure(NO_STAT, "did not receive stat from an unscraped pod")
 
-_TIMEOUT = aiohttp.ClientTimeout(total=TIMEOUT_SECONDS)
+_PATH = pod_stats.PATH.encode()
+_PROTOBUF = (b"content-type", pod_stats.CONTENT_TYPE.encode())
+_RESET = os.strerror(errno.ECONNRESET).lower()
 _MESH_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE)
 
 
@@ -43,6 +45,8 @@ class FetchFailure(NamedTuple):
     cause: str
     suggests_mesh: bool = False
 
+
+_INVALID = FetchFailure("sent no valid stats")
 
 Fetch = Callable[[str, Mapping[str, str]], Awaitable[PodStat | FetchFailure]]
 """Scrape an address with the given headers."""
@@ -114,37 +118,47 @@ class Scraper:
         return sorted(seen.values(), key=lambda stat: stat.uptime < window)[:size], errors
 
 
+def create_client() -> HttpClient:
+    """Return the client for `fetch`. It takes a fraction of aiohttp's CPU time per request."""
+    return HttpClient(answer_bytes=MAX_RESPONSE_BYTES, idle_seconds=IDLE_SECONDS)
+
+
 async def fetch(
-    session: aiohttp.ClientSession, address: str, headers: Mapping[str, str]
+    client: HttpClient, address: str, headers: Mapping[str, str]
 ) -> PodStat | FetchFailure:
     """Scrape one address. Failures are results, never exceptions."""
+    literal = f"[{address}]" if ":" in address else address
+    host = headers.get("Host") or f"{literal}:{pod_stats.PORT}"
+    target = Target(
+        host=address, port=pod_stats.PORT, path=_PATH, authority=host.encode(), tls=False
+    )
+    fields = [(name.encode(), value.encode()) for name, value in headers.items() if name != "Host"]
+    deadline = asyncio.get_running_loop().time() + TIMEOUT_SECONDS
     try:
-        url = URL.build(scheme="http", host=address, port=pod_stats.PORT, path=pod_stats.PATH)
-        request = session.get(url, headers=headers, timeout=_TIMEOUT, allow_redirects=False)
-        async with request as response:
-            return await _read_stat(response)
-    except TimeoutError:
-        return FetchFailure(f"did not answer within {TIMEOUT_SECONDS} s")
-    except OSError as error:
-        cause = os.strerror(error.errno) if error.errno and error.errno > 0 else "no answer"
-        is_reset = error.errno == errno.ECONNRESET
-        return FetchFailure(f"could not be reached ({cause.lower()})", suggests_mesh=is_reset)
-    except aiohttp.ServerDisconnectedError:
-        return FetchFailure("closed the connection", suggests_mesh=True)
-    except (aiohttp.ClientError, ValueError):
-        return FetchFailure("sent no valid stats")
-
-
-async def _read_stat(response: aiohttp.ClientResponse) -> PodStat | FetchFailure:
+        response = await client.call(
+            target, fields, b"", deadline=deadline, stream=False, method=b"GET"
+        )
+    except UpstreamError as error:
+        return _describe_error(error)
     if response.status != HTTPStatus.OK:
         return FetchFailure(f"answered {response.status}", response.status in _MESH_STATUSES)
-    if response.content_type != pod_stats.CONTENT_TYPE:
-        raise ValueError("wrong content type")
     try:
-        await response.content.readexactly(MAX_RESPONSE_BYTES)
-    except asyncio.IncompleteReadError as end:
-        return pod_stats.decode(end.partial)
-    raise ValueError("the response is too large")
+        return pod_stats.decode(response.body) if _PROTOBUF in response.headers else _INVALID
+    except ValueError:
+        return _INVALID
+
+
+def _describe_error(error: UpstreamError) -> FetchFailure:
+    match error.failure:
+        case "late":
+            return FetchFailure(f"did not answer within {TIMEOUT_SECONDS} s")
+        case "lost":
+            return FetchFailure("closed the connection", suggests_mesh=True)
+        case "unreachable":
+            cause = error.text.rpartition(": ")[2]
+            return FetchFailure(f"could not be reached ({cause})", suggests_mesh=cause == _RESET)
+        case _:
+            return _INVALID
 
 
 def describe_collection_failure(cause: str) -> ScrapeFailure:
@@ -154,6 +168,8 @@ def describe_collection_failure(cause: str) -> ScrapeFailure:
 
 def _order_by_age(pods: Sequence[Pod], window: float) -> Iterator[str]:
     """Return the addresses of the old pods and then the young ones, each in random order."""
+    if pod_stats.compute_sample_size(len(pods)) == len(pods):
+        return (pod.address for pod in pods)
     cutoff = time.time() - window
     shuffled = random.sample(pods, len(pods))
     return (pod.address for pod in sorted(shuffled, key=lambda pod: pod.started > cutoff))

@@ -101,7 +101,9 @@ class Window:
         """Return the average, or 0 if all data has left the window."""
         newest = max(math.floor(now), self._last)
         oldest = max(self._first, newest - self.seconds + 1)
-        values = {second: value for second, value in self._buckets.items() if second >= oldest}
+        values = self._buckets
+        if oldest > self._first:
+            values = {second: value for second, value in values.items() if second >= oldest}
         if not values:
             return 0
         if not self.is_weighted:
@@ -112,9 +114,10 @@ class Window:
         )
 
     def _drop_expired(self) -> None:
-        self._first = max(self._first, self._last - self.seconds + 1)
-        for second in [second for second in self._buckets if second < self._first]:
-            del self._buckets[second]
+        first = max(self._first, self._last - self.seconds + 1)
+        for second in range(self._first, first):
+            self._buckets.pop(second, None)
+        self._first = first
 
 
 class LoadWindows(NamedTuple):

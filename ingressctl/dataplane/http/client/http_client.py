@@ -14,7 +14,9 @@ from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.client import sidecar
 from ingressctl.dataplane.http.client.dns_cache import Resolver
 from ingressctl.dataplane.http.client.pool import ConnectionPool, Origin
+from ingressctl.dataplane.http.client.response_parser import ResponseHead
 from ingressctl.dataplane.http.deadlines import DeadlineTracker
+from ingressctl.dataplane.http.head_cache import HeadCache
 from ingressctl.dataplane.http.interfaces import Headers, Response, Target, UpstreamError
 
 if TYPE_CHECKING:
@@ -23,18 +25,27 @@ if TYPE_CHECKING:
 MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 """Size limit for a buffered response."""
 
+MIN_POOLS = 1024
+"""The number of origins above which unused pools are dropped, because pod addresses change."""
+
 
 class HttpClient:
     """The Upstream implementation. It must be created on the running event loop."""
 
     def __init__(
-        self, *, answer_bytes: int = MAX_RESPONSE_BYTES, mesh_port: int = sidecar.ADMIN_PORT
+        self,
+        *,
+        answer_bytes: int = MAX_RESPONSE_BYTES,
+        mesh_port: int = sidecar.ADMIN_PORT,
+        idle_seconds: float | None = None,
     ) -> None:
         self._loop = asyncio.get_running_loop()
         self._deadlines = DeadlineTracker(self._loop)
         self._resolver = Resolver()
         self._mesh = sidecar.SidecarDetector(mesh_port)
-        self._limit = answer_bytes
+        self._limit, self._idle_seconds = answer_bytes, idle_seconds
+        self._heads = HeadCache[ResponseHead]()
+        self._max_pools = MIN_POOLS
         self._pools: dict[tuple[str, int, bool], ConnectionPool] = {}
         self._http2_pools: dict[tuple[str, int], Http2Pool] = {}
         self._context: ssl.SSLContext | None = None
@@ -112,6 +123,16 @@ class HttpClient:
         if target.tls and self._context is None:
             self._context = ssl.create_default_context()
         origin = Origin(target.host, target.port, self._context if target.tls else None)
-        pool = ConnectionPool(origin, self._resolver, self._deadlines, self._limit)
+        if len(self._pools) >= self._max_pools:
+            self._pools = {key: pool for key, pool in self._pools.items() if pool.idle}
+            self._max_pools = max(MIN_POOLS, 2 * len(self._pools))
+        pool = ConnectionPool(
+            origin,
+            self._resolver,
+            self._deadlines,
+            self._limit,
+            heads=self._heads,
+            idle_seconds=self._idle_seconds,
+        )
         self._pools[target.host, target.port, target.tls] = pool
         return pool

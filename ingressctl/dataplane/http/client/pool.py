@@ -43,13 +43,21 @@ class ConnectionPool:
     """The idle connections to one origin. The most recently used one is reused first."""
 
     def __init__(
-        self, origin: Origin, resolver: Resolver, deadlines: DeadlineTracker, limit: int
+        self,
+        origin: Origin,
+        resolver: Resolver,
+        deadlines: DeadlineTracker,
+        limit: int,
+        *,
+        heads: HeadCache[ResponseHead] | None = None,
+        idle_seconds: float | None = None,
     ) -> None:
         self.loop = asyncio.get_running_loop()
         self.deadlines = deadlines
         self.limit = limit
         self.idle: list[Http1Connection] = []
-        self.heads = HeadCache[ResponseHead]()
+        self.heads = heads or HeadCache[ResponseHead]()
+        self._idle_seconds = idle_seconds or IDLE_SECONDS
         self._origin = origin
         self._resolver = resolver
         self._rotation = 0
@@ -114,7 +122,7 @@ class ConnectionPool:
 
     def release(self, connection: Http1Connection) -> None:
         """Return a connection to the pool."""
-        connection.deadline = self.loop.time() + IDLE_SECONDS
+        connection.deadline = self.loop.time() + self._idle_seconds
         self.idle.append(connection)
 
     def forget(self, connection: Http1Connection) -> None:

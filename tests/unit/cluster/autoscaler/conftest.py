@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import struct
 
 import aiohttp
@@ -58,8 +59,8 @@ async def peers(monkeypatch):
     for module in (pod_stats, stats_stream):
         monkeypatch.setattr(module, "PORT", runner.addresses[0][1])
     # A slow machine must not look like a slow pod or a silent activator.
-    for module in (scraper, activator_streams):
-        monkeypatch.setattr(module, "_TIMEOUT", aiohttp.ClientTimeout())
+    monkeypatch.setattr(scraper, "TIMEOUT_SECONDS", math.inf)
+    monkeypatch.setattr(activator_streams, "_TIMEOUT", aiohttp.ClientTimeout())
     monkeypatch.setattr(revision_scaler, "SCRAPE_WAIT_SECONDS", None)
     yield result
     await runner.cleanup()

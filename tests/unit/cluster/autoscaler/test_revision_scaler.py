@@ -30,7 +30,7 @@ class ManualScaler(RevisionScaler):
 async def idle():
     """Provide a scaler that has decided on zero, while its pod is still running."""
     request = ScalingRequest(SPEC, 1, (Pod("pod"),), is_proxied=True)
-    scaler = ManualScaler("uid", request, None, Callbacks(lambda: True, lambda _: None, None))
+    scaler = ManualScaler("uid", request, None, Callbacks(lambda: True, lambda _: None, None, None))
     for _ in range(SPEC.stable_window):
         scaler.tick()
     assert scaler.decider.state.decision.replicas == 0

@@ -99,6 +99,7 @@ async def test_scraped_load_scales_up_and_is_exported_until_the_revision_is_gone
 
     assert harness.decision.replicas == 3
     assert (harness.read("stable_load", metric="concurrency"), harness.read("panic")) == (20, 1)
+    assert harness.registry.get_sample_value("ingressctl_autoscaler_lateness_seconds_count") >= 1
     harness.runtime.forget(ref_of(OBJ))
     assert harness.read("panic") is None
 

@@ -8,7 +8,6 @@ import random
 import time
 from functools import partial
 
-import aiohttp
 import pytest
 from aiohttp import web
 
@@ -24,8 +23,8 @@ WINDOW = 60
 
 @pytest.fixture
 async def scrape():
-    async with aiohttp.ClientSession() as session:
-        instance = Scraper(partial(scraper.fetch, session))
+    with contextlib.closing(scraper.create_client()) as client:
+        instance = Scraper(partial(scraper.fetch, client))
         yield lambda mode="auto": instance.scrape(
             ScrapeTarget("model-private.team", "127.0.0.1", mode), PODS, WINDOW
         )

@@ -10,6 +10,7 @@ from typing import cast
 
 import pytest
 
+from ingressctl.dataplane.http.client import http_client
 from ingressctl.dataplane.http.client.http1_connection import Http1Connection
 from ingressctl.dataplane.http.client.http_client import HttpClient
 from ingressctl.dataplane.http.interfaces import Response, Target, UpstreamError
@@ -434,3 +435,21 @@ async def test_a_header_with_two_lines_is_not_sent() -> None:
         with pytest.raises(UpstreamError) as caught:
             await caller.call(target(1), ((b"a", b"b\r\nc: d"),), b"", deadline=None, stream=False)
         assert (caught.value.failure, caught.value.sent) == ("unusable", False)
+
+
+async def test_pools_of_vanished_origins_are_dropped(monkeypatch) -> None:
+    monkeypatch.setattr(http_client, "MIN_POOLS", 4)
+
+    async def script(reader: Reader, writer: Writer) -> None:
+        while True:
+            await read_request(reader)
+            writer.write(encode_response(b"{}"))
+
+    async with serve_script(script) as served, client() as caller:
+        await call(caller, served)
+        for _ in range(20):
+            with socket.socket() as closed:
+                closed.bind(("127.0.0.1", 0))
+                await failure(caller, target(closed.getsockname()[1]))
+        await call(caller, served)
+        assert (len(caller._pools) <= 4, caller.open) == (True, 1)

@@ -16,6 +16,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 SHAPES = ("sequence", "ensemble", "splitter", "switch")
@@ -51,17 +52,21 @@ def run_module(*args: str, **more: Any) -> Iterator[subprocess.Popen[bytes]]:
 
 
 @contextmanager
-def run_router(kind: str, shape: str, stub: int) -> Iterator[tuple[int, int]]:
-    """Start a router and yield its pid and port once it is listening."""
+def run_router(
+    kind: str, shape: str, stub: int, folder: Path | None = None
+) -> Iterator[tuple[int, int]]:
+    """Start a router from the sources in `folder`, and yield its pid and port once it listens."""
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
     if kind == "plain":
         args = ["benchmarks.router.plain", shape, str(port), str(stub)]
+    elif kind == "relay":
+        args = ["benchmarks.router.relay", str(port), str(stub)]
     else:
         args = ["ingressctl", "router", "--metrics-port", "0", "--port", str(port)]
         args += ["--log-level", "error", "--graph-json", build_graph(shape, stub)]
         args += ["--workers", "2"] if kind != ROUTERS[0] else []
-    with run_module(*args) as child:
+    with run_module(*args, cwd=folder) as child:
         while True:
             try:
                 socket.create_connection(("127.0.0.1", port)).close()

@@ -137,12 +137,12 @@ class SequenceNode(BaseNode):
             if entry.maps_predictions:
                 step_input = self._map_predictions(step_input)
             try:
-                last = await self._run_step(
-                    entry, run, step_input, stream=stream and index == final
-                )
-            except NodeError:
-                self._report_rest_skipped(index, f"earlier step {entry.name} failed")
-                raise
+                last = await entry.step.run(run, step_input, stream=stream and index == final)
+            except NodeError as error:
+                if entry.hard or not self.behavior.tolerates(error, run):
+                    self._report_rest_skipped(index, f"earlier step {entry.name} failed")
+                    raise
+                last = errors.build_response(error.status, error.cause)
             if entry.hard and not 200 <= last.status < 300:
                 self._report_taken(entry, "Hard step failed; its response is returned")
                 self._report_rest_skipped(index, f"earlier step {entry.name} failed")
@@ -155,16 +155,6 @@ class SequenceNode(BaseNode):
         if self.listener is not None:
             for entry in self.entries[index + 1 :]:
                 self.listener.record_skipped(self.name, entry.name, reason)
-
-    async def _run_step(
-        self, entry: StepEntry, run: RequestContext, payload: Payload, *, stream: bool
-    ) -> Response:
-        try:
-            return await entry.step.run(run, payload, stream=stream)
-        except NodeError as error:
-            if entry.hard or not self.behavior.tolerates(error, run):
-                raise
-            return errors.build_response(error.status, error.cause)
 
     def _is_condition_met(self, entry: StepEntry, last: Response | None) -> bool:
         """Evaluate the step's condition against the previous response."""

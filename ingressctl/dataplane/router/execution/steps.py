@@ -13,6 +13,7 @@ from typing import Protocol
 
 from ingressctl.dataplane.http.interfaces import (
     CallMetrics,
+    CallOutcome,
     Headers,
     Request,
     Response,
@@ -149,13 +150,13 @@ class ServiceCall(BaseCall):
 
     async def send(self, run: RequestContext, payload: Payload, *, stream: bool) -> Response:
         """Call the service without filtering the response headers. Raises UpstreamError."""
-        deadline = self._compute_deadline(run)
-        headers = self._build_headers(run, payload)
-        if self.series is not None:
-            response = await self._send_with_metrics(
-                self.series, headers, payload.body, deadline, stream=stream
-            )
-        else:
+        deadline = run.deadline if self.seconds is None else self._limit_deadline(run, self.seconds)
+        headers, series = self._build_headers(run, payload), self.series
+        outcome: CallOutcome = "cancelled"
+        started = perf_counter()  # the loop's clock only has millisecond resolution
+        if series is not None:
+            series.begin()
+        try:
             response = await self.upstream.call(
                 self.target,
                 headers,
@@ -164,43 +165,24 @@ class ServiceCall(BaseCall):
                 stream=stream,
                 method=self.method,
             )
+            outcome = response.status
+        except UpstreamError as error:
+            outcome = error.failure
+            raise
+        finally:
+            if series is not None:
+                series.end(outcome, perf_counter() - started)
         return (
             _decompress(response) if self.accepts_gzip and self._is_gzip_implicit(run) else response
         )
-
-    async def _send_with_metrics(
-        self,
-        series: CallMetrics,
-        headers: Headers,
-        body: bytes,
-        deadline: float | None,
-        *,
-        stream: bool,
-    ) -> Response:
-        started = perf_counter()  # the loop's clock only has millisecond resolution
-        series.begin()
-        try:
-            response = await self.upstream.call(
-                self.target, headers, body, deadline=deadline, stream=stream, method=self.method
-            )
-        except UpstreamError as error:
-            series.end(error.failure, perf_counter() - started)
-            raise
-        except BaseException:
-            series.end("cancelled", perf_counter() - started)
-            raise
-        series.end(response.status, perf_counter() - started)
-        return response
 
     def _is_gzip_implicit(self, run: RequestContext) -> bool:
         """Return whether Accept-Encoding was added by the router rather than forwarded."""
         received = self.request_filter.pick(run.request.headers)
         return all(name != b"accept-encoding" for name, _ in received)
 
-    def _compute_deadline(self, run: RequestContext) -> float | None:
-        if self.seconds is None:
-            return run.deadline
-        step_deadline = asyncio.get_running_loop().time() + self.seconds
+    def _limit_deadline(self, run: RequestContext, seconds: float) -> float:
+        step_deadline = asyncio.get_running_loop().time() + seconds
         return step_deadline if run.deadline is None else min(step_deadline, run.deadline)
 
     def _build_headers(self, run: RequestContext, payload: Payload) -> Headers:

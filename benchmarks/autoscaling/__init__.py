@@ -1,0 +1,1 @@
+"""Benchmark the autoscaler with many busy revisions, beside Knative's."""

@@ -1,0 +1,45 @@
+"""Create and cache virtual environments for packages that do not belong in the project's own."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+import subprocess
+import sys
+import venv
+from pathlib import Path
+
+from e2e.bed import go_build, timing
+from e2e.bed.prerequisites import UnavailableError
+
+TIMEOUT_SECONDS = 900
+
+
+def ensure_python(name: str, requirements: tuple[str, ...]) -> Path:
+    """Return the environment's interpreter, creating it if needed. Raises UnavailableError."""
+    digest = hashlib.sha256(str((sys.version_info[:2], requirements)).encode()).hexdigest()
+    home = go_build.get_cache_dir() / f"{name}-{digest[:16]}"
+    stamp = home / ".installed"
+    with go_build.lock(name):
+        if not stamp.exists():
+            with timing.measure(f"install {name}"):
+                shutil.rmtree(home, ignore_errors=True)
+                _create(name, home, requirements)
+            stamp.touch()
+    return home / "bin" / "python"
+
+
+def _create(name: str, home: Path, requirements: tuple[str, ...]) -> None:
+    venv.create(home, with_pip=True)
+    command = [str(home / "bin" / "python"), "-m", "pip", "install", "--quiet", *requirements]
+    try:
+        result = subprocess.run(
+            command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False
+        )
+    except subprocess.TimeoutExpired:
+        raise UnavailableError(
+            f"pip did not install {name} within {TIMEOUT_SECONDS} s", "try again"
+        ) from None
+    if result.returncode:
+        reason = f"{name} cannot be installed: {result.stderr.strip()[-300:]}"
+        raise UnavailableError(reason, f"configure a pip index that has {name}")

@@ -1,0 +1,1 @@
+"""Provide llama.cpp and a small language model."""

@@ -65,7 +65,7 @@ def format_help(finding: Finding) -> str:
 
 def get_level(finding: Finding) -> Level:
     """Return "info", "warning" or "error"."""
-    return get_definition(finding).level
+    return "info" if finding.is_minor else get_definition(finding).level
 
 
 def is_warning_or_error(finding: Finding) -> bool:

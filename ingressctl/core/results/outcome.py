@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
@@ -46,11 +47,17 @@ class Finding:
     args: tuple[tuple[str, Any], ...] = ()
     origin: Origin | None = None
     difference: str = ""
+    is_minor: bool = False
+    """Whether this occurrence needs no action, so that its level is info whatever the code's."""
 
     @staticmethod
     def of(code: str, *refs: Ref, path: str = "", difference: str = "", **args: object) -> Finding:
         """Create a finding, using keyword arguments to fill its message template."""
         return Finding(code, refs, path, tuple(sorted(args.items())), None, difference)
+
+    def lower_if(self, is_minor: bool) -> Finding:
+        """Return the finding, at level info if `is_minor`."""
+        return dataclasses.replace(self, is_minor=is_minor)
 
 
 class Child(Value, frozen=True):
